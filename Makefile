@@ -8,7 +8,7 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
-SYSTEMS := $(notdir $(wildcard specs/*))
+SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
 .PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
@@ -30,7 +30,7 @@ $(DIST): $(MODULES) $(SOURCES) $(wildcard bundling/*.ts) tsconfig.json tsconfig.
 build: $(DIST) ## Compile everything to dist/
 
 run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill the leader, recover; then a prompt
-	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts --no-warnings
+	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts
 	@node dist/systems/raftkvs/demo.js
 
 test: $(DIST) ## Run every test but the long ones and those that need a browser
@@ -66,9 +66,9 @@ racetest: $(DIST) ## Run raftkvs under seeded delays, kills, partitions and loss
 	npx vitest run --config vitest.long.config.ts .race.ts
 
 generate: $(DIST) ## Regenerate generated/ from specs/
-	@for system in $(SYSTEMS); do \
-	  mkdir -p generated/$$system; \
-	  node dist/cli/main.js compile specs/$$system/$$system.tla -o generated/$$system/$$system.ts --no-warnings; \
+	@for spec in $(SPECS); do \
+	  mkdir -p generated/$${spec%/*}; \
+	  node dist/cli/main.js compile specs/$$spec.tla -o generated/$$spec.ts; \
 	done
 
 check-generated: generate ## Fail if generated/ is out of date

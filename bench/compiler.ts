@@ -4,7 +4,7 @@
  * function. `--only TEXT` selects shapes (or raftkvs), and `--size N` sets the smaller size.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -96,9 +96,13 @@ function median(values: readonly number[]): number {
 function reportRaftkvs(): void {
   const path = fileURLToPath(new URL('../specs/raftkvs/raftkvs.tla', import.meta.url));
   const source = new Source('raftkvs.tla', readFileSync(path, 'utf8'));
+  const findModule = (name: string): Source | undefined => {
+    const file = join(path, '..', `${name}.tla`);
+    return existsSync(file) ? new Source(file, readFileSync(file, 'utf8')) : undefined;
+  };
   const milliseconds = Array.from({ length: 20 }, () => {
     const began = performance.now();
-    compile(source, { fileName: 'raftkvs.ts', findModule: () => undefined });
+    compile(source, { fileName: 'raftkvs.ts', findModule });
     return performance.now() - began;
   });
   console.log(
@@ -108,14 +112,7 @@ function reportRaftkvs(): void {
   const command = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
   const whole = Array.from({ length: 7 }, () => {
     const began = performance.now();
-    execFileSync(process.execPath, [
-      command,
-      'compile',
-      path,
-      '-o',
-      join(folder, 'raftkvs.ts'),
-      '--no-warnings',
-    ]);
+    execFileSync(process.execPath, [command, 'compile', path, '-o', join(folder, 'raftkvs.ts')]);
     return performance.now() - began;
   });
   rmSync(folder, { recursive: true });

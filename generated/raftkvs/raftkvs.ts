@@ -2,13 +2,14 @@
 // Comments and the names of sites ($line_column) give positions in raftkvs.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, applyFunction, asBoolean, cardinality, choose, concat, countWhere,
-  defaultInitValue, defineConstantOperator, defineConstantValue, difference, differenceWith, domain,
-  elementAt, elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam,
-  equals, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual, greaterThan, head, inDomain,
-  inInterval, intersection, lazy, len, lessOrEqual, lessThan, memberOf, mergeFunctions, multiply,
-  negate, newMPCalContext, notEquals, notMemberOf, recordShape, selectSeq, setFilter, setOnDemand,
-  site, subSeq, subsetOf, subtract, tail, toStringOf, unchecked, union,
+  BLOCKED, DONE, Frame, add, applyFunction, asBoolean, bagDifference, bagSum, cardinality, choose,
+  concat, countWhere, defaultInitValue, defineConstantOperator, defineConstantValue, difference,
+  differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple, ensureArchetypeRefParam,
+  ensureArchetypeValueParam, equals, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual,
+  greaterThan, head, inDomain, inInterval, intersection, lazy, len, lessOrEqual, lessThan, memberOf,
+  mergeFunctions, multiply, negate, newMPCalContext, notEquals, notMemberOf, recordShape, selectSeq,
+  setFilter, setOnDemand, setToBag, site, subSeq, subsetOf, subtract, tail, toStringOf, unchecked,
+  union,
 } from 'mpcal-ts/runtime';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -25,21 +26,21 @@ export const mpcalModule: MPCalModule = {
   constantNames: [
     'NumServers',
     'NumClients',
+    'NumGuests',
+    'AddedServers',
     'MaxAppendEntries',
     'MaxApply',
     'MaxSessions',
-    'AddedServers',
     'SendPulses',
     'Thrifty',
+    'ExploreFail',
     'Debug',
     'LeaderTimeoutReset',
     'LogConcat',
     'LogPop',
     'LogDrop',
     'LogReset',
-    'ExploreFail',
     'PerfectDetector',
-    'NumGuests',
     'NumRequests',
     'RequestTypes',
     'RequestKeys',
@@ -53,8 +54,8 @@ export const mpcalModule: MPCalModule = {
   constantOperatorNames: ['Fitting', 'SnapshotPart', 'Listing', 'WithoutKey'],
   optionalConstantNames: [
     'NumClients',
-    'PerfectDetector',
     'NumGuests',
+    'PerfectDetector',
     'NumRequests',
     'RequestTypes',
     'RequestKeys',
@@ -65,89 +66,48 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 28,
+  memoSize: 33,
 };
 
-const literal$1 = recordMaker(['index', 'term', 'entries'])([0, 0, emptyTuple]);
-const shape$1 = recordShape(['client', 'cmd', 'term']);
-const record$1 = (term: Value, client: Value, cmd: Value): Value => makeRecord(shape$1, [client, cmd, term]);
-const shape$2 = recordShape(['entries', 'index', 'term']);
-const record$2 = (index: Value, term: Value, entries: Value): Value => makeRecord(
-  shape$2,
-  [entries, index, term]
-);
-const literal$2 = makeSet([0]);
-const shape$3 = recordShape(['index', 'name']);
-const record$3 = (name: Value, index: Value): Value => makeRecord(shape$3, [index, name]);
-const shape$4 = recordShape(['cluster', 'incarnations', 'index', 'leaving', 'servers', 'voters']);
-const record$4 = (
-  index: Value,
-  cluster: Value,
-  servers: Value,
-  incarnations: Value,
-  voters: Value,
-  leaving: Value
-): Value => makeRecord(shape$4, [cluster, incarnations, index, leaving, servers, voters]);
-const literal$3 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
-const shape$5 = recordShape(['idx', 'nonce', 'ok', 'session']);
-const record$5 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
-  shape$5,
-  [idx, nonce, ok, session]
-);
-const shape$6 = recordShape(['data', 'opened', 'sessions']);
-const record$6 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
-  shape$6,
-  [data, opened, sessions]
-);
-const shape$7 = recordShape(['index', 'members', 'sm', 'start', 'term']);
-const record$7 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$7,
-  [index, members_2, sm, start, term]
-);
-const literal$4 = recordMaker(['index', 'term'])([0, 0]);
-const shape$8 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
-const record$8 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
-  shape$8,
-  [from_, isLast, part, snapshot, to]
-);
-const shape$9 = recordShape(['idx', 'key', 'session', 'type', 'value']);
-const record$9 = (session: Value, idx: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$9,
+const shape$1 = recordShape(['idx', 'key', 'session', 'type', 'value']);
+const record$1 = (session: Value, idx: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$1,
   [idx, key, session, type_, value]
 );
-const shape$10 = recordShape(['unused']);
-const record$10 = (unused: Value): Value => makeRecord(shape$10, [unused]);
-const shape$11 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
-const record$11 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
-  shape$11,
-  [data, index, part, sessions, term]
+const shape$2 = recordShape(['client', 'cmd', 'term']);
+const record$2 = (term: Value, client: Value, cmd: Value): Value => makeRecord(shape$2, [client, cmd, term]);
+const literal$1 = recordMaker(['index', 'term', 'entries'])([0, 0, emptyTuple]);
+const shape$3 = recordShape(['entries', 'index', 'term']);
+const record$3 = (index: Value, term: Value, entries: Value): Value => makeRecord(
+  shape$3,
+  [entries, index, term]
 );
-const shape$12 = recordShape(['mcluster', 'mlearner']);
-const record$12 = (mcluster: Value, mlearner: Value): Value => makeRecord(shape$12, [mcluster, mlearner]);
-const shape$13 = recordShape(['mdest', 'mlastLogIndex', 'mlastLogTerm', 'msource', 'mterm', 'mtype']);
-const record$13 = (
+const shape$4 = recordShape(['mcluster', 'mlearner']);
+const record$4 = (mcluster: Value, mlearner: Value): Value => makeRecord(shape$4, [mcluster, mlearner]);
+const shape$5 = recordShape(['mdest', 'mlastLogIndex', 'mlastLogTerm', 'msource', 'mterm', 'mtype']);
+const record$5 = (
   mtype: Value,
   mterm: Value,
   mlastLogTerm: Value,
   mlastLogIndex: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$13, [mdest, mlastLogIndex, mlastLogTerm, msource, mterm, mtype]);
-const shape$14 = recordShape(['mdest', 'msource', 'mterm', 'mtype', 'mvoteGranted']);
-const record$14 = (mtype: Value, mterm: Value, mvoteGranted: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$14,
+): Value => makeRecord(shape$5, [mdest, mlastLogIndex, mlastLogTerm, msource, mterm, mtype]);
+const shape$6 = recordShape(['mdest', 'msource', 'mterm', 'mtype', 'mvoteGranted']);
+const record$6 = (mtype: Value, mterm: Value, mvoteGranted: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$6,
   [mdest, msource, mterm, mtype, mvoteGranted]
 );
-const shape$15 = recordShape(['masked', 'mdest', 'msource', 'mterm', 'mtype', 'mvoteGranted']);
-const record$15 = (
+const shape$7 = recordShape(['masked', 'mdest', 'msource', 'mterm', 'mtype', 'mvoteGranted']);
+const record$7 = (
   mtype: Value,
   mterm: Value,
   masked: Value,
   mvoteGranted: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$15, [masked, mdest, msource, mterm, mtype, mvoteGranted]);
-const shape$16 = recordShape([
+): Value => makeRecord(shape$7, [masked, mdest, msource, mterm, mtype, mvoteGranted]);
+const shape$8 = recordShape([
   'mcommitIndex',
   'mdest',
   'mentries',
@@ -157,7 +117,7 @@ const shape$16 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$16 = (
+const record$8 = (
   mtype: Value,
   mterm: Value,
   mprevLogIndex: Value,
@@ -167,10 +127,10 @@ const record$16 = (
   msource: Value,
   mdest: Value
 ): Value => makeRecord(
-  shape$16,
+  shape$8,
   [mcommitIndex, mdest, mentries, mprevLogIndex, mprevLogTerm, msource, mterm, mtype]
 );
-const shape$17 = recordShape([
+const shape$9 = recordShape([
   'mdest',
   'mmatchIndex',
   'mprevLogIndex',
@@ -179,7 +139,7 @@ const shape$17 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$17 = (
+const record$9 = (
   mtype: Value,
   mterm: Value,
   msuccess: Value,
@@ -187,8 +147,8 @@ const record$17 = (
   mprevLogIndex: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$17, [mdest, mmatchIndex, mprevLogIndex, msource, msuccess, mterm, mtype]);
-const shape$18 = recordShape([
+): Value => makeRecord(shape$9, [mdest, mmatchIndex, mprevLogIndex, msource, msuccess, mterm, mtype]);
+const shape$10 = recordShape([
   'mcontent',
   'mdest',
   'mindex',
@@ -200,7 +160,7 @@ const shape$18 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$18 = (
+const record$10 = (
   mtype: Value,
   mterm: Value,
   mindex: Value,
@@ -212,11 +172,11 @@ const record$18 = (
   msource: Value,
   mdest: Value
 ): Value => makeRecord(
-  shape$18,
+  shape$10,
   [mcontent, mdest, mindex, mindexTerm, mmembers, mopened, mpart, msource, mterm, mtype]
 );
-const shape$19 = recordShape(['masked', 'mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
-const record$19 = (
+const shape$11 = recordShape(['masked', 'mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
+const record$11 = (
   mtype: Value,
   mterm: Value,
   mindex: Value,
@@ -224,54 +184,103 @@ const record$19 = (
   masked: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$19, [masked, mdest, mindex, mpart, msource, mterm, mtype]);
-const shape$20 = recordShape(['mdest', 'msource', 'mterm', 'mtype']);
-const record$20 = (mtype: Value, mterm: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$20,
+): Value => makeRecord(shape$11, [masked, mdest, mindex, mpart, msource, mterm, mtype]);
+const shape$12 = recordShape(['mdest', 'msource', 'mterm', 'mtype']);
+const record$12 = (mtype: Value, mterm: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$12,
   [mdest, msource, mterm, mtype]
 );
-const shape$21 = recordShape(['mdest', 'mincarnation', 'misEmpty', 'msource', 'mterm', 'mtype']);
-const record$21 = (
+const shape$13 = recordShape(['mdest', 'mincarnation', 'misEmpty', 'msource', 'mterm', 'mtype']);
+const record$13 = (
   mtype: Value,
   mterm: Value,
   mincarnation: Value,
   misEmpty: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$21, [mdest, mincarnation, misEmpty, msource, mterm, mtype]);
-const shape$22 = recordShape(['mdest', 'mround', 'msource', 'mterm', 'mtype']);
-const record$22 = (mtype: Value, mterm: Value, mround: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$22,
+): Value => makeRecord(shape$13, [mdest, mincarnation, misEmpty, msource, mterm, mtype]);
+const shape$14 = recordShape(['mdest', 'mround', 'msource', 'mterm', 'mtype']);
+const record$14 = (mtype: Value, mterm: Value, mround: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$14,
   [mdest, mround, msource, mterm, mtype]
 );
-const shape$23 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
-const record$23 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+const shape$15 = recordShape(['cmd', 'entries']);
+const record$15 = (cmd: Value, entries: Value): Value => makeRecord(shape$15, [cmd, entries]);
+const literal$2 = makeSet([0]);
+const shape$16 = recordShape(['index', 'name']);
+const record$16 = (name: Value, index: Value): Value => makeRecord(shape$16, [index, name]);
+const shape$17 = recordShape(['cluster', 'incarnations', 'index', 'leaving', 'servers', 'voters']);
+const record$17 = (
+  index: Value,
+  cluster: Value,
+  servers: Value,
+  incarnations: Value,
+  voters: Value,
+  leaving: Value
+): Value => makeRecord(shape$17, [cluster, incarnations, index, leaving, servers, voters]);
+const literal$3 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
+const shape$18 = recordShape(['idx', 'nonce', 'ok', 'session']);
+const record$18 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
+  shape$18,
+  [idx, nonce, ok, session]
+);
+const shape$19 = recordShape(['unused']);
+const record$19 = (unused: Value): Value => makeRecord(shape$19, [unused]);
+const shape$20 = recordShape(['data', 'opened', 'sessions']);
+const record$20 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
+  shape$20,
+  [data, opened, sessions]
+);
+const shape$21 = recordShape(['index', 'members', 'sm', 'start', 'term']);
+const record$21 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$21,
+  [index, members_2, sm, start, term]
+);
+const shape$22 = recordShape(['index', 'term']);
+const record$22 = (index: Value, term: Value): Value => makeRecord(shape$22, [index, term]);
+const literal$4 = recordMaker(['index', 'term'])([0, 0]);
+const shape$23 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
+const record$23 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
   shape$23,
+  [from_, isLast, part, snapshot, to]
+);
+const shape$24 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
+const record$24 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
+  shape$24,
+  [data, index, part, sessions, term]
+);
+const shape$25 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
+const record$25 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$25,
   [mcmd, mdest, msource, mtype]
 );
-const shape$24 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
-const record$24 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$24,
+const shape$26 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
+const record$26 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$26,
   [mcluster, mcmd, mdest, msource, mtype]
 );
-const shape$25 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
-const record$25 = (
+const shape$27 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
+const record$27 = (
   mtype: Value,
   msuccess: Value,
   mresponse: Value,
   mleaderHint: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$25, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
-const shape$26 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
-const record$26 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$26,
+): Value => makeRecord(shape$27, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
+const shape$28 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
+const record$28 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
+  shape$28,
   [idx, key, ok, session, value]
 );
-const shape$27 = recordShape(['found']);
-const record$27 = (found: Value): Value => makeRecord(shape$27, [found]);
-const shape$28 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
-const record$28 = (
+const shape$29 = recordShape(['found']);
+const record$29 = (found: Value): Value => makeRecord(shape$29, [found]);
+const shape$30 = recordShape(['opened']);
+const record$30 = (opened: Value): Value => makeRecord(shape$30, [opened]);
+const shape$31 = recordShape(['mservers']);
+const record$31 = (mservers: Value): Value => makeRecord(shape$31, [mservers]);
+const shape$32 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
+const record$32 = (
   client: Value,
   session: Value,
   idx: Value,
@@ -279,73 +288,74 @@ const record$28 = (
   key: Value,
   ok: Value,
   value: Value
-): Value => makeRecord(shape$28, [client, idx, key, ok, session, type_, value]);
-const shape$29 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
-const record$29 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
-  shape$29,
+): Value => makeRecord(shape$32, [client, idx, key, ok, session, type_, value]);
+const shape$33 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
+const record$33 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
+  shape$33,
   [client, failure_2, idx, isInDoubt]
 );
-const shape$30 = recordShape(['mservers']);
-const record$30 = (mservers: Value): Value => makeRecord(shape$30, [mservers]);
-const shape$31 = recordShape(['opened']);
-const record$31 = (opened: Value): Value => makeRecord(shape$31, [opened]);
 const literal$5 = makeSet([1]);
 const literal$6 = makeSet([2]);
-const shape$32 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$32 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$32,
-  [data, isLast, last, sessions]
+const shape$34 = recordShape(['dropped', 'entries']);
+const record$34 = (dropped: Value, entries: Value): Value => makeRecord(shape$34, [dropped, entries]);
+const shape$35 = recordShape(['new', 'old']);
+const record$35 = (old: Value, new_: Value): Value => makeRecord(shape$35, [new_, old]);
+const shape$36 = recordShape(['cluster', 'isMember', 'isOld']);
+const record$36 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
+  shape$36,
+  [cluster, isMember_2, isOld]
 );
-const literal$7 = makeTuple('data');
-const literal$8 = makeTuple('sessions');
-const shape$33 = recordShape(['server', 'value']);
-const record$33 = (value: Value, server: Value): Value => makeRecord(shape$33, [server, value]);
-const shape$34 = recordShape(['from', 'limit']);
-const record$34 = (from_: Value, limit: Value): Value => makeRecord(shape$34, [from_, limit]);
-const literal$9 = recordMaker(['expected'])([emptyTuple]);
-const shape$35 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
-const record$35 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$35,
+const shape$37 = recordShape(['server', 'value']);
+const record$37 = (value: Value, server: Value): Value => makeRecord(shape$37, [server, value]);
+const shape$38 = recordShape(['from', 'limit']);
+const record$38 = (from_: Value, limit: Value): Value => makeRecord(shape$38, [from_, limit]);
+const literal$7 = recordMaker(['expected'])([emptyTuple]);
+const shape$39 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$39 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$39,
   [key, nonce, session, type_, value]
 );
-const shape$36 = recordShape(['members']);
-const record$36 = (members_2: Value): Value => makeRecord(shape$36, [members_2]);
-const shape$37 = recordShape(['cmd', 'entries']);
-const record$37 = (cmd: Value, entries: Value): Value => makeRecord(shape$37, [cmd, entries]);
-const shape$38 = recordShape(['name', 'since']);
-const record$38 = (name: Value, since: Value): Value => makeRecord(shape$38, [name, since]);
-const shape$39 = recordShape(['cmd', 'cnt']);
-const record$39 = (cmd: Value, cnt: Value): Value => makeRecord(shape$39, [cmd, cnt]);
-const shape$40 = recordShape(['index', 'term']);
-const record$40 = (index: Value, term: Value): Value => makeRecord(shape$40, [index, term]);
-const shape$41 = recordShape(['cmd', 'dropped']);
-const record$41 = (cmd: Value, dropped: Value): Value => makeRecord(shape$41, [cmd, dropped]);
-const literal$10 = recordMaker(['entries'])([emptyTuple]);
-const shape$42 = recordShape(['members', 'sm', 'start']);
-const record$42 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$42,
-  [members_2, sm, start]
+const shape$40 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$40 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$40,
+  [data, isLast, last, sessions]
 );
+const literal$8 = makeTuple('data');
+const literal$9 = makeTuple('sessions');
+const shape$41 = recordShape(['members']);
+const record$41 = (members_2: Value): Value => makeRecord(shape$41, [members_2]);
+const shape$42 = recordShape(['cmd', 'cnt']);
+const record$42 = (cmd: Value, cnt: Value): Value => makeRecord(shape$42, [cmd, cnt]);
 const shape$43 = recordShape(['refusal']);
 const record$43 = (refusal_2: Value): Value => makeRecord(shape$43, [refusal_2]);
+const shape$44 = recordShape(['cmd', 'dropped']);
+const record$44 = (cmd: Value, dropped: Value): Value => makeRecord(shape$44, [cmd, dropped]);
+const literal$10 = recordMaker(['entries'])([emptyTuple]);
+const shape$45 = recordShape(['members', 'sm', 'start']);
+const record$45 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$45,
+  [members_2, sm, start]
+);
+const shape$46 = recordShape(['name', 'since']);
+const record$46 = (name: Value, since: Value): Value => makeRecord(shape$46, [name, since]);
 
-const label$AServer_serverLoop = 0;
-const label$AServer_askLoop = 1;
-const label$AServer_answerLoop = 2;
-const label$AServerRequestVote_serverRequestVoteLoop = 3;
-const label$AServerRequestVote_requestVoteLoop = 4;
-const label$AServerAppendEntries_serverAppendEntriesLoop = 5;
-const label$AServerAppendEntries_appendEntriesLoop = 6;
-const label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop = 7;
-const label$AServerAdvanceCommitIndex_applyLoop = 8;
-const label$AServerBecomeLeader_serverBecomeLeaderLoop = 9;
-const label$AServerReconfigure_serverReconfigureLoop = 10;
-const label$AServerJoin_serverJoinLoop = 11;
-const label$AServerTakeSnapshot_serverTakeSnapshotLoop = 12;
-const label$AServerCrasher_detectCrash = 14;
-const label$AClient_clientLoop = 15;
-const label$AClient_sendRequest = 16;
-const label$AClient_receiveResponse = 17;
+const label$AServerRequestVote_serverRequestVoteLoop = 0;
+const label$AServerRequestVote_requestVoteLoop = 1;
+const label$AServerBecomeLeader_serverBecomeLeaderLoop = 2;
+const label$AServerAppendEntries_serverAppendEntriesLoop = 3;
+const label$AServerAppendEntries_appendEntriesLoop = 4;
+const label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop = 5;
+const label$AServerAdvanceCommitIndex_applyLoop = 6;
+const label$AClient_clientLoop = 7;
+const label$AClient_sendRequest = 8;
+const label$AClient_receiveResponse = 9;
+const label$AServerTakeSnapshot_serverTakeSnapshotLoop = 10;
+const label$AServerReconfigure_serverReconfigureLoop = 11;
+const label$AServerJoin_serverJoinLoop = 12;
+const label$AServer_serverLoop = 13;
+const label$AServer_askLoop = 14;
+const label$AServer_answerLoop = 15;
+const label$AServerCrasher_detectCrash = 17;
 
 /** The constant NumServers. */
 function numServers(iface: ArchetypeInterface): Value {
@@ -357,74 +367,74 @@ function numClients(iface: ArchetypeInterface): Value {
   return iface.constants[1] ?? fail('no-value', 'the constant NumClients has no value');
 }
 
-/** The constant MaxAppendEntries. */
-function maxAppendEntries(iface: ArchetypeInterface): Value {
-  return iface.constants[2] as Value;
-}
-
-/** The constant MaxApply. */
-function maxApply(iface: ArchetypeInterface): Value {
-  return iface.constants[3] as Value;
-}
-
-/** The constant MaxSessions. */
-function maxSessions(iface: ArchetypeInterface): Value {
-  return iface.constants[4] as Value;
+/** The constant NumGuests. */
+function numGuests(iface: ArchetypeInterface): Value {
+  return iface.constants[2] ?? fail('no-value', 'the constant NumGuests has no value');
 }
 
 /** The constant AddedServers. */
 function addedServers(iface: ArchetypeInterface): Value {
+  return iface.constants[3] as Value;
+}
+
+/** The constant MaxAppendEntries. */
+function maxAppendEntries(iface: ArchetypeInterface): Value {
+  return iface.constants[4] as Value;
+}
+
+/** The constant MaxApply. */
+function maxApply(iface: ArchetypeInterface): Value {
   return iface.constants[5] as Value;
+}
+
+/** The constant MaxSessions. */
+function maxSessions(iface: ArchetypeInterface): Value {
+  return iface.constants[6] as Value;
 }
 
 /** The constant SendPulses. */
 function sendPulses(iface: ArchetypeInterface): Value {
-  return iface.constants[6] as Value;
+  return iface.constants[7] as Value;
 }
 
 /** The constant Thrifty. */
 function thrifty(iface: ArchetypeInterface): Value {
-  return iface.constants[7] as Value;
-}
-
-/** The constant Debug. */
-function debug(iface: ArchetypeInterface): Value {
   return iface.constants[8] as Value;
-}
-
-/** The constant LeaderTimeoutReset. */
-function leaderTimeoutReset(iface: ArchetypeInterface): Value {
-  return iface.constants[9] as Value;
-}
-
-/** The constant LogConcat. */
-function logConcat(iface: ArchetypeInterface): Value {
-  return iface.constants[10] as Value;
-}
-
-/** The constant LogPop. */
-function logPop(iface: ArchetypeInterface): Value {
-  return iface.constants[11] as Value;
-}
-
-/** The constant LogDrop. */
-function logDrop(iface: ArchetypeInterface): Value {
-  return iface.constants[12] as Value;
-}
-
-/** The constant LogReset. */
-function logReset(iface: ArchetypeInterface): Value {
-  return iface.constants[13] as Value;
 }
 
 /** The constant ExploreFail. */
 function exploreFail(iface: ArchetypeInterface): Value {
+  return iface.constants[9] as Value;
+}
+
+/** The constant Debug. */
+function debug(iface: ArchetypeInterface): Value {
+  return iface.constants[10] as Value;
+}
+
+/** The constant LeaderTimeoutReset. */
+function leaderTimeoutReset(iface: ArchetypeInterface): Value {
+  return iface.constants[11] as Value;
+}
+
+/** The constant LogConcat. */
+function logConcat(iface: ArchetypeInterface): Value {
+  return iface.constants[12] as Value;
+}
+
+/** The constant LogPop. */
+function logPop(iface: ArchetypeInterface): Value {
+  return iface.constants[13] as Value;
+}
+
+/** The constant LogDrop. */
+function logDrop(iface: ArchetypeInterface): Value {
   return iface.constants[14] as Value;
 }
 
-/** The constant NumGuests. */
-function numGuests(iface: ArchetypeInterface): Value {
-  return iface.constants[16] ?? fail('no-value', 'the constant NumGuests has no value');
+/** The constant LogReset. */
+function logReset(iface: ArchetypeInterface): Value {
+  return iface.constants[15] as Value;
 }
 
 /** The constant Fitting. */
@@ -447,581 +457,914 @@ function withoutKey(iface: ArchetypeInterface, ...args: Value[]): Value {
   return (iface.constantOperators[3] as (...args: Value[]) => Value)(...args);
 }
 
-/** Nil, raftkvs.tla:68 */
-export function nil(_iface: ArchetypeInterface): Value {
-  return 0;
-}
-
-/** ServerSet, raftkvs.tla:72 */
-export function serverSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[0] ??= interval(1, numServers(iface), $72_32));
-}
-
-/** ServerRequestVoteSet, raftkvs.tla:73 */
-export function serverRequestVoteSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[1] ??= interval(
-    add(multiply(1, numServers(iface), $73_33), 1, $73_33b),
-    multiply(2, numServers(iface), $73_55),
-    $73_32
-  ));
-}
-
-/** ServerAppendEntriesSet, raftkvs.tla:74 */
-export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[2] ??= interval(
-    add(multiply(2, numServers(iface), $74_33), 1, $74_33b),
-    multiply(3, numServers(iface), $74_55),
-    $74_32
-  ));
-}
-
-/** ServerAdvanceCommitIndexSet, raftkvs.tla:75 */
-export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[3] ??= interval(
-    add(multiply(3, numServers(iface), $75_33), 1, $75_33b),
-    multiply(4, numServers(iface), $75_55),
-    $75_32
-  ));
-}
-
-/** ServerBecomeLeaderSet, raftkvs.tla:76 */
-export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[4] ??= interval(
-    add(multiply(4, numServers(iface), $76_33), 1, $76_33b),
-    multiply(5, numServers(iface), $76_55),
-    $76_32
-  ));
-}
-
-/** ServerCrasherSet, raftkvs.tla:77 */
-export function serverCrasherSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $77_35)
-    ? interval(
-      add(multiply(5, numServers(iface), $77_53), 1, $77_53b),
-      multiply(6, numServers(iface), $77_75),
-      $77_52
-    )
-    : emptySet);
-}
-
-/** ClientSet, raftkvs.tla:78 */
-export function clientSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[6] ??= interval(
-    add(multiply(6, numServers(iface), $78_33), 1, $78_33b),
-    add(multiply(6, numServers(iface), $78_55), numClients(iface), $78_55b),
-    $78_32
-  ));
-}
-
-/** GuestSet, raftkvs.tla:79 */
-export function guestSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[7] ??= interval(
-    add(add(multiply(6, numServers(iface), $79_33), numClients(iface), $79_33b), 1, $79_33c),
-    add(add(multiply(6, numServers(iface), $79_68), numClients(iface), $79_68b), numGuests(iface), $79_68c),
-    $79_32
-  ));
-}
-
-/** ServerReconfigureSet, raftkvs.tla:80 */
-export function serverReconfigureSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[8] ??= interval(negate(numServers(iface), $80_33), -1, $80_32));
-}
-
-/** ServerTakeSnapshotSet, raftkvs.tla:81 */
-export function serverTakeSnapshotSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[9] ??= interval(
-    negate(multiply(2, numServers(iface), $81_34), $81_33),
-    subtract(negate(numServers(iface), $81_52), 1, $81_52b),
-    $81_32
-  ));
-}
-
-/** ServerJoinSet, raftkvs.tla:82 */
-export function serverJoinSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[10] ??= interval(
-    negate(multiply(3, numServers(iface), $82_34), $82_33),
-    subtract(negate(multiply(2, numServers(iface), $82_53), $82_52), 1, $82_52b),
-    $82_32
-  ));
-}
-
-/**
- * Founders, raftkvs.tla:85
- * The servers that found the cluster. Models may leave some to be added later.
- */
-export function founders(iface: ArchetypeInterface): Value {
-  return (iface.memo[11] ??= serverSet(iface));
-}
-
-/**
- * Contacts, raftkvs.tla:88
- * The servers whose addresses a process knows when it starts.
- */
-export function contacts(iface: ArchetypeInterface): Value {
-  return (iface.memo[12] ??= union(founders(iface), addedServers(iface), $88_13));
-}
-
-/**
- * MaxServerId, raftkvs.tla:91
- * Larger ids belong to clients.
- */
-export function maxServerId(iface: ArchetypeInterface): Value {
-  return (iface.memo[13] ??= multiply(6, numServers(iface), $91_16));
-}
-
-/**
- * NodeSet, raftkvs.tla:94
- * Who has a mailbox.
- */
-export function nodeSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[14] ??= union(
-    union(serverSet(iface), clientSet(iface), $94_12),
-    guestSet(iface),
-    $94_12b
-  ));
-}
-
-/** Follower, raftkvs.tla:98 */
+/** Follower, RaftBase.tla:5 */
 export function follower(_iface: ArchetypeInterface): Value {
   return 'follower';
 }
 
-/** Candidate, raftkvs.tla:99 */
+/** Candidate, RaftBase.tla:6 */
 export function candidate(_iface: ArchetypeInterface): Value {
   return 'candidate';
 }
 
-/** Leader, raftkvs.tla:100 */
+/** Leader, RaftBase.tla:7 */
 export function leader(_iface: ArchetypeInterface): Value {
   return 'leader';
 }
 
-/** RequestVoteRequest, raftkvs.tla:104 */
-export function requestVoteRequest(_iface: ArchetypeInterface): Value {
-  return 'rvq';
-}
-
-/** RequestVoteResponse, raftkvs.tla:105 */
-export function requestVoteResponse(_iface: ArchetypeInterface): Value {
-  return 'rvp';
-}
-
-/** AppendEntriesRequest, raftkvs.tla:106 */
-export function appendEntriesRequest(_iface: ArchetypeInterface): Value {
-  return 'apq';
-}
-
-/** AppendEntriesResponse, raftkvs.tla:107 */
-export function appendEntriesResponse(_iface: ArchetypeInterface): Value {
-  return 'app';
-}
-
-/** ClientPutRequest, raftkvs.tla:108 */
-export function clientPutRequest(_iface: ArchetypeInterface): Value {
-  return 'cpq';
-}
-
-/** ClientPutResponse, raftkvs.tla:109 */
-export function clientPutResponse(_iface: ArchetypeInterface): Value {
-  return 'cpp';
-}
-
-/** ClientGetRequest, raftkvs.tla:110 */
-export function clientGetRequest(_iface: ArchetypeInterface): Value {
-  return 'cgq';
-}
-
-/** ClientGetResponse, raftkvs.tla:111 */
-export function clientGetResponse(_iface: ArchetypeInterface): Value {
-  return 'cgp';
-}
-
-/** ReadIndexRequest, raftkvs.tla:112 */
-export function readIndexRequest(_iface: ArchetypeInterface): Value {
-  return 'riq';
-}
-
-/** ReadIndexResponse, raftkvs.tla:113 */
-export function readIndexResponse(_iface: ArchetypeInterface): Value {
-  return 'rip';
+/**
+ * Nil, RaftBase.tla:10
+ * No server, client or session.
+ */
+export function nil(_iface: ArchetypeInterface): Value {
+  return 0;
 }
 
 /**
- * ClientCommandRequest, raftkvs.tla:116
- * Servers of the first version do not know these, and are never sent them.
+ * NoValue, RaftBase.tla:13
+ * No key or value.
  */
-export function clientCommandRequest(_iface: ArchetypeInterface): Value {
-  return 'ccq';
-}
-
-/** ClientCommandResponse, raftkvs.tla:117 */
-export function clientCommandResponse(_iface: ArchetypeInterface): Value {
-  return 'ccp';
-}
-
-/** PreVoteRequest, raftkvs.tla:118 */
-export function preVoteRequest(_iface: ArchetypeInterface): Value {
-  return 'pvq';
-}
-
-/** PreVoteResponse, raftkvs.tla:119 */
-export function preVoteResponse(_iface: ArchetypeInterface): Value {
-  return 'pvp';
-}
-
-/** InstallSnapshotRequest, raftkvs.tla:120 */
-export function installSnapshotRequest(_iface: ArchetypeInterface): Value {
-  return 'isq';
-}
-
-/** InstallSnapshotResponse, raftkvs.tla:121 */
-export function installSnapshotResponse(_iface: ArchetypeInterface): Value {
-  return 'isp';
-}
-
-/** JoinRequest, raftkvs.tla:122 */
-export function joinRequest(_iface: ArchetypeInterface): Value {
-  return 'jnq';
-}
-
-/** JoinResponse, raftkvs.tla:123 */
-export function joinResponse(_iface: ArchetypeInterface): Value {
-  return 'jnp';
-}
-
-/** ClientRequests, raftkvs.tla:125 */
-export function clientRequests(iface: ArchetypeInterface): Value {
-  return (iface.memo[15] ??= makeSet(
-    [clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)],
-    $125_20
-  ));
-}
-
-/** LeaderRequests, raftkvs.tla:126 */
-export function leaderRequests(iface: ArchetypeInterface): Value {
-  return (iface.memo[16] ??= makeSet(
-    [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
-    $126_20
-  ));
-}
-
-/** LeaderResponses, raftkvs.tla:127 */
-export function leaderResponses(iface: ArchetypeInterface): Value {
-  return (iface.memo[17] ??= makeSet(
-    [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
-    $127_20
-  ));
-}
-
-/** Get, raftkvs.tla:131 */
-export function get_(_iface: ArchetypeInterface): Value {
-  return 'get';
-}
-
-/** Put, raftkvs.tla:132 */
-export function put(_iface: ArchetypeInterface): Value {
-  return 'put';
-}
-
-/** Delete, raftkvs.tla:134 */
-export function delete_(_iface: ArchetypeInterface): Value {
-  return 'delete';
-}
-
-/** CompareAndSet, raftkvs.tla:135 */
-export function compareAndSet(_iface: ArchetypeInterface): Value {
-  return 'cas';
-}
-
-/** List, raftkvs.tla:136 */
-export function list(_iface: ArchetypeInterface): Value {
-  return 'list';
-}
-
-/** OpenSession, raftkvs.tla:137 */
-export function openSession(_iface: ArchetypeInterface): Value {
-  return 'open';
-}
-
-/** ChangeServer, raftkvs.tla:138 */
-export function changeServer(_iface: ArchetypeInterface): Value {
-  return 'server';
-}
-
-/** Members, raftkvs.tla:139 */
-export function members(_iface: ArchetypeInterface): Value {
-  return 'members';
-}
-
-/** NoOperation, raftkvs.tla:140 */
-export function noOperation(_iface: ArchetypeInterface): Value {
-  return 'noop';
-}
-
-/** EndSessions, raftkvs.tla:141 */
-export function endSessions(_iface: ArchetypeInterface): Value {
-  return 'end';
-}
-
-/** IsRead, raftkvs.tla:143 */
-export function isRead(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $143_26), get_(iface), $143_26b) ||
-    equals(fieldOf(cmd, 'type', $143_44), list(iface), $143_44b);
-}
-
-/** IsOfFirstVersion, raftkvs.tla:144 */
-export function isOfFirstVersion(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $144_26), get_(iface), $144_26b) ||
-    equals(fieldOf(cmd, 'type', $144_44), put(iface), $144_44b);
-}
-
-/** Key1, raftkvs.tla:146 */
-export function key1(_iface: ArchetypeInterface): Value {
-  return 'key1';
-}
-
-/** Key2, raftkvs.tla:147 */
-export function key2(_iface: ArchetypeInterface): Value {
-  return 'key2';
-}
-
-/** KeySet, raftkvs.tla:148 */
-export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[18] ??= makeSet([key1(iface), key2(iface)], $148_11));
-}
-
-/** Value1, raftkvs.tla:149 */
-export function value1(_iface: ArchetypeInterface): Value {
-  return 'value1';
-}
-
-/** NoValue, raftkvs.tla:151 */
 export function noValue(_iface: ArchetypeInterface): Value {
   return '';
 }
 
-/** Lesser, raftkvs.tla:155 */
+/**
+ * Unknown, RaftBase.tla:16
+ * An unknown name of a cluster or a directory. As an address, it means the one in the configuration file.
+ */
+export function unknown_(_iface: ArchetypeInterface): Value {
+  return '';
+}
+
+/** Lesser, RaftBase.tla:18 */
 export function lesser(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return lessThan(a, b, $155_21) ? a : b;
+  return lessThan(a, b, $RaftBase_18_21) ? a : b;
 }
 
-/** Greater, raftkvs.tla:156 */
+/** Greater, RaftBase.tla:19 */
 export function greater(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return greaterThan(a, b, $156_21) ? a : b;
+  return greaterThan(a, b, $RaftBase_19_21) ? a : b;
 }
 
-/** MinAcc, raftkvs.tla:159 */
+/** MinAcc, RaftBase.tla:22 */
 export function minAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $160_8)) {
+    if (equals(s, emptySet, $RaftBase_22_21)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $161_20);
-    next_s = differenceWith(s, e2, $161_52);
+    const e2 = choose(s, () => true, $RaftBase_22_51);
+    next_s = differenceWith(s, e2, $RaftBase_22_83);
     next_e1 = lesser(iface, e1, e2);
     continue;
   }
 }
 
-/** MaxAcc, raftkvs.tla:164 */
+/** MaxAcc, RaftBase.tla:25 */
 export function maxAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $165_8)) {
+    if (equals(s, emptySet, $RaftBase_25_21)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $166_20);
-    next_s = differenceWith(s, e2, $166_52);
+    const e2 = choose(s, () => true, $RaftBase_25_51);
+    next_s = differenceWith(s, e2, $RaftBase_25_83);
     next_e1 = greater(iface, e1, e2);
     continue;
   }
 }
 
 /**
- * Min, raftkvs.tla:169
- * Of a set that is not empty.
+ * Min, RaftBase.tla:28
+ * The least element of a non-empty set.
  */
 export function min(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $169_20);
-  return minAcc(iface, differenceWith(s, e, $169_52), e);
+  const e = choose(s, () => true, $RaftBase_28_20);
+  return minAcc(iface, differenceWith(s, e, $RaftBase_28_52), e);
 }
 
-/** Max, raftkvs.tla:170 */
+/**
+ * Max, RaftBase.tla:31
+ * The greatest element of a non-empty set.
+ */
 export function max(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $170_20);
-  return maxAcc(iface, differenceWith(s, e, $170_52), e);
+  const e = choose(s, () => true, $RaftBase_31_20);
+  return maxAcc(iface, differenceWith(s, e, $RaftBase_31_52), e);
 }
 
-/** Without, raftkvs.tla:172 */
+/** Without, RaftBase.tla:33 */
 export function without(_iface: ArchetypeInterface, f: Value, key: Value): Value {
   return makeFunction(
-    differenceWith(domain(f, $172_27), key, $172_27b),
-    (k) => applyFunction(f, k, $172_48),
-    $172_20
+    differenceWith(domain(f, $RaftBase_33_27), key, $RaftBase_33_27b),
+    (k) => applyFunction(f, k, $RaftBase_33_48),
+    $RaftBase_33_20
   );
 }
 
 /**
- * Padded, raftkvs.tla:175
- * A sequence, made as long as n with a filler.
+ * Padded, RaftBase.tla:36
+ * Extends a sequence to length n.
  */
 export function padded(iface: ArchetypeInterface, s: Value, n: Value, filler: Value): Value {
   return makeFunction(
-    interval(1, greater(iface, n, len(s, $175_46)), $175_32),
-    (k) => lessOrEqual(k, len(s, $175_66), $175_61) ? applyFunction(s, k, $175_78) : filler,
-    $175_25
+    interval(1, greater(iface, n, len(s, $RaftBase_36_46)), $RaftBase_36_32),
+    (k) => lessOrEqual(k, len(s, $RaftBase_36_66), $RaftBase_36_61)
+      ? applyFunction(s, k, $RaftBase_36_78)
+      : filler,
+    $RaftBase_36_25
   );
+}
+
+/** Get, RaftLog.tla:7 */
+export function get_(_iface: ArchetypeInterface): Value {
+  return 'get';
+}
+
+/** Put, RaftLog.tla:8 */
+export function put(_iface: ArchetypeInterface): Value {
+  return 'put';
+}
+
+/** Delete, RaftLog.tla:9 */
+export function delete_(_iface: ArchetypeInterface): Value {
+  return 'delete';
+}
+
+/** CompareAndSet, RaftLog.tla:10 */
+export function compareAndSet(_iface: ArchetypeInterface): Value {
+  return 'cas';
+}
+
+/** List, RaftLog.tla:11 */
+export function list(_iface: ArchetypeInterface): Value {
+  return 'list';
+}
+
+/** OpenSession, RaftLog.tla:12 */
+export function openSession(_iface: ArchetypeInterface): Value {
+  return 'open';
+}
+
+/** ChangeServer, RaftLog.tla:13 */
+export function changeServer(_iface: ArchetypeInterface): Value {
+  return 'server';
+}
+
+/** Members, RaftLog.tla:17 */
+export function members(_iface: ArchetypeInterface): Value {
+  return 'members';
+}
+
+/** NoOperation, RaftLog.tla:18 */
+export function noOperation(_iface: ArchetypeInterface): Value {
+  return 'noop';
+}
+
+/** EndSessions, RaftLog.tla:19 */
+export function endSessions(_iface: ArchetypeInterface): Value {
+  return 'end';
+}
+
+/** IsRead, RaftLog.tla:21 */
+export function isRead(iface: ArchetypeInterface, cmd: Value): boolean {
+  return equals(fieldOf(cmd, 'type', $RaftLog_21_27), get_(iface), $RaftLog_21_27b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_21_45), list(iface), $RaftLog_21_45b);
+}
+
+/** IsVersion1Command, RaftLog.tla:22 */
+export function isVersion1Command(iface: ArchetypeInterface, cmd: Value): boolean {
+  return equals(fieldOf(cmd, 'type', $RaftLog_22_27), get_(iface), $RaftLog_22_27b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_22_45), put(iface), $RaftLog_22_45b);
+}
+
+/** Command, RaftLog.tla:24 */
+export function command(iface: ArchetypeInterface, type_: Value): Value {
+  return record$1(
+    /* session: */ 0,
+    /* idx: */ 0,
+    /* type: */ type_,
+    /* key: */ noValue(iface),
+    /* value: */ noValue(iface)
+  );
+}
+
+/** NoOpCommand, RaftLog.tla:26 */
+export function noOpCommand(iface: ArchetypeInterface): Value {
+  return (iface.memo[0] ??= command(iface, noOperation(iface)));
 }
 
 /**
- * IsQuorum, raftkvs.tla:178
- * A majority of the domain of s agrees: s[k] says whether k does.
+ * InternalEntry, RaftLog.tla:29
+ * An entry is [term, client, cmd]. An internal one has no client.
  */
-export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
-  return greaterThan(
-    multiply(
-      countWhere(domain(s, $178_35), (k) => applyFunction(s, k, $178_46), $178_28, $178_16),
-      2,
-      $178_16b
-    ),
-    cardinality(domain(s, $178_71), $178_59),
-    $178_16c
-  );
+export function internalEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
+  return record$2(/* term: */ term, /* client: */ nil(iface), /* cmd: */ cmd);
 }
 
-/** EmptyLog, raftkvs.tla:186 */
+/**
+ * EmptyLog, RaftLog.tla:32
+ * A log holds the entries after `index`. A snapshot covers the earlier ones, the last of which had the given `term`.
+ */
 export function emptyLog(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** LastIndex, raftkvs.tla:188 */
+/** LastIndex, RaftLog.tla:34 */
 export function lastIndex(_iface: ArchetypeInterface, xlog: Value): Value {
-  return add(fieldOf(xlog, 'index', $188_20), len(fieldOf(xlog, 'entries', $188_37), $188_33), $188_20b);
-}
-
-/** EntryAt, raftkvs.tla:190 */
-export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return applyFunction(
-    fieldOf(xlog, 'entries', $190_25),
-    subtract(index, fieldOf(xlog, 'index', $190_46), $190_38),
-    $190_25b
+  return add(
+    fieldOf(xlog, 'index', $RaftLog_34_20),
+    len(fieldOf(xlog, 'entries', $RaftLog_34_37), $RaftLog_34_33),
+    $RaftLog_34_20b
   );
 }
 
-/** TermAt, raftkvs.tla:192 */
+/** EntryAt, RaftLog.tla:36 */
+export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
+  return applyFunction(
+    fieldOf(xlog, 'entries', $RaftLog_36_25),
+    subtract(index, fieldOf(xlog, 'index', $RaftLog_36_46), $RaftLog_36_38),
+    $RaftLog_36_25b
+  );
+}
+
+/** TermAt, RaftLog.tla:38 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, fieldOf(xlog, 'index', $192_35), $192_27)
-    ? fieldOf(xlog, 'term', $192_51)
+  return equals(index, fieldOf(xlog, 'index', $RaftLog_38_35), $RaftLog_38_27)
+    ? fieldOf(xlog, 'term', $RaftLog_38_51)
     : fieldOf(
       applyFunction(
-        fieldOf(xlog, 'entries', $192_66),
-        subtract(index, fieldOf(xlog, 'index', $192_87), $192_79),
-        $192_66b
+        fieldOf(xlog, 'entries', $RaftLog_38_66),
+        subtract(index, fieldOf(xlog, 'index', $RaftLog_38_87), $RaftLog_38_79),
+        $RaftLog_38_66b
       ),
       'term',
-      $192_66c
+      $RaftLog_38_66c
     );
 }
 
-/** LastTerm, raftkvs.tla:194 */
+/** LastTerm, RaftLog.tla:40 */
 export function lastTerm(iface: ArchetypeInterface, xlog: Value): Value {
   return termAt(iface, xlog, lastIndex(iface, xlog));
 }
 
 /**
- * EntriesFrom, raftkvs.tla:197
- * The entries of a log from one index to another.
+ * EntriesFrom, RaftLog.tla:43
+ * The entries from index `first` to index `last`, both included.
  */
 export function entriesFrom(_iface: ArchetypeInterface, xlog: Value, first: Value, last: Value): Value {
   return subSeq(
-    fieldOf(xlog, 'entries', $197_42),
-    subtract(first, fieldOf(xlog, 'index', $197_64), $197_56),
-    subtract(last, fieldOf(xlog, 'index', $197_83), $197_76),
-    $197_35
+    fieldOf(xlog, 'entries', $RaftLog_43_42),
+    subtract(first, fieldOf(xlog, 'index', $RaftLog_43_64), $RaftLog_43_56),
+    subtract(last, fieldOf(xlog, 'index', $RaftLog_43_83), $RaftLog_43_76),
+    $RaftLog_43_35
   );
 }
 
+/** AppendToLog, RaftLog.tla:45 */
+export function appendToLog(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
+  return except(xlog, 'entries', (old) => append(old, entry, $RaftLog_45_54), $RaftLog_45_29);
+}
+
 /**
- * LogWith, raftkvs.tla:200
- * The log up to an index, and then other entries.
+ * TruncateAndAppend, RaftLog.tla:48
+ * Keeps the log up to index `last`, and appends `entries`.
  */
-export function logWith(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
+export function truncateAndAppend(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
   return except(
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $201_50), $201_43), $201_30),
+      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $RaftLog_48_88), $RaftLog_48_81), $RaftLog_48_68),
       entries,
-      $201_30b
+      $RaftLog_48_68b
     ),
-    $201_5
+    $RaftLog_48_43
   );
 }
 
 /**
- * LogAnd, raftkvs.tla:204
- * The log with one more entry.
+ * Compact, RaftLog.tla:51
+ * Discards the entries up to an index.
  */
-export function logAnd(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry, $204_49), $204_24);
-}
-
-/**
- * OwnEntry, raftkvs.tla:207
- * An entry of the cluster's own.
- */
-export function ownEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
-  return record$1(/* term: */ term, /* client: */ nil(iface), /* cmd: */ cmd);
-}
-
-/**
- * LogBehind, raftkvs.tla:210
- * The log without what it has up to an index.
- */
-export function logBehind(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return record$2(
+export function compact(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
+  return record$3(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $211_83), lastIndex(iface, xlog))
+    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $RaftLog_52_81), lastIndex(iface, xlog))
   );
 }
 
 /**
- * EntriesAfter, raftkvs.tla:214
- * What a leader sends to a follower whose log it believes to agree up to prev.
+ * IsUpToDate, RaftLog.tla:55
+ * Section 5.4.1, the election restriction: the candidate's log is at least as up to date as the voter's.
  */
-export function entriesAfter(iface: ArchetypeInterface, xlog: Value, prev: Value): Value {
+export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $RaftLog_56_6), lastTerm(iface, xlog), $RaftLog_56_6b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $RaftLog_57_6), lastTerm(iface, xlog), $RaftLog_57_6b) &&
+      greaterOrEqual(
+        fieldOf(request, 'mlastLogIndex', $RaftLog_57_47),
+        lastIndex(iface, xlog),
+        $RaftLog_57_47b
+      ));
+}
+
+/**
+ * HasEntry, RaftLog.tla:61
+ * Section 5.3, the consistency check: the log has the leader's entry with this index and term. A compacted entry is
+ * committed, so it is the same in every log.
+ */
+export function hasEntry(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_61_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_61_69), $RaftLog_61_61) ||
+      equals(termAt(iface, xlog, index), term, $RaftLog_61_83));
+}
+
+/**
+ * CommonIndices, RaftLog.tla:64
+ * The indices up to `last` that neither log has compacted.
+ */
+export function commonIndices(iface: ArchetypeInterface, a: Value, b: Value, last: Value): Value {
+  return interval(
+    add(
+      greater(iface, fieldOf(a, 'index', $RaftLog_64_39), fieldOf(b, 'index', $RaftLog_64_48)),
+      1,
+      $RaftLog_64_31
+    ),
+    last,
+    $RaftLog_64_30
+  );
+}
+
+/**
+ * SameUpTo, RaftLog.tla:67
+ * Two logs have the same entries up to index `last`, apart from compacted ones. SnapshotsOK checks those.
+ */
+export function sameUpTo(iface: ArchetypeInterface, a: Value, b: Value, last: Value): boolean {
+  return forAll(
+    commonIndices(iface, a, b, last),
+    (k) => equals(entryAt(iface, a, k), entryAt(iface, b, k), $RaftLog_67_62),
+    $RaftLog_67_25
+  );
+}
+
+/** RequestVoteRequest, RaftMessages.tla:5 */
+export function requestVoteRequest(_iface: ArchetypeInterface): Value {
+  return 'rvq';
+}
+
+/** RequestVoteResponse, RaftMessages.tla:6 */
+export function requestVoteResponse(_iface: ArchetypeInterface): Value {
+  return 'rvp';
+}
+
+/** AppendEntriesRequest, RaftMessages.tla:7 */
+export function appendEntriesRequest(_iface: ArchetypeInterface): Value {
+  return 'apq';
+}
+
+/** AppendEntriesResponse, RaftMessages.tla:8 */
+export function appendEntriesResponse(_iface: ArchetypeInterface): Value {
+  return 'app';
+}
+
+/** ClientPutRequest, RaftMessages.tla:9 */
+export function clientPutRequest(_iface: ArchetypeInterface): Value {
+  return 'cpq';
+}
+
+/** ClientPutResponse, RaftMessages.tla:10 */
+export function clientPutResponse(_iface: ArchetypeInterface): Value {
+  return 'cpp';
+}
+
+/** ClientGetRequest, RaftMessages.tla:11 */
+export function clientGetRequest(_iface: ArchetypeInterface): Value {
+  return 'cgq';
+}
+
+/** ClientGetResponse, RaftMessages.tla:12 */
+export function clientGetResponse(_iface: ArchetypeInterface): Value {
+  return 'cgp';
+}
+
+/** ReadIndexRequest, RaftMessages.tla:13 */
+export function readIndexRequest(_iface: ArchetypeInterface): Value {
+  return 'riq';
+}
+
+/** ReadIndexResponse, RaftMessages.tla:14 */
+export function readIndexResponse(_iface: ArchetypeInterface): Value {
+  return 'rip';
+}
+
+/** ClientCommandRequest, RaftMessages.tla:18 */
+export function clientCommandRequest(_iface: ArchetypeInterface): Value {
+  return 'ccq';
+}
+
+/** ClientCommandResponse, RaftMessages.tla:19 */
+export function clientCommandResponse(_iface: ArchetypeInterface): Value {
+  return 'ccp';
+}
+
+/** PreVoteRequest, RaftMessages.tla:20 */
+export function preVoteRequest(_iface: ArchetypeInterface): Value {
+  return 'pvq';
+}
+
+/** PreVoteResponse, RaftMessages.tla:21 */
+export function preVoteResponse(_iface: ArchetypeInterface): Value {
+  return 'pvp';
+}
+
+/** InstallSnapshotRequest, RaftMessages.tla:22 */
+export function installSnapshotRequest(_iface: ArchetypeInterface): Value {
+  return 'isq';
+}
+
+/** InstallSnapshotResponse, RaftMessages.tla:23 */
+export function installSnapshotResponse(_iface: ArchetypeInterface): Value {
+  return 'isp';
+}
+
+/** JoinRequest, RaftMessages.tla:24 */
+export function joinRequest(_iface: ArchetypeInterface): Value {
+  return 'jnq';
+}
+
+/** JoinResponse, RaftMessages.tla:25 */
+export function joinResponse(_iface: ArchetypeInterface): Value {
+  return 'jnp';
+}
+
+/** ClientRequests, RaftMessages.tla:27 */
+export function clientRequests(iface: ArchetypeInterface): Value {
+  return (iface.memo[1] ??= makeSet(
+    [clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)],
+    $RaftMessages_27_22
+  ));
+}
+
+/** LeaderRequests, RaftMessages.tla:28 */
+export function leaderRequests(iface: ArchetypeInterface): Value {
+  return (iface.memo[2] ??= makeSet(
+    [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
+    $RaftMessages_28_22
+  ));
+}
+
+/** FollowerResponses, RaftMessages.tla:29 */
+export function followerResponses(iface: ArchetypeInterface): Value {
+  return (iface.memo[3] ??= makeSet(
+    [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
+    $RaftMessages_29_22
+  ));
+}
+
+/**
+ * WithIdentity, RaftMessages.tla:32
+ * Adds the sender's cluster once that is known, and its incarnation while it is a learner.
+ */
+export function withIdentity(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
+  return equals(cluster, unknown_(iface), $RaftMessages_33_6) &&
+    equals(learner, unknown_(iface), $RaftMessages_33_27)
+    ? message
+    : mergeFunctions(message, record$4(/* mcluster: */ cluster, /* mlearner: */ learner), $RaftMessages_33_63);
+}
+
+/**
+ * LearnerOf, RaftMessages.tla:36
+ * The sender's incarnation if it is a learner, and Unknown otherwise.
+ */
+export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
+  return inDomain('mlearner', message, $RaftMessages_36_41, $RaftMessages_36_26)
+    ? fieldOf(message, 'mlearner', $RaftMessages_36_61)
+    : unknown_(iface);
+}
+
+/** ClusterOf, RaftMessages.tla:38 */
+export function clusterOf(iface: ArchetypeInterface, message: Value): Value {
+  return inDomain('mcluster', message, $RaftMessages_38_41, $RaftMessages_38_26)
+    ? fieldOf(message, 'mcluster', $RaftMessages_38_61)
+    : unknown_(iface);
+}
+
+/**
+ * IsForeign, RaftMessages.tla:41
+ * The message comes from another cluster.
+ */
+export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
+  return inDomain('mcluster', message, $RaftMessages_42_18, $RaftMessages_42_3) &&
+    notEquals(fieldOf(message, 'mcluster', $RaftMessages_42_36), cluster, $RaftMessages_42_36b) &&
+    notMemberOf(
+      unknown_(iface),
+      makeSet([fieldOf(message, 'mcluster', $RaftMessages_42_82), cluster], $RaftMessages_42_81),
+      $RaftMessages_42_66
+    );
+}
+
+/** RequestVote, RaftMessages.tla:44 */
+export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
+  return record$5(
+    /* mtype: */ requestVoteRequest(iface),
+    /* mterm: */ term,
+    /* mlastLogTerm: */ lastTerm(iface, xlog),
+    /* mlastLogIndex: */ lastIndex(iface, xlog),
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/** RequestVoteReply, RaftMessages.tla:48 */
+export function requestVoteReply(
+  iface: ArchetypeInterface,
+  term: Value,
+  granted: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$6(
+    /* mtype: */ requestVoteResponse(iface),
+    /* mterm: */ term,
+    /* mvoteGranted: */ granted,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * PreVote, RaftMessages.tla:52
+ * Asks whether the receiver would vote for the sender in the given term (thesis 9.6).
+ */
+export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
+  return record$5(
+    /* mtype: */ preVoteRequest(iface),
+    /* mterm: */ term,
+    /* mlastLogTerm: */ lastTerm(iface, xlog),
+    /* mlastLogIndex: */ lastIndex(iface, xlog),
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * PreVoteReply, RaftMessages.tla:57
+ * `asked` is the term of the request.
+ */
+export function preVoteReply(
+  iface: ArchetypeInterface,
+  term: Value,
+  asked: Value,
+  granted: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$7(
+    /* mtype: */ preVoteResponse(iface),
+    /* mterm: */ term,
+    /* masked: */ asked,
+    /* mvoteGranted: */ granted,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * AppendEntries, RaftMessages.tla:62
+ * `entries` follow index `prev` in the leader's log.
+ */
+export function appendEntries(
+  iface: ArchetypeInterface,
+  term: Value,
+  xlog: Value,
+  prev: Value,
+  entries: Value,
+  committed: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$8(
+    /* mtype: */ appendEntriesRequest(iface),
+    /* mterm: */ term,
+    /* mprevLogIndex: */ prev,
+    /* mprevLogTerm: */ termAt(iface, xlog, prev),
+    /* mentries: */ entries,
+    /* mcommitIndex: */ committed,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * AppendEntriesReply, RaftMessages.tla:67
+ * `match` is the last index that matches or, in a rejection, the last that may match. `prev` is the request's.
+ */
+export function appendEntriesReply(
+  iface: ArchetypeInterface,
+  term: Value,
+  success: Value,
+  match: Value,
+  prev: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$9(
+    /* mtype: */ appendEntriesResponse(iface),
+    /* mterm: */ term,
+    /* msuccess: */ success,
+    /* mmatchIndex: */ match,
+    /* mprevLogIndex: */ prev,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * InstallSnapshot, RaftMessages.tla:72
+ * `content` is <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
+ */
+export function installSnapshot(
+  iface: ArchetypeInterface,
+  term: Value,
+  snapshot: Value,
+  part: Value,
+  content: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$10(
+    /* mtype: */ installSnapshotRequest(iface),
+    /* mterm: */ term,
+    /* mindex: */ fieldOf(snapshot, 'index', $RaftMessages_74_15),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $RaftMessages_74_46),
+    /* mmembers: */ fieldOf(snapshot, 'members', $RaftMessages_74_74),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $RaftMessages_75_16), 'opened', $RaftMessages_75_16b),
+    /* mpart: */ part,
+    /* mcontent: */ content,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * InstallSnapshotReply, RaftMessages.tla:78
+ * The parts up to number `part` have arrived. The field masked is the part that the request asked about.
+ */
+export function installSnapshotReply(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
+  return record$11(
+    /* mtype: */ installSnapshotResponse(iface),
+    /* mterm: */ term,
+    /* mindex: */ fieldOf(request, 'mindex', $RaftMessages_79_66),
+    /* mpart: */ part,
+    /* masked: */ fieldOf(request, 'mpart', $RaftMessages_80_31),
+    /* msource: */ fieldOf(request, 'mdest', $RaftMessages_80_58),
+    /* mdest: */ fieldOf(request, 'msource', $RaftMessages_80_83)
+  );
+}
+
+/**
+ * Join, RaftMessages.tla:83
+ * A learner asks whether another server has data.
+ */
+export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
+  return record$12(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
+}
+
+/**
+ * JoinReply, RaftMessages.tla:86
+ * `incarnation` is that of the learner that asked. `isEmpty` says that the sender has no log either.
+ */
+export function joinReply(
+  iface: ArchetypeInterface,
+  term: Value,
+  incarnation: Value,
+  isEmpty: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$13(
+    /* mtype: */ joinResponse(iface),
+    /* mterm: */ term,
+    /* mincarnation: */ incarnation,
+    /* misEmpty: */ isEmpty,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * ReadIndex, RaftMessages.tla:91
+ * Asks whether the sender is still the leader (thesis 6.4). Round 0 is a pulse, which only shows that it is alive.
+ */
+export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, source: Value, dest: Value): Value {
+  return record$14(
+    /* mtype: */ readIndexRequest(iface),
+    /* mterm: */ term,
+    /* mround: */ round,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/** ReadIndexReply, RaftMessages.tla:94 */
+export function readIndexReply(
+  iface: ArchetypeInterface,
+  term: Value,
+  round: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return record$14(
+    /* mtype: */ readIndexResponse(iface),
+    /* mterm: */ term,
+    /* mround: */ round,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/** ServerSet, RaftConstants.tla:40 */
+export function serverSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[4] ??= interval(1, numServers(iface), $RaftConstants_40_32));
+}
+
+/** ServerRequestVoteSet, RaftConstants.tla:41 */
+export function serverRequestVoteSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[5] ??= interval(
+    add(multiply(1, numServers(iface), $RaftConstants_41_33), 1, $RaftConstants_41_33b),
+    multiply(2, numServers(iface), $RaftConstants_41_55),
+    $RaftConstants_41_32
+  ));
+}
+
+/** ServerAppendEntriesSet, RaftConstants.tla:42 */
+export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[6] ??= interval(
+    add(multiply(2, numServers(iface), $RaftConstants_42_33), 1, $RaftConstants_42_33b),
+    multiply(3, numServers(iface), $RaftConstants_42_55),
+    $RaftConstants_42_32
+  ));
+}
+
+/** ServerAdvanceCommitIndexSet, RaftConstants.tla:43 */
+export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[7] ??= interval(
+    add(multiply(3, numServers(iface), $RaftConstants_43_33), 1, $RaftConstants_43_33b),
+    multiply(4, numServers(iface), $RaftConstants_43_55),
+    $RaftConstants_43_32
+  ));
+}
+
+/** ServerBecomeLeaderSet, RaftConstants.tla:44 */
+export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[8] ??= interval(
+    add(multiply(4, numServers(iface), $RaftConstants_44_33), 1, $RaftConstants_44_33b),
+    multiply(5, numServers(iface), $RaftConstants_44_55),
+    $RaftConstants_44_32
+  ));
+}
+
+/** ServerCrasherSet, RaftConstants.tla:45 */
+export function serverCrasherSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[9] ??= asBoolean(exploreFail(iface), $RaftConstants_45_35)
+    ? interval(
+      add(multiply(5, numServers(iface), $RaftConstants_45_53), 1, $RaftConstants_45_53b),
+      multiply(6, numServers(iface), $RaftConstants_45_75),
+      $RaftConstants_45_52
+    )
+    : emptySet);
+}
+
+/** ClientSet, RaftConstants.tla:46 */
+export function clientSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[10] ??= interval(
+    add(multiply(6, numServers(iface), $RaftConstants_46_33), 1, $RaftConstants_46_33b),
+    add(multiply(6, numServers(iface), $RaftConstants_46_55), numClients(iface), $RaftConstants_46_55b),
+    $RaftConstants_46_32
+  ));
+}
+
+/** GuestSet, RaftConstants.tla:47 */
+export function guestSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[11] ??= interval(
+    add(
+      add(multiply(6, numServers(iface), $RaftConstants_47_33), numClients(iface), $RaftConstants_47_33b),
+      1,
+      $RaftConstants_47_33c
+    ),
+    add(
+      add(multiply(6, numServers(iface), $RaftConstants_47_68), numClients(iface), $RaftConstants_47_68b),
+      numGuests(iface),
+      $RaftConstants_47_68c
+    ),
+    $RaftConstants_47_32
+  ));
+}
+
+/** ServerReconfigureSet, RaftConstants.tla:48 */
+export function serverReconfigureSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[12] ??= interval(
+    negate(numServers(iface), $RaftConstants_48_33),
+    -1,
+    $RaftConstants_48_32
+  ));
+}
+
+/** ServerTakeSnapshotSet, RaftConstants.tla:49 */
+export function serverTakeSnapshotSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[13] ??= interval(
+    negate(multiply(2, numServers(iface), $RaftConstants_49_34), $RaftConstants_49_33),
+    subtract(negate(numServers(iface), $RaftConstants_49_52), 1, $RaftConstants_49_52b),
+    $RaftConstants_49_32
+  ));
+}
+
+/** ServerJoinSet, RaftConstants.tla:50 */
+export function serverJoinSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[14] ??= interval(
+    negate(multiply(3, numServers(iface), $RaftConstants_50_34), $RaftConstants_50_33),
+    subtract(
+      negate(multiply(2, numServers(iface), $RaftConstants_50_53), $RaftConstants_50_52),
+      1,
+      $RaftConstants_50_52b
+    ),
+    $RaftConstants_50_32
+  ));
+}
+
+/**
+ * Founders, RaftConstants.tla:53
+ * The servers that found the cluster. A model may override this, and add the others later.
+ */
+export function founders(iface: ArchetypeInterface): Value {
+  return (iface.memo[15] ??= serverSet(iface));
+}
+
+/**
+ * Contacts, RaftConstants.tla:56
+ * The servers whose addresses a process knows when it starts.
+ */
+export function contacts(iface: ArchetypeInterface): Value {
+  return (iface.memo[16] ??= union(founders(iface), addedServers(iface), $RaftConstants_56_13));
+}
+
+/**
+ * MaxServerId, RaftConstants.tla:59
+ * Larger ids belong to clients.
+ */
+export function maxServerId(iface: ArchetypeInterface): Value {
+  return (iface.memo[17] ??= multiply(6, numServers(iface), $RaftConstants_59_16));
+}
+
+/**
+ * NodeSet, RaftConstants.tla:62
+ * The processes that have a mailbox.
+ */
+export function nodeSet(iface: ArchetypeInterface): Value {
+  return (iface.memo[18] ??= union(
+    union(serverSet(iface), clientSet(iface), $RaftConstants_62_12),
+    guestSet(iface),
+    $RaftConstants_62_12b
+  ));
+}
+
+/**
+ * NextBatch, RaftReplication.tla:6
+ * The entries after index `prev` that go into one AppendEntries request.
+ */
+export function nextBatch(iface: ArchetypeInterface, xlog: Value, prev: Value): Value {
   const next = entriesFrom(
     iface,
     xlog,
-    add(prev, 1, $215_35),
-    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $215_69))
+    add(prev, 1, $RaftReplication_7_33),
+    lesser(iface, lastIndex(iface, xlog), add(prev, maxAppendEntries(iface), $RaftReplication_7_67))
   );
   const fit = fitting(iface, next);
-  return equals(fit, len(next, $217_17), $217_11) ? next : subSeq(next, 1, fit, $217_42);
+  return equals(fit, len(next, $RaftReplication_9_15), $RaftReplication_9_9)
+    ? next
+    : subSeq(next, 1, fit, $RaftReplication_9_40);
 }
 
 /**
- * Agrees, raftkvs.tla:221
- * Whether a log agrees with a leader's that has an entry of the given term at an index. What is not in the log any
- * more is committed, and so the same everywhere.
+ * PersistAfter, RaftReplication.tla:12
+ * The command that appends the entries after index `written` to the persistent log.
  */
-export function agrees(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $222_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $222_42), $222_34) ||
-      equals(termAt(iface, xlog, index), term, $222_56));
+export function persistAfter(iface: ArchetypeInterface, xlog: Value, written: Value): Value {
+  return record$15(
+    /* cmd: */ logConcat(iface),
+    /* entries: */ entriesFrom(iface, xlog, add(written, 1, $RaftReplication_12_82), lastIndex(iface, xlog))
+  );
 }
 
 /**
- * IsPending, raftkvs.tla:225
- * A request is in the log already, and the leader of the given term will answer it. Looking pays only for long values.
+ * IsPending, RaftReplication.tla:15
+ * The leader has logged this request in the given term, and has not committed it yet.
  */
 export function isPending(
   iface: ArchetypeInterface,
@@ -1031,88 +1374,143 @@ export function isPending(
   term: Value
 ): boolean {
   return exists(
-    interval(add(committed, 1, $226_15), lastIndex(iface, xlog), $226_14),
+    interval(add(committed, 1, $RaftReplication_16_13), lastIndex(iface, xlog), $RaftReplication_16_12),
     (k) => equals(
       entryAt(iface, xlog, k),
-      record$1(
+      record$2(
         /* term: */ term,
-        /* client: */ fieldOf(request, 'msource', $227_55),
-        /* cmd: */ fieldOf(request, 'mcmd', $227_80)
+        /* client: */ fieldOf(request, 'msource', $RaftReplication_17_51),
+        /* cmd: */ fieldOf(request, 'mcmd', $RaftReplication_17_76)
       ),
-      $227_9
+      $RaftReplication_17_5
     ),
-    $226_5
+    $RaftReplication_16_3
   );
 }
 
-/** LongValue, raftkvs.tla:229 */
+/**
+ * LongValue, RaftReplication.tla:20
+ * From this length of a value on, checking IsPending costs less than logging a retry.
+ */
 export function longValue(_iface: ArchetypeInterface): Value {
   return 10000;
 }
 
-/**
- * IsUpToDate, raftkvs.tla:232
- * Section 5.4.1: a voter's log must not be ahead of the candidate's.
- */
-export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
-  return greaterThan(fieldOf(request, 'mlastLogTerm', $233_8), lastTerm(iface, xlog), $233_8b) ||
-    (equals(fieldOf(request, 'mlastLogTerm', $234_8), lastTerm(iface, xlog), $234_8b) &&
-      greaterOrEqual(fieldOf(request, 'mlastLogIndex', $234_49), lastIndex(iface, xlog), $234_49b));
-}
-
-/** LastAgreed, raftkvs.tla:239 */
-export function lastAgreed(iface: ArchetypeInterface, xlog: Value, prev: Value, entries: Value, known: Value): Value {
+/** LastMatchingIndex, RaftReplication.tla:25 */
+export function lastMatchingIndex(
+  iface: ArchetypeInterface,
+  xlog: Value,
+  prev: Value,
+  entries: Value,
+  known: Value
+): Value {
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $240_16), $240_8)) {
-      return add(prev, known, $240_34);
+    if (equals(known, len(entries, $RaftReplication_26_14), $RaftReplication_26_6)) {
+      return add(prev, known, $RaftReplication_26_32);
     }
-    if (equals(add(prev, known, $241_13), lastIndex(iface, xlog), $241_13b)) {
-      return add(prev, known, $241_49);
+    if (equals(add(prev, known, $RaftReplication_27_11), lastIndex(iface, xlog), $RaftReplication_27_11b)) {
+      return add(prev, known, $RaftReplication_27_47);
     }
-    if (greaterOrEqual(add(prev, known, $242_13), fieldOf(xlog, 'index', $242_29), $242_13b) &&
+    if (greaterOrEqual(
+      add(prev, known, $RaftReplication_28_11),
+      fieldOf(xlog, 'index', $RaftReplication_28_27),
+      $RaftReplication_28_11b
+    ) &&
       notEquals(
-        fieldOf(entryAt(iface, xlog, add(add(prev, known, $242_57), 1, $242_57b)), 'term', $242_43),
-        fieldOf(applyFunction(entries, add(known, 1, $242_90), $242_82), 'term', $242_82b),
-        $242_43b
+        fieldOf(
+          entryAt(iface, xlog, add(add(prev, known, $RaftReplication_28_55), 1, $RaftReplication_28_55b)),
+          'term',
+          $RaftReplication_28_41
+        ),
+        fieldOf(
+          applyFunction(entries, add(known, 1, $RaftReplication_28_88), $RaftReplication_28_80),
+          'term',
+          $RaftReplication_28_80b
+        ),
+        $RaftReplication_28_41b
       )) {
-      return add(prev, known, $243_10);
+      return add(prev, known, $RaftReplication_29_8);
     }
-    next_known = add(known, 1, $244_42);
+    next_known = add(known, 1, $RaftReplication_30_47);
     continue;
   }
 }
 
-/** LastOfOtherTerm, raftkvs.tla:248 */
+/** LastOfOtherTerm, RaftReplication.tla:34 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $249_8)) {
+    if (lessOrEqual(index, low, $RaftReplication_35_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $250_13)) {
+    if (notEquals(termAt(iface, xlog, index), term, $RaftReplication_36_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $251_32);
+    next_index = subtract(index, 1, $RaftReplication_37_30);
     continue;
   }
 }
 
 /**
- * AgreementHint, raftkvs.tla:256
- * How far a log without the leader's entry at prev may agree with the leader's log: not in what
- * it does not have, and not in the term of the entry it has there instead (end of section 5.3).
- * What is committed, up to low, agrees.
+ * RejectHint, RaftReplication.tla:41
+ * The last index at which a log may match the leader's, after the consistency check failed at `prev`. It skips the
+ * whole conflicting term (end of section 5.3). The entries up to `low` are committed, so they match.
  */
-export function agreementHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $257_8)
+export function rejectHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
+  return greaterThan(prev, lastIndex(iface, xlog), $RaftReplication_42_6)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
-/** FindMaxAgreeIndexRec, raftkvs.tla:265 */
+/**
+ * IsQuorum, RaftReplication.tla:45
+ * s maps each server to a Boolean, and a majority are TRUE.
+ */
+export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
+  return greaterThan(
+    multiply(
+      countWhere(
+        domain(s, $RaftReplication_45_35),
+        (k) => applyFunction(s, k, $RaftReplication_45_46),
+        $RaftReplication_45_28,
+        $RaftReplication_45_16
+      ),
+      2,
+      $RaftReplication_45_16b
+    ),
+    cardinality(domain(s, $RaftReplication_45_71), $RaftReplication_45_59),
+    $RaftReplication_45_16c
+  );
+}
+
+/**
+ * VoterMatchIndex, RaftReplication.tla:48
+ * The matchIndex of each voter, as it counts for commits. A learner counts only for entries that all voters have.
+ */
+export function voterMatchIndex(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
+  return equals(
+    len(matched, $RaftReplication_49_6),
+    cardinality(voters, $RaftReplication_49_21),
+    $RaftReplication_49_6b
+  ) &&
+    equals(joining, emptyTuple, $RaftReplication_49_44)
+    ? matched
+    : makeFunction(
+      voters,
+      (k) => inDomain(k, joining, $RaftReplication_50_35, $RaftReplication_50_29)
+        ? min(
+          iface,
+          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_50_60), $RaftReplication_50_59)
+        )
+        : applyFunction(matched, k, $RaftReplication_50_93),
+      $RaftReplication_50_8
+    );
+}
+
+/** FindMaxAgreeIndexRec, RaftReplication.tla:54 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -1123,456 +1521,705 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $266_8)) {
+    if (equals(index, 0, $RaftReplication_55_6)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $267_29),
-        (k) => greaterOrEqual(applyFunction(matchIndex, k, $267_51), index, $267_51b),
-        $267_22
+        domain(matchIndex, $RaftReplication_56_27),
+        (k) => greaterOrEqual(
+          applyFunction(matchIndex, k, $RaftReplication_56_49),
+          index,
+          $RaftReplication_56_49b
+        ),
+        $RaftReplication_56_20
       )
     )) {
       return index;
     }
-    const ends = setMap(domain(matchIndex, $268_45), (k) => applyFunction(matchIndex, k, $268_23), $268_22);
+    const ends = setMap(
+      domain(matchIndex, $RaftReplication_57_43),
+      (k) => applyFunction(matchIndex, k, $RaftReplication_57_21),
+      $RaftReplication_57_20
+    );
     next_index = max(
       iface,
-      union(literal$2, setFilter(ends, (e) => lessThan(e, index, $269_86), $269_72), $269_63)
+      union(
+        literal$2,
+        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_58_84), $RaftReplication_58_70),
+        $RaftReplication_58_61
+      )
     );
     continue;
   }
 }
 
-/** FindMaxAgreeIndex, raftkvs.tla:271 */
+/**
+ * FindMaxAgreeIndex, RaftReplication.tla:62
+ * The largest index that leader i knows to be on the disks of a majority, or Nil. The leader's own disk counts like
+ * any other (thesis 10.2.1).
+ */
 export function findMaxAgreeIndex(iface: ArchetypeInterface, logLocal: Value, i: Value, matchIndex: Value): Value {
   return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, lastIndex(iface, logLocal));
 }
 
-/** Removed, raftkvs.tla:287 */
+/**
+ * Removed, RaftMembership.tla:6
+ * Stands for the address of a server that has left.
+ */
 export function removed(_iface: ArchetypeInterface): Value {
   return 'removed';
 }
 
-/** Unknown, raftkvs.tla:288 */
-export function unknown_(_iface: ArchetypeInterface): Value {
-  return '';
+/**
+ * NoIncarnation, RaftMembership.tla:9
+ * An incarnation has a name, and the index of the entry that accepted it.
+ */
+export function noIncarnation(iface: ArchetypeInterface): Value {
+  return (iface.memo[19] ??= record$16(/* name: */ unknown_(iface), /* index: */ 0));
 }
 
 /**
- * NoIncarnation, raftkvs.tla:291
- * An incarnation, and the index of the entry that accepted it.
+ * InitialMembers, RaftMembership.tla:12
+ * The configuration before the first one is logged.
  */
-export function noIncarnation(iface: ArchetypeInterface): Value {
-  return (iface.memo[19] ??= record$3(/* name: */ unknown_(iface), /* index: */ 0));
-}
-
-/** InitialMembers, raftkvs.tla:293 */
 export function initialMembers(iface: ArchetypeInterface): Value {
-  return (iface.memo[20] ??= record$4(
+  return (iface.memo[20] ??= record$17(
     /* index: */ 0,
     /* cluster: */ unknown_(iface),
-    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $296_23),
-    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $297_23),
+    /* servers: */ makeFunction(founders(iface), () => unknown_(iface), $RaftMembership_15_21),
+    /* incarnations: */ makeFunction(founders(iface), () => noIncarnation(iface), $RaftMembership_16_21),
     /* voters: */ founders(iface),
     /* leaving: */ emptySet
   ));
 }
 
-/** IsMembersEntry, raftkvs.tla:301 */
+/** IsMembersEntry, RaftMembership.tla:20 */
 export function isMembersEntry(iface: ArchetypeInterface, entry: Value): boolean {
-  return equals(fieldOf(fieldOf(entry, 'cmd', $301_26), 'type', $301_26b), members(iface), $301_26c) ||
-    equals(fieldOf(fieldOf(entry, 'cmd', $301_54), 'type', $301_54b), changeServer(iface), $301_54c);
+  return equals(
+    fieldOf(fieldOf(entry, 'cmd', $RaftMembership_20_26), 'type', $RaftMembership_20_26b),
+    members(iface),
+    $RaftMembership_20_26c
+  ) ||
+    equals(
+      fieldOf(fieldOf(entry, 'cmd', $RaftMembership_20_54), 'type', $RaftMembership_20_54b),
+      changeServer(iface),
+      $RaftMembership_20_54c
+    );
 }
 
-/** HasMembers, raftkvs.tla:303 */
+/** HasMembers, RaftMembership.tla:22 */
 export function hasMembers(iface: ArchetypeInterface, entries: Value): boolean {
   return exists(
-    interval(1, len(entries, $303_36), $303_33),
-    (k) => isMembersEntry(iface, applyFunction(entries, k, $303_66)),
-    $303_24
+    interval(1, len(entries, $RaftMembership_22_36), $RaftMembership_22_33),
+    (k) => isMembersEntry(iface, applyFunction(entries, k, $RaftMembership_22_66)),
+    $RaftMembership_22_24
   );
 }
 
 /**
- * LastMembers, raftkvs.tla:307
- * The last configuration in a log; `known` if there is none. A server uses it as soon as it has the entry,
- * committed or not.
+ * LastMembers, RaftMembership.tla:25
+ * The last configuration in a log, or `known` if it has none.
  */
 export function lastMembers(iface: ArchetypeInterface, xlog: Value, known: Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $308_28), (a) => isMembersEntry(iface, a), $308_18);
-  return equals(found, emptyTuple, $309_11)
+  const found = selectSeq(
+    fieldOf(xlog, 'entries', $RaftMembership_26_26),
+    (a) => isMembersEntry(iface, a),
+    $RaftMembership_26_16
+  );
+  return equals(found, emptyTuple, $RaftMembership_26_62)
     ? known
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $309_46), $309_40), 'cmd', $309_40b),
+      fieldOf(
+        applyFunction(found, len(found, $RaftMembership_26_97), $RaftMembership_26_91),
+        'cmd',
+        $RaftMembership_26_91b
+      ),
       'members',
-      $309_40c
+      $RaftMembership_26_91c
     );
 }
 
-/** IsMember, raftkvs.tla:311 */
+/** IsMember, RaftMembership.tla:28 */
 export function isMember(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $311_49), $311_42, $311_31) &&
+  return inDomain(
+    server,
+    fieldOf(members_2, 'servers', $RaftMembership_28_49),
+    $RaftMembership_28_42,
+    $RaftMembership_28_31
+  ) &&
     notEquals(
-      applyFunction(fieldOf(members_2, 'servers', $311_68), server, $311_68b),
+      applyFunction(fieldOf(members_2, 'servers', $RaftMembership_28_68), server, $RaftMembership_28_68b),
       removed(iface),
-      $311_68c
+      $RaftMembership_28_68c
     );
 }
 
-/** IsRemoved, raftkvs.tla:312 */
+/** IsRemoved, RaftMembership.tla:29 */
 export function isRemoved(iface: ArchetypeInterface, members_2: Value, server: Value): boolean {
-  return inDomain(server, fieldOf(members_2, 'servers', $312_49), $312_42, $312_31) &&
-    equals(applyFunction(fieldOf(members_2, 'servers', $312_68), server, $312_68b), removed(iface), $312_68c);
+  return inDomain(
+    server,
+    fieldOf(members_2, 'servers', $RaftMembership_29_49),
+    $RaftMembership_29_42,
+    $RaftMembership_29_31
+  ) &&
+    equals(
+      applyFunction(fieldOf(members_2, 'servers', $RaftMembership_29_68), server, $RaftMembership_29_68b),
+      removed(iface),
+      $RaftMembership_29_68c
+    );
 }
 
 /**
- * HasQuorum, raftkvs.tla:315
- * A majority of the voters is in a set.
+ * HasQuorum, RaftMembership.tla:32
+ * The set s contains a majority of the voters.
  */
 export function hasQuorum(_iface: ArchetypeInterface, members_2: Value, s: Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $315_45), (k) => memberOf(k, s, $315_62), $315_38, $315_26),
+      countWhere(
+        fieldOf(members_2, 'voters', $RaftMembership_32_45),
+        (k) => memberOf(k, s, $RaftMembership_32_62),
+        $RaftMembership_32_38,
+        $RaftMembership_32_26
+      ),
       2,
-      $315_26b
+      $RaftMembership_32_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $315_90), $315_78),
-    $315_26c
+    cardinality(fieldOf(members_2, 'voters', $RaftMembership_32_90), $RaftMembership_32_78),
+    $RaftMembership_32_26c
   );
 }
 
 /**
- * Everybody, raftkvs.tla:318
- * Every server that may hold data, as far as one with this configuration can tell.
+ * Electorate, RaftMembership.tla:35
+ * The servers that a candidate asks: all that may have data, as far as its configuration shows.
  */
-export function everybody(iface: ArchetypeInterface, members_2: Value): Value {
+export function electorate(iface: ArchetypeInterface, members_2: Value): Value {
   return union(
-    fieldOf(members_2, 'voters', $318_23),
-    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43),
-    $318_23b
+    fieldOf(members_2, 'voters', $RaftMembership_35_24),
+    setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $RaftMembership_35_44),
+    $RaftMembership_35_24b
   );
 }
 
 /**
- * Everybody, raftkvs.tla:318
+ * Electorate, RaftMembership.tla:35
  * Builds only the parts that are needed.
  */
-function everybody_2(iface: ArchetypeInterface, members_2: Value): Value {
+function electorate_2(iface: ArchetypeInterface, members_2: Value): Value {
   return union(
-    fieldOf(members_2, 'voters', $318_23),
+    fieldOf(members_2, 'voters', $RaftMembership_35_24),
     setOnDemand(
-      () => setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $318_43, true),
-      $318_43
+      () => setFilter(contacts(iface), (j) => !isRemoved(iface, members_2, j), $RaftMembership_35_44, true),
+      $RaftMembership_35_44
     ),
-    $318_23b,
+    $RaftMembership_35_24b,
     true
   );
 }
 
 /**
- * WinsElection, raftkvs.tla:321
- * Votes of learners count only in a unanimous election: its winner has the best log that is left anywhere.
+ * WinsElection, RaftMembership.tla:38
+ * Section 5.2: a majority wins. Learners count only in a unanimous election, whose winner has the best log left.
  */
 export function winsElection(iface: ArchetypeInterface, members_2: Value, granted: Value, learners: Value): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $322_24))) ||
-    subsetOf(everybody(iface, members_2), granted, $322_47);
+  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted, learners, $RaftMembership_39_22))) ||
+    subsetOf(electorate(iface, members_2), granted, $RaftMembership_39_45);
 }
 
 /**
- * MayFound, raftkvs.tla:326
- * Founders with new data directories may start a cluster without the silent servers, if they are a majority of all
- * contacts. A majority of the founders would not do: they may be a minority of a cluster that has grown.
+ * InitialLearnerVotes, RaftMembership.tla:43
+ * The votes that a candidate discounts from the start. A member that is not yet a voter may have the best log, so it
+ * may stand. It discounts all voters, and therefore needs a unanimous election.
+ */
+export function initialLearnerVotes(
+  _iface: ArchetypeInterface,
+  members_2: Value,
+  server: Value,
+  isLearner: Value
+): Value {
+  return notMemberOf(
+    server,
+    union(
+      fieldOf(members_2, 'voters', $RaftMembership_44_20),
+      setOnDemand(() => fieldOf(members_2, 'leaving', $RaftMembership_44_40), $RaftMembership_44_40),
+      $RaftMembership_44_20b,
+      true
+    ),
+    $RaftMembership_44_6
+  )
+    ? fieldOf(members_2, 'voters', $RaftMembership_44_61)
+    : asBoolean(isLearner, $RaftMembership_44_84) ? makeSet([server], $RaftMembership_44_99) : emptySet;
+}
+
+/**
+ * MayFound, RaftMembership.tla:48
+ * Founders with new directories may start a cluster without the silent servers, if they are a majority of all
+ * contacts. A majority of the founders is not enough: it may be a minority of a cluster that has grown.
  */
 export function mayFound(iface: ArchetypeInterface, new_: Value): boolean {
   return greaterThan(
-    multiply(cardinality(intersection(new_, founders(iface), $326_30), $326_18), 2, $326_18b),
-    cardinality(contacts(iface), $326_55),
-    $326_18c
+    multiply(
+      cardinality(intersection(new_, founders(iface), $RaftMembership_48_30), $RaftMembership_48_18),
+      2,
+      $RaftMembership_48_18b
+    ),
+    cardinality(contacts(iface), $RaftMembership_48_55),
+    $RaftMembership_48_18c
   );
 }
 
 /**
- * Counted, raftkvs.tla:329
- * The match index of each voter, as it counts for commits. A learner counts only as far as all voters agree.
- */
-export function counted(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
-  return equals(len(matched, $330_8), cardinality(voters, $330_23), $330_8b) &&
-    equals(joining, emptyTuple, $330_46)
-    ? matched
-    : makeFunction(
-      voters,
-      (k) => inDomain(k, joining, $331_37, $331_31)
-        ? min(iface, setMap(voters, (j) => applyFunction(matched, j, $331_62), $331_61))
-        : applyFunction(matched, k, $331_95),
-      $331_10
-    );
-}
-
-/**
- * WithServer, raftkvs.tla:334
- * The configuration after an operator's change. A new server votes once it has the log.
+ * WithServer, RaftMembership.tla:51
+ * The configuration after an operator adds or removes a server. An added server does not vote yet.
  */
 export function withServer(iface: ArchetypeInterface, members_2: Value, server: Value, address: Value): Value {
-  return equals(address, removed(iface), $335_8)
+  return equals(address, removed(iface), $RaftMembership_52_6)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server], removed(iface), $336_10),
+        exceptPath(members_2, ['servers', server], removed(iface), $RaftMembership_53_8),
         'voters',
-        (old) => differenceWith(old, server, $336_66),
-        $336_10
+        (old) => differenceWith(old, server, $RaftMembership_53_64),
+        $RaftMembership_53_8
       ),
       'leaving',
-      () => makeSet([server], $336_92),
-      $336_10
+      () => makeSet([server], $RaftMembership_53_90),
+      $RaftMembership_53_8
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server, removed(iface)), server, address, $337_43),
-        $337_10
+        (old) => except(padded(iface, old, server, removed(iface)), server, address, $RaftMembership_54_41),
+        $RaftMembership_54_8
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server, lazy(() => noIncarnation(iface))),
-      $337_10
+      $RaftMembership_54_8
     );
 }
 
 /**
- * Refusal, raftkvs.tla:341
- * Why an operator's change is refused; NoValue if it is not. `working` are the servers that run and count.
+ * Working, RaftMembership.tla:58
+ * The live servers, except learners whose incarnation is not accepted yet.
+ */
+export function working(_iface: ArchetypeInterface, members_2: Value, learners: Value, live: Value): Value {
+  return setFilter(
+    live,
+    (j) => !inDomain(j, learners, $RaftMembership_59_23, $RaftMembership_59_17) ||
+      equals(
+        fieldOf(applyFunction(learners, j, $RaftMembership_59_42), 'name', $RaftMembership_59_42b),
+        fieldOf(
+          applyFunction(fieldOf(members_2, 'incarnations', $RaftMembership_59_61), j, $RaftMembership_59_61b),
+          'name',
+          $RaftMembership_59_61c
+        ),
+        $RaftMembership_59_42c
+      ),
+    $RaftMembership_59_3
+  );
+}
+
+/**
+ * Refusal, RaftMembership.tla:62
+ * The reason to refuse an operator's change, or NoValue. A removal must leave a working majority.
  */
 export function refusal(
   iface: ArchetypeInterface,
   members_2: Value,
   server: Value,
   address: Value,
-  working: Value
+  working_2: Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $342_22, $342_8)
+  return !inInterval(server, 1, maxServerId(iface), $RaftMembership_63_20, $RaftMembership_63_6)
     ? 'id'
-    : notEquals(address, removed(iface), $343_13)
+    : notEquals(address, removed(iface), $RaftMembership_64_11)
       ? isMember(iface, members_2, server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2, server)
         ? 'stranger'
-        : !hasQuorum(iface, withServer(iface, members_2, server, address), working)
+        : !hasQuorum(iface, withServer(iface, members_2, server, address), working_2)
           ? 'quorum'
           : noValue(iface);
 }
 
 /**
- * IsNew, raftkvs.tla:349
- * versions.old are the founders known to be of the first version, versions.new those known not to be.
+ * IsUpgraded, RaftMembership.tla:70
+ * versions.old are the founders known to run version 1, and versions.new those known to be upgraded.
  */
-export function isNew(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
-  return memberOf(server, fieldOf(versions, 'new', $349_39), $349_28) ||
-    notMemberOf(server, founders(iface), $349_55);
+export function isUpgraded(iface: ArchetypeInterface, versions: Value, server: Value): boolean {
+  return memberOf(server, fieldOf(versions, 'new', $RaftMembership_70_44), $RaftMembership_70_33) ||
+    notMemberOf(server, founders(iface), $RaftMembership_70_60);
 }
 
-/** EmptyStateMachine, raftkvs.tla:362 */
+/**
+ * EmptyStateMachine, RaftStateMachine.tla:10
+ * `opened` counts the sessions that the cluster has opened.
+ */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
-/** IsNewRequest, raftkvs.tla:364 */
+/**
+ * IsNewRequest, RaftStateMachine.tla:13
+ * The request is neither a duplicate nor from an expired session.
+ */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $365_19, $365_8)) {
-    const last = applyFunction(sessions, client, $366_22);
-    return (equals(fieldOf(cmd, 'session', $367_16), fieldOf(last, 'session', $367_30), $367_16b) &&
-      greaterThan(fieldOf(cmd, 'idx', $367_46), fieldOf(last, 'idx', $367_56), $367_46b)) ||
-      (greaterThan(fieldOf(cmd, 'session', $368_16), fieldOf(last, 'session', $368_30), $368_16b) &&
-        greaterOrEqual(fieldOf(cmd, 'session', $368_46), 0, $368_46b));
+  if (inDomain(client, sessions, $RaftStateMachine_14_17, $RaftStateMachine_14_6)) {
+    const last = applyFunction(sessions, client, $RaftStateMachine_15_20);
+    return (equals(
+      fieldOf(cmd, 'session', $RaftStateMachine_16_14),
+      fieldOf(last, 'session', $RaftStateMachine_16_28),
+      $RaftStateMachine_16_14b
+    ) &&
+      greaterThan(
+        fieldOf(cmd, 'idx', $RaftStateMachine_16_44),
+        fieldOf(last, 'idx', $RaftStateMachine_16_54),
+        $RaftStateMachine_16_44b
+      )) ||
+      (greaterThan(
+        fieldOf(cmd, 'session', $RaftStateMachine_17_14),
+        fieldOf(last, 'session', $RaftStateMachine_17_28),
+        $RaftStateMachine_17_14b
+      ) &&
+        greaterOrEqual(fieldOf(cmd, 'session', $RaftStateMachine_17_44), 0, $RaftStateMachine_17_44b));
   }
-  return greaterOrEqual(fieldOf(cmd, 'session', $369_10), 0, $369_10b);
+  return greaterOrEqual(fieldOf(cmd, 'session', $RaftStateMachine_18_8), 0, $RaftStateMachine_18_8b);
+}
+
+/** OpenSessionCommand, RaftStateMachine.tla:20 */
+export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
+  return except(
+    command(iface, openSession(iface)),
+    'value',
+    () => equals(fieldOf(req, 'session', $RaftStateMachine_20_70), nil(iface), $RaftStateMachine_20_70b)
+      ? 'guest'
+      : noValue(iface),
+    $RaftStateMachine_20_28
+  );
 }
 
 /**
- * WithSession, raftkvs.tla:372
- * The state machine after an OpenSession command, whose value says whether the client is a guest.
+ * WithSession, RaftStateMachine.tla:23
+ * Applies an OpenSession command. A retry has the same nonce, and changes nothing.
  */
 export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): Value {
-  const isKnown = inDomain(client, fieldOf(xsm, 'sessions', $373_38), $373_31, $373_20);
+  const isKnown = inDomain(
+    client,
+    fieldOf(xsm, 'sessions', $RaftStateMachine_24_36),
+    $RaftStateMachine_24_29,
+    $RaftStateMachine_24_18
+  );
   const number_ = lazy(
-    () => equals(fieldOf(cmd, 'value', $374_23), 'guest', $374_23b)
-      ? negate(add(fieldOf(xsm, 'opened', $374_50), 1, $374_50b), $374_48)
+    () => equals(fieldOf(cmd, 'value', $RaftStateMachine_25_21), 'guest', $RaftStateMachine_25_21b)
+      ? negate(
+        add(fieldOf(xsm, 'opened', $RaftStateMachine_25_48), 1, $RaftStateMachine_25_48b),
+        $RaftStateMachine_25_46
+      )
       : isKnown
         ? add(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $375_41), client, $375_41b), 'session', $375_41c),
+          fieldOf(
+            applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_26_39), client, $RaftStateMachine_26_39b),
+            'session',
+            $RaftStateMachine_26_39c
+          ),
           1,
-          $375_41d
+          $RaftStateMachine_26_39d
         )
         : 1
   );
   const session = lazy(
-    () => record$5(
+    () => record$18(
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
-      /* nonce: */ fieldOf(cmd, 'idx', $376_75)
+      /* nonce: */ fieldOf(cmd, 'idx', $RaftStateMachine_27_73)
     )
   );
   return isKnown &&
     equals(
-      fieldOf(applyFunction(fieldOf(xsm, 'sessions', $377_22), client, $377_22b), 'nonce', $377_22c),
-      fieldOf(cmd, 'idx', $377_51),
-      $377_22d
+      fieldOf(
+        applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_28_20), client, $RaftStateMachine_28_20b),
+        'nonce',
+        $RaftStateMachine_28_20c
+      ),
+      fieldOf(cmd, 'idx', $RaftStateMachine_28_49),
+      $RaftStateMachine_28_20d
     )
     ? xsm
     : except(
       except(
         xsm,
         'sessions',
-        (old) => mergeFunctions(singletonFunction(client, session()), old, $378_38),
-        $378_13
+        (old) => mergeFunctions(singletonFunction(client, session()), old, $RaftStateMachine_29_36),
+        $RaftStateMachine_29_11
       ),
       'opened',
-      (old) => add(old, 1, $378_75),
-      $378_13
+      (old) => add(old, 1, $RaftStateMachine_29_73),
+      $RaftStateMachine_29_11
     );
 }
 
-/** WithoutSessions, raftkvs.tla:380 */
+/**
+ * EndSessionsCommand, RaftStateMachine.tla:32
+ * The command that expires the guests' sessions that are the same in two states.
+ */
+export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
+  const unused = setFilter(
+    intersection(
+      domain(fieldOf(before, 'sessions', $RaftStateMachine_33_31), $RaftStateMachine_33_24),
+      domain(fieldOf(now, 'sessions', $RaftStateMachine_33_59), $RaftStateMachine_33_52),
+      $RaftStateMachine_33_24b
+    ),
+    (c) => lessThan(
+      fieldOf(
+        applyFunction(fieldOf(now, 'sessions', $RaftStateMachine_34_20), c, $RaftStateMachine_34_20b),
+        'session',
+        $RaftStateMachine_34_20c
+      ),
+      0,
+      $RaftStateMachine_34_20d
+    ) &&
+      equals(
+        applyFunction(fieldOf(now, 'sessions', $RaftStateMachine_34_51), c, $RaftStateMachine_34_51b),
+        applyFunction(fieldOf(before, 'sessions', $RaftStateMachine_34_69), c, $RaftStateMachine_34_69b),
+        $RaftStateMachine_34_51c
+      ),
+    $RaftStateMachine_33_17
+  );
+  return mergeFunctions(
+    command(iface, endSessions(iface)),
+    record$19(
+      /* unused: */ makeFunction(
+        unused,
+        (c) => fieldOf(
+          applyFunction(fieldOf(now, 'sessions', $RaftStateMachine_35_60), c, $RaftStateMachine_35_60b),
+          'idx',
+          $RaftStateMachine_35_60c
+        ),
+        $RaftStateMachine_35_42
+      )
+    ),
+    $RaftStateMachine_35_6
+  );
+}
+
+/**
+ * WithoutSessions, RaftStateMachine.tla:38
+ * Applies an EndSessions command. A session that was used in the meantime stays.
+ */
 export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $381_31), $381_24),
-      (c) => !inDomain(c, unused, $381_52, $381_46) ||
+      domain(fieldOf(xsm, 'sessions', $RaftStateMachine_39_29), $RaftStateMachine_39_22),
+      (c) => !inDomain(c, unused, $RaftStateMachine_39_50, $RaftStateMachine_39_44) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $381_69), c, $381_69b), 'idx', $381_69c),
-          applyFunction(unused, c, $381_91),
-          $381_69d
+          fieldOf(
+            applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_39_67), c, $RaftStateMachine_39_67b),
+            'idx',
+            $RaftStateMachine_39_67c
+          ),
+          applyFunction(unused, c, $RaftStateMachine_39_89),
+          $RaftStateMachine_39_67d
         ),
-      $381_17
+      $RaftStateMachine_39_15
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $382_49), c, $382_49b), $382_33),
-    $382_8
+    () => makeFunction(
+      kept(),
+      (c) => applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_40_47), c, $RaftStateMachine_40_47b),
+      $RaftStateMachine_40_31
+    ),
+    $RaftStateMachine_40_6
   );
 }
 
 /**
- * AfterRequest, raftkvs.tla:385
- * The state machine after a new request, with the given data and result.
+ * AfterRequest, RaftStateMachine.tla:43
+ * Sets the data, and records the request and its result in the client's session.
  */
 export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
-  const client = fieldOf(xentry, 'client', $386_19);
-  const nonce = inDomain(client, fieldOf(xsm, 'sessions', $387_40), $387_33, $387_22)
-    ? fieldOf(applyFunction(fieldOf(xsm, 'sessions', $387_58), client, $387_58b), 'nonce', $387_58c)
+  const client = fieldOf(xentry, 'client', $RaftStateMachine_44_17);
+  const nonce = inDomain(
+    client,
+    fieldOf(xsm, 'sessions', $RaftStateMachine_45_38),
+    $RaftStateMachine_45_31,
+    $RaftStateMachine_45_20
+  )
+    ? fieldOf(
+      applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_45_56), client, $RaftStateMachine_45_56b),
+      'nonce',
+      $RaftStateMachine_45_56c
+    )
     : nil(iface);
-  return record$6(
+  return record$20(
     /* data: */ data,
     /* sessions: */ mergeFunctions(
       singletonFunction(
         client,
-        record$5(
-          /* session: */ fieldOf(fieldOf(xentry, 'cmd', $389_46), 'session', $389_46b),
-          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $389_74), 'idx', $389_74b),
+        record$18(
+          /* session: */ fieldOf(
+            fieldOf(xentry, 'cmd', $RaftStateMachine_47_44),
+            'session',
+            $RaftStateMachine_47_44b
+          ),
+          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $RaftStateMachine_47_72), 'idx', $RaftStateMachine_47_72b),
           /* ok: */ ok,
           /* nonce: */ nonce
         )
       ),
-      fieldOf(xsm, 'sessions', $390_66),
-      $389_22
+      fieldOf(xsm, 'sessions', $RaftStateMachine_48_23),
+      $RaftStateMachine_47_20
     ),
-    /* opened: */ fieldOf(xsm, 'opened', $391_22)
+    /* opened: */ fieldOf(xsm, 'opened', $RaftStateMachine_49_20)
   );
 }
 
-/** IsAsExpected, raftkvs.tla:393 */
+/** IsAsExpected, RaftStateMachine.tla:51 */
 export function isAsExpected(_iface: ArchetypeInterface, cmd: Value, data: Value): boolean {
   return equals(
-    fieldOf(cmd, 'expected', $393_28),
-    inDomain(fieldOf(cmd, 'key', $393_47), data, $393_59, $393_47b)
-      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $393_83), $393_78))
+    fieldOf(cmd, 'expected', $RaftStateMachine_51_28),
+    inDomain(
+      fieldOf(cmd, 'key', $RaftStateMachine_51_47),
+      data,
+      $RaftStateMachine_51_59,
+      $RaftStateMachine_51_47b
+    )
+      ? makeTuple(applyFunction(data, fieldOf(cmd, 'key', $RaftStateMachine_51_83), $RaftStateMachine_51_78))
       : emptyTuple,
-    $393_28b
+    $RaftStateMachine_51_28b
   );
 }
 
 /**
- * NeedsRoom, raftkvs.tla:396
- * A request would make the data larger.
+ * NeedsRoom, RaftStateMachine.tla:54
+ * The request would make the data larger.
  */
 export function needsRoom(iface: ArchetypeInterface, cmd: Value, client: Value, xsm: Value): boolean {
-  return (equals(fieldOf(cmd, 'type', $397_8), put(iface), $397_8b) ||
-    equals(fieldOf(cmd, 'type', $397_26), compareAndSet(iface), $397_26b)) &&
-    (!inDomain(fieldOf(cmd, 'key', $398_8), fieldOf(xsm, 'data', $398_27), $398_20, $398_8b) ||
+  return (equals(fieldOf(cmd, 'type', $RaftStateMachine_55_6), put(iface), $RaftStateMachine_55_6b) ||
+    equals(fieldOf(cmd, 'type', $RaftStateMachine_55_24), compareAndSet(iface), $RaftStateMachine_55_24b)) &&
+    (!inDomain(
+      fieldOf(cmd, 'key', $RaftStateMachine_56_6),
+      fieldOf(xsm, 'data', $RaftStateMachine_56_25),
+      $RaftStateMachine_56_18,
+      $RaftStateMachine_56_6b
+    ) ||
       greaterThan(
-        len(fieldOf(cmd, 'value', $398_43), $398_39),
-        len(applyFunction(fieldOf(xsm, 'data', $398_60), fieldOf(cmd, 'key', $398_69), $398_60b), $398_56),
-        $398_39b
+        len(fieldOf(cmd, 'value', $RaftStateMachine_56_41), $RaftStateMachine_56_37),
+        len(
+          applyFunction(
+            fieldOf(xsm, 'data', $RaftStateMachine_56_58),
+            fieldOf(cmd, 'key', $RaftStateMachine_56_67),
+            $RaftStateMachine_56_58b
+          ),
+          $RaftStateMachine_56_54
+        ),
+        $RaftStateMachine_56_37b
       )) &&
-    (isNewRequest(iface, cmd, client, fieldOf(xsm, 'sessions', $399_34)) ||
-      !inDomain(client, fieldOf(xsm, 'sessions', $399_72), $399_65, $399_51));
+    (isNewRequest(iface, cmd, client, fieldOf(xsm, 'sessions', $RaftStateMachine_57_32)) ||
+      !inDomain(
+        client,
+        fieldOf(xsm, 'sessions', $RaftStateMachine_57_70),
+        $RaftStateMachine_57_63,
+        $RaftStateMachine_57_49
+      ));
 }
 
 /**
- * ApplyLogEntry, raftkvs.tla:402
- * The pair of the new state machine and the new domain.
+ * ApplyLogEntry, RaftStateMachine.tla:60
+ * Applies one entry. Returns <<the state machine, its keys>>.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $403_16);
-  return equals(fieldOf(xentry, 'client', $404_11), nil(iface), $404_11b)
+  const cmd = fieldOf(xentry, 'cmd', $RaftStateMachine_61_14);
+  return equals(fieldOf(xentry, 'client', $RaftStateMachine_62_9), nil(iface), $RaftStateMachine_62_9b)
     ? makeTuple(
-      equals(fieldOf(cmd, 'type', $405_18), endSessions(iface), $405_18b)
-        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $405_62)), xsm)
+      equals(fieldOf(cmd, 'type', $RaftStateMachine_63_16), endSessions(iface), $RaftStateMachine_63_16b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $RaftStateMachine_63_60)), xsm)
         : xsm,
       xsmDomain
     )
-    : equals(fieldOf(cmd, 'type', $406_16), openSession(iface), $406_16b)
-      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $407_32), xsm), xsmDomain)
-      : !isNewRequest(iface, cmd, fieldOf(xentry, 'client', $408_35), fieldOf(xsm, 'sessions', $408_50))
+    : equals(fieldOf(cmd, 'type', $RaftStateMachine_64_14), openSession(iface), $RaftStateMachine_64_14b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $RaftStateMachine_65_30), xsm), xsmDomain)
+      : !isNewRequest(
+        iface,
+        cmd,
+        fieldOf(xentry, 'client', $RaftStateMachine_66_33),
+        fieldOf(xsm, 'sessions', $RaftStateMachine_66_48)
+      )
         ? makeTuple(xsm, xsmDomain)
-        : equals(fieldOf(cmd, 'type', $410_16), put(iface), $410_16b) ||
-          (equals(fieldOf(cmd, 'type', $410_35), compareAndSet(iface), $410_35b) &&
-            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $410_81)))
+        : equals(fieldOf(cmd, 'type', $RaftStateMachine_68_14), put(iface), $RaftStateMachine_68_14b) ||
+          (equals(
+            fieldOf(cmd, 'type', $RaftStateMachine_68_33),
+            compareAndSet(iface),
+            $RaftStateMachine_68_33b
+          ) &&
+            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $RaftStateMachine_68_79)))
           ? makeTuple(
             afterRequest(
               iface,
               xentry,
               xsm,
               mergeFunctions(
-                singletonFunction(fieldOf(cmd, 'key', $411_42), fieldOf(cmd, 'value', $411_53)),
-                fieldOf(xsm, 'data', $411_67),
-                $411_41
+                singletonFunction(
+                  fieldOf(cmd, 'key', $RaftStateMachine_69_40),
+                  fieldOf(cmd, 'value', $RaftStateMachine_69_51)
+                ),
+                fieldOf(xsm, 'data', $RaftStateMachine_69_65),
+                $RaftStateMachine_69_39
               ),
               true
             ),
-            inDomain(fieldOf(cmd, 'key', $412_18), fieldOf(xsm, 'data', $412_37), $412_30, $412_18b)
+            inDomain(
+              fieldOf(cmd, 'key', $RaftStateMachine_70_16),
+              fieldOf(xsm, 'data', $RaftStateMachine_70_35),
+              $RaftStateMachine_70_28,
+              $RaftStateMachine_70_16b
+            )
               ? xsmDomain
-              : unionWith(xsmDomain, fieldOf(cmd, 'key', $412_82), $412_66)
+              : unionWith(xsmDomain, fieldOf(cmd, 'key', $RaftStateMachine_70_80), $RaftStateMachine_70_64)
           )
-          : equals(fieldOf(cmd, 'type', $413_16), delete_(iface), $413_16b) &&
-            memberOf(fieldOf(cmd, 'key', $413_37), xsmDomain, $413_37b)
+          : equals(fieldOf(cmd, 'type', $RaftStateMachine_71_14), delete_(iface), $RaftStateMachine_71_14b) &&
+            memberOf(fieldOf(cmd, 'key', $RaftStateMachine_71_35), xsmDomain, $RaftStateMachine_71_35b)
             ? makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                withoutKey(iface, fieldOf(xsm, 'data', $414_52), fieldOf(cmd, 'key', $414_62)),
+                withoutKey(
+                  iface,
+                  fieldOf(xsm, 'data', $RaftStateMachine_72_50),
+                  fieldOf(cmd, 'key', $RaftStateMachine_72_60)
+                ),
                 true
               ),
-              differenceWith(xsmDomain, fieldOf(cmd, 'key', $414_92), $414_79)
+              differenceWith(xsmDomain, fieldOf(cmd, 'key', $RaftStateMachine_72_90), $RaftStateMachine_72_77)
             )
             : makeTuple(
               afterRequest(
                 iface,
                 xentry,
                 xsm,
-                fieldOf(xsm, 'data', $415_41),
-                equals(fieldOf(cmd, 'type', $415_51), changeServer(iface), $415_51b) &&
-                  equals(fieldOf(cmd, 'refusal', $415_78), noValue(iface), $415_78b)
+                fieldOf(xsm, 'data', $RaftStateMachine_73_39),
+                equals(
+                  fieldOf(cmd, 'type', $RaftStateMachine_73_49),
+                  changeServer(iface),
+                  $RaftStateMachine_73_49b
+                ) &&
+                  equals(
+                    fieldOf(cmd, 'refusal', $RaftStateMachine_73_76),
+                    noValue(iface),
+                    $RaftStateMachine_73_76b
+                  )
               ),
               xsmDomain
             );
 }
 
-/** ApplyLog, raftkvs.tla:418 */
+/** ApplyLog, RaftStateMachine.tla:77 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -1588,30 +2235,42 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $419_8)) {
+    if (greaterThan(start, end, $RaftStateMachine_78_6)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $421_28);
-    next_xsm = applyFunction(applied, 1, $421_44);
-    next_xsmDomain = applyFunction(applied, 2, $421_56);
+    next_start = add(start, 1, $RaftStateMachine_80_26);
+    next_xsm = applyFunction(applied, 1, $RaftStateMachine_80_42);
+    next_xsmDomain = applyFunction(applied, 2, $RaftStateMachine_80_54);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs.tla:424
- * The value of a key, as a read finds it.
+ * NewSnapshot, RaftSnapshots.tla:7
+ * A snapshot has the state machine and the configuration at an index. The log is kept from `start` on, which may be
+ * earlier, so that a follower that lags only a little needs no snapshot.
  */
-export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $424_36)
-    ? applyFunction(fieldOf(xsm, 'data', $424_59), key, $424_59b)
-    : noValue(iface);
+export function newSnapshot(
+  iface: ArchetypeInterface,
+  xlog: Value,
+  index: Value,
+  start: Value,
+  members_2: Value,
+  xsm: Value
+): Value {
+  return record$21(
+    /* index: */ index,
+    /* term: */ termAt(iface, xlog, index),
+    /* start: */ record$22(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
+    /* members: */ members_2,
+    /* sm: */ xsm
+  );
 }
 
-/** EmptySnapshot, raftkvs.tla:433 */
+/** EmptySnapshot, RaftSnapshots.tla:11 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[21] ??= record$7(
+  return (iface.memo[21] ??= record$21(
     /* index: */ 0,
     /* term: */ 0,
     /* start: */ literal$4,
@@ -1621,11 +2280,11 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * NewTransfer, raftkvs.tla:438
- * A snapshot on its way to a follower. Part number `part`, which begins behind `from` and ends at `to`, was sent last.
+ * NewTransfer, RaftSnapshots.tla:17
+ * A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
-  return record$8(
+  return record$23(
     /* snapshot: */ snapshot,
     /* part: */ 0,
     /* from: */ emptyTuple,
@@ -1635,91 +2294,55 @@ export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value 
 }
 
 /**
- * InitialTerm, raftkvs.tla:441
- * What servers start with. Models may have them start anew with what they wrote before, some with a new data directory.
+ * Acknowledged, RaftSnapshots.tla:21
+ * The transfer as far as the follower has it, given that its last part is number `part`. Either the last part sent
+ * arrived, or it was lost, or the follower restarted and needs the `fresh` transfer.
  */
-export function initialTerm(_iface: ArchetypeInterface): Value {
-  return 0;
-}
-
-/** InitialLogs, raftkvs.tla:442 */
-export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= makeFunction(serverSet(iface), () => emptyLog(iface), $442_19, true));
-}
-
-/** EmptiedServers, raftkvs.tla:443 */
-export function emptiedServers(_iface: ArchetypeInterface): Value {
-  return emptySet;
-}
-
-/** Command, raftkvs.tla:447 */
-export function command(iface: ArchetypeInterface, type_: Value): Value {
-  return record$9(
-    /* session: */ 0,
-    /* idx: */ 0,
-    /* type: */ type_,
-    /* key: */ noValue(iface),
-    /* value: */ noValue(iface)
-  );
-}
-
-/** NoOperationCommand, raftkvs.tla:449 */
-export function noOperationCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[23] ??= command(iface, noOperation(iface)));
-}
-
-/** OpenSessionCommand, raftkvs.tla:451 */
-export function openSessionCommand(iface: ArchetypeInterface, req: Value): Value {
-  return except(
-    command(iface, openSession(iface)),
-    'value',
-    () => equals(fieldOf(req, 'session', $451_70), nil(iface), $451_70b) ? 'guest' : noValue(iface),
-    $451_28
-  );
-}
-
-/**
- * EndSessionsCommand, raftkvs.tla:454
- * Ends the sessions that the cluster opened and nobody used between two states.
- */
-export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now: Value): Value {
-  const unused = setFilter(
-    intersection(
-      domain(fieldOf(before, 'sessions', $455_33), $455_26),
-      domain(fieldOf(now, 'sessions', $455_61), $455_54),
-      $455_26b
-    ),
-    (c) => lessThan(
-      fieldOf(applyFunction(fieldOf(now, 'sessions', $456_23), c, $456_23b), 'session', $456_23c),
-      0,
-      $456_23d
+export function acknowledged(_iface: ArchetypeInterface, transfer: Value, part: Value, fresh: Value): Value {
+  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_22_14), $RaftSnapshots_22_6) &&
+    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_22_32), $RaftSnapshots_22_32)
+    ? transfer
+    : equals(
+      part,
+      subtract(fieldOf(transfer, 'part', $RaftSnapshots_23_18), 1, $RaftSnapshots_23_18b),
+      $RaftSnapshots_23_11
     ) &&
-      equals(
-        applyFunction(fieldOf(now, 'sessions', $456_54), c, $456_54b),
-        applyFunction(fieldOf(before, 'sessions', $456_72), c, $456_72b),
-        $456_54c
-      ),
-    $455_19
-  );
-  return mergeFunctions(
-    command(iface, endSessions(iface)),
-    record$10(
-      /* unused: */ makeFunction(
-        unused,
-        (c) => fieldOf(applyFunction(fieldOf(now, 'sessions', $457_62), c, $457_62b), 'idx', $457_62c),
-        $457_44
+      greaterThan(part, 0, $RaftSnapshots_23_39)
+      ? except(
+        except(transfer, 'part', part, $RaftSnapshots_23_53),
+        'to',
+        () => fieldOf(transfer, 'from', $RaftSnapshots_23_92),
+        $RaftSnapshots_23_53
       )
+      : fresh;
+}
+
+/** AfterSending, RaftSnapshots.tla:26 */
+export function afterSending(_iface: ArchetypeInterface, transfer: Value, content: Value): Value {
+  return except(
+    except(
+      except(
+        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_27_29), $RaftSnapshots_27_3),
+        'from',
+        () => fieldOf(transfer, 'to', $RaftSnapshots_27_45),
+        $RaftSnapshots_27_3
+      ),
+      'to',
+      () => fieldOf(content, 'last', $RaftSnapshots_27_65),
+      $RaftSnapshots_27_3
     ),
-    $457_8
+    'isLast',
+    () => fieldOf(content, 'isLast', $RaftSnapshots_27_90),
+    $RaftSnapshots_27_3
   );
 }
 
 /**
- * NothingOf, raftkvs.tla:460
- * What a follower has of a snapshot that a leader sends: parts up to number `part`.
+ * NoParts, RaftSnapshots.tla:32
+ * A follower collects the parts, up to number `part`, of the snapshot at `index` from the leader of `term`.
  */
-export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value): Value {
-  return record$11(
+export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): Value {
+  return record$24(
     /* index: */ index,
     /* term: */ term,
     /* part: */ 0,
@@ -1729,254 +2352,50 @@ export function nothingOf(_iface: ArchetypeInterface, index: Value, term: Value)
 }
 
 /**
- * Signed, raftkvs.tla:465
- * A message between servers names the sender's cluster once that is known, and its incarnation while it is a learner.
+ * PartsSoFar, RaftSnapshots.tla:35
+ * A request about another snapshot, or from another leader, starts again.
  */
-export function signed(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
-  return equals(cluster, unknown_(iface), $466_8) && equals(learner, unknown_(iface), $466_29)
-    ? message
-    : mergeFunctions(message, record$12(/* mcluster: */ cluster, /* mlearner: */ learner), $467_10);
+export function partsSoFar(iface: ArchetypeInterface, incoming: Value, request: Value): Value {
+  return equals(
+    fieldOf(incoming, 'index', $RaftSnapshots_36_6),
+    fieldOf(request, 'mindex', $RaftSnapshots_36_23),
+    $RaftSnapshots_36_6b
+  ) &&
+    equals(
+      fieldOf(incoming, 'term', $RaftSnapshots_36_41),
+      fieldOf(request, 'mterm', $RaftSnapshots_36_57),
+      $RaftSnapshots_36_41b
+    )
+    ? incoming
+    : noParts(
+      iface,
+      fieldOf(request, 'mindex', $RaftSnapshots_37_16),
+      fieldOf(request, 'mterm', $RaftSnapshots_37_32)
+    );
 }
 
-/** LearnerOf, raftkvs.tla:469 */
-export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mlearner', message, $469_41, $469_26)
-    ? fieldOf(message, 'mlearner', $469_61)
-    : unknown_(iface);
-}
-
-/** ClusterOf, raftkvs.tla:471 */
-export function clusterOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mcluster', message, $471_41, $471_26)
-    ? fieldOf(message, 'mcluster', $471_61)
-    : unknown_(iface);
-}
-
-/** IsForeign, raftkvs.tla:473 */
-export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
-  return inDomain('mcluster', message, $474_20, $474_5) &&
-    notEquals(fieldOf(message, 'mcluster', $474_38), cluster, $474_38b) &&
-    notMemberOf(unknown_(iface), makeSet([fieldOf(message, 'mcluster', $474_84), cluster], $474_83), $474_68);
-}
-
-/** RequestVote, raftkvs.tla:476 */
-export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
-  return record$13(
-    /* mtype: */ requestVoteRequest(iface),
-    /* mterm: */ term,
-    /* mlastLogTerm: */ lastTerm(iface, xlog),
-    /* mlastLogIndex: */ lastIndex(iface, xlog),
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/** Vote, raftkvs.tla:481 */
-export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
-  return record$14(
-    /* mtype: */ requestVoteResponse(iface),
-    /* mterm: */ term,
-    /* mvoteGranted: */ granted,
-    /* msource: */ source,
-    /* mdest: */ dest
+/**
+ * WithPart, RaftSnapshots.tla:40
+ * The state machine that consists of the parts so far and one more.
+ */
+export function withPart(_iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
+  return record$20(
+    /* data: */ mergeFunctions(
+      fieldOf(had, 'data', $RaftSnapshots_41_13),
+      fieldOf(content, 'data', $RaftSnapshots_41_25),
+      $RaftSnapshots_41_13b
+    ),
+    /* sessions: */ mergeFunctions(
+      fieldOf(had, 'sessions', $RaftSnapshots_41_52),
+      fieldOf(content, 'sessions', $RaftSnapshots_41_68),
+      $RaftSnapshots_41_52b
+    ),
+    /* opened: */ opened
   );
 }
 
 /**
- * PreVote, raftkvs.tla:486
- * Asks whether an election in the given term would be won (thesis, section 9.6).
- */
-export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
-  return record$13(
-    /* mtype: */ preVoteRequest(iface),
-    /* mterm: */ term,
-    /* mlastLogTerm: */ lastTerm(iface, xlog),
-    /* mlastLogIndex: */ lastIndex(iface, xlog),
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * PreVoteAnswer, raftkvs.tla:492
- * masked: the term that was asked about.
- */
-export function preVoteAnswer(
-  iface: ArchetypeInterface,
-  term: Value,
-  asked: Value,
-  granted: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$15(
-    /* mtype: */ preVoteResponse(iface),
-    /* mterm: */ term,
-    /* masked: */ asked,
-    /* mvoteGranted: */ granted,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * AppendEntries, raftkvs.tla:497
- * entries follow prev in the leader's log.
- */
-export function appendEntries(
-  iface: ArchetypeInterface,
-  term: Value,
-  xlog: Value,
-  prev: Value,
-  entries: Value,
-  committed: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$16(
-    /* mtype: */ appendEntriesRequest(iface),
-    /* mterm: */ term,
-    /* mprevLogIndex: */ prev,
-    /* mprevLogTerm: */ termAt(iface, xlog, prev),
-    /* mentries: */ entries,
-    /* mcommitIndex: */ committed,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * AppendEntriesAnswer, raftkvs.tla:505
- * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
- * mprevLogIndex: where the logs were compared.
- */
-export function appendEntriesAnswer(
-  iface: ArchetypeInterface,
-  term: Value,
-  success: Value,
-  match: Value,
-  prev: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$17(
-    /* mtype: */ appendEntriesResponse(iface),
-    /* mterm: */ term,
-    /* msuccess: */ success,
-    /* mmatchIndex: */ match,
-    /* mprevLogIndex: */ prev,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * InstallSnapshot, raftkvs.tla:511
- * content: <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
- */
-export function installSnapshot(
-  iface: ArchetypeInterface,
-  term: Value,
-  snapshot: Value,
-  part: Value,
-  content: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$18(
-    /* mtype: */ installSnapshotRequest(iface),
-    /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $513_17),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $513_48),
-    /* mmembers: */ fieldOf(snapshot, 'members', $513_76),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $514_18), 'opened', $514_18b),
-    /* mpart: */ part,
-    /* mcontent: */ content,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * InstallSnapshotAnswer, raftkvs.tla:518
- * The parts up to `part` have arrived. masked: the part that the request was about.
- */
-export function installSnapshotAnswer(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
-  return record$19(
-    /* mtype: */ installSnapshotResponse(iface),
-    /* mterm: */ term,
-    /* mindex: */ fieldOf(request, 'mindex', $519_68),
-    /* mpart: */ part,
-    /* masked: */ fieldOf(request, 'mpart', $520_33),
-    /* msource: */ fieldOf(request, 'mdest', $520_60),
-    /* mdest: */ fieldOf(request, 'msource', $520_85)
-  );
-}
-
-/**
- * Join, raftkvs.tla:523
- * A learner asks whether another server has data.
- */
-export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
-  return record$20(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
-}
-
-/**
- * JoinAnswer, raftkvs.tla:526
- * incarnation: that of the server which asked. isEmpty: the sender has no log either.
- */
-export function joinAnswer(
-  iface: ArchetypeInterface,
-  term: Value,
-  incarnation: Value,
-  isEmpty: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$21(
-    /* mtype: */ joinResponse(iface),
-    /* mterm: */ term,
-    /* mincarnation: */ incarnation,
-    /* misEmpty: */ isEmpty,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * ReadIndex, raftkvs.tla:532
- * Asks whether the sender is still the leader. Round 0 is a pulse: it says only that the sender is alive, so it
- * need wait neither behind entries nor for the disk.
- */
-export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, source: Value, dest: Value): Value {
-  return record$22(
-    /* mtype: */ readIndexRequest(iface),
-    /* mterm: */ term,
-    /* mround: */ round,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/** ReadIndexAnswer, raftkvs.tla:536 */
-export function readIndexAnswer(
-  iface: ArchetypeInterface,
-  term: Value,
-  round: Value,
-  source: Value,
-  dest: Value
-): Value {
-  return record$22(
-    /* mtype: */ readIndexResponse(iface),
-    /* mterm: */ term,
-    /* mround: */ round,
-    /* msource: */ source,
-    /* mdest: */ dest
-  );
-}
-
-/**
- * ClientRequest, raftkvs.tla:541
+ * ClientRequest, RaftClients.tla:6
  * A request names the client's cluster, unless that is Unknown.
  */
 export function clientRequest(
@@ -1988,24 +2407,24 @@ export function clientRequest(
   source: Value,
   dest: Value
 ): Value {
-  const common = record$9(
+  const common = record$1(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $542_63),
-    /* key: */ fieldOf(req, 'key', $542_81),
-    /* value: */ fieldOf(req, 'value', $542_100)
+    /* type: */ fieldOf(req, 'type', $RaftClients_7_61),
+    /* key: */ fieldOf(req, 'key', $RaftClients_7_79),
+    /* value: */ fieldOf(req, 'value', $RaftClients_7_98)
   );
-  const tag = equals(fieldOf(req, 'type', $543_24), put(iface), $543_24b)
+  const tag = equals(fieldOf(req, 'type', $RaftClients_8_22), put(iface), $RaftClients_8_22b)
     ? clientPutRequest(iface)
-    : equals(fieldOf(req, 'type', $544_24), get_(iface), $544_24b)
+    : equals(fieldOf(req, 'type', $RaftClients_9_22), get_(iface), $RaftClients_9_22b)
       ? clientGetRequest(iface)
       : clientCommandRequest(iface);
-  const cmd = isOfFirstVersion(iface, req)
+  const cmd = isVersion1Command(iface, req)
     ? common
-    : mergeFunctions(common, without(iface, req, 'nonce'), $546_61);
-  return equals(cluster, unknown_(iface), $547_11)
-    ? record$23(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
-    : record$24(
+    : mergeFunctions(common, without(iface, req, 'nonce'), $RaftClients_11_60);
+  return equals(cluster, unknown_(iface), $RaftClients_12_9)
+    ? record$25(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
+    : record$26(
       /* mtype: */ tag,
       /* mcmd: */ cmd,
       /* mcluster: */ cluster,
@@ -2014,16 +2433,16 @@ export function clientRequest(
     );
 }
 
-/** ResponseTag, raftkvs.tla:550 */
+/** ResponseTag, RaftClients.tla:15 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $551_10)
+  return equals(type_, put(iface), $RaftClients_16_8)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $551_45) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $RaftClients_16_43) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, raftkvs.tla:554
- * Without success, the client should try the server mleaderHint. If that is Nil, the request has failed.
+ * ClientResponse, RaftClients.tla:19
+ * Without success, the client should try the server `hint`. If that is Nil, the request has failed.
  */
 export function clientResponse(
   iface: ArchetypeInterface,
@@ -2035,13 +2454,13 @@ export function clientResponse(
   source: Value,
   dest: Value
 ): Value {
-  return record$25(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $555_28)),
+  return record$27(
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $RaftClients_20_26)),
     /* msuccess: */ success,
-    /* mresponse: */ record$26(
-      /* session: */ fieldOf(cmd, 'session', $557_33),
-      /* idx: */ fieldOf(cmd, 'idx', $557_54),
-      /* key: */ fieldOf(cmd, 'key', $558_29),
+    /* mresponse: */ record$28(
+      /* session: */ fieldOf(cmd, 'session', $RaftClients_21_31),
+      /* idx: */ fieldOf(cmd, 'idx', $RaftClients_21_52),
+      /* key: */ fieldOf(cmd, 'key', $RaftClients_21_69),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -2052,61 +2471,8 @@ export function clientResponse(
 }
 
 /**
- * Answer, raftkvs.tla:563
- * The answer that a client gives its user.
- */
-export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $564_19);
-  const common = record$28(
-    /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $565_51),
-    /* idx: */ fieldOf(result, 'idx', $565_75),
-    /* type: */ fieldOf(req, 'type', $566_29),
-    /* key: */ fieldOf(req, 'key', $566_47),
-    /* ok: */ fieldOf(result, 'ok', $566_63),
-    /* value: */ equals(fieldOf(req, 'type', $567_33), put(iface), $567_33b)
-      ? fieldOf(req, 'value', $567_53)
-      : fieldOf(result, 'value', $567_68)
-  );
-  return equals(fieldOf(req, 'type', $568_11), list(iface), $568_11b)
-    ? mergeFunctions(common, record$27(/* found: */ fieldOf(result, 'found', $568_53)), $568_32)
-    : common;
-}
-
-/**
- * StoreFull, raftkvs.tla:571
- * The causes of a failed request.
- */
-export function storeFull(_iface: ArchetypeInterface): Value {
-  return 'full';
-}
-
-/** SessionEnded, raftkvs.tla:572 */
-export function sessionEnded(_iface: ArchetypeInterface): Value {
-  return 'ended';
-}
-
-/** Abandoned, raftkvs.tla:573 */
-export function abandoned(_iface: ArchetypeInterface): Value {
-  return 'abandoned';
-}
-
-/**
- * Failure, raftkvs.tla:576
- * A client's answer to a failed request. Unless the client is in doubt, the request never takes effect.
- */
-export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
-  return record$29(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
-}
-
-/** IsFailure, raftkvs.tla:578 */
-export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean {
-  return inDomain('failure', answer_2, $578_36, $578_22);
-}
-
-/**
- * ReadResponse, raftkvs.tla:581
- * The answer to a request that reads.
+ * ReadResponse, RaftClients.tla:25
+ * The response to Get or List.
  */
 export function readResponse(
   iface: ArchetypeInterface,
@@ -2116,75 +2482,46 @@ export function readResponse(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $582_21), get_(iface), $582_21b) &&
-    inDomain(fieldOf(cmd, 'key', $582_39), fieldOf(xsm, 'data', $582_58), $582_51, $582_39b);
+  const found = equals(fieldOf(cmd, 'type', $RaftClients_26_19), get_(iface), $RaftClients_26_19b) &&
+    inDomain(
+      fieldOf(cmd, 'key', $RaftClients_26_37),
+      fieldOf(xsm, 'data', $RaftClients_26_56),
+      $RaftClients_26_49,
+      $RaftClients_26_37b
+    );
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm, 'data', $583_61), fieldOf(cmd, 'key', $583_70), $583_61b)
+      ? applyFunction(
+        fieldOf(xsm, 'data', $RaftClients_27_59),
+        fieldOf(cmd, 'key', $RaftClients_27_68),
+        $RaftClients_27_59b
+      )
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $585_11), list(iface), $585_11b)
+  return equals(fieldOf(cmd, 'type', $RaftClients_28_9), list(iface), $RaftClients_28_9b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$27(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $586_73), xsmDomain)),
-        $586_44
+        record$29(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_28_90), xsmDomain)),
+        $RaftClients_28_61
       ),
-      $586_13
+      $RaftClients_28_30
     )
     : response;
 }
 
 /**
- * WithServers, raftkvs.tla:590
- * Adds the addresses of the servers to a response, if there are some that the client's file may lack.
- */
-export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
-  return equals(domain(fieldOf(members_2, 'servers', $591_15), $591_8), founders(iface), $591_8b)
-    ? response
-    : mergeFunctions(response, record$30(/* mservers: */ fieldOf(members_2, 'servers', $591_87)), $591_61);
-}
-
-/**
- * Hints, raftkvs.tla:594
- * The servers that a server may send clients to. One that was removed hears of no leader any more.
- */
-export function hints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
-  return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $594_69)
-    : differenceWith(makeSet([known], $594_89), nil(iface), $594_89b);
-}
-
-/**
- * Redirection, raftkvs.tla:597
- * Sends a client to another server.
- */
-export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
-  const response = clientResponse(
-    iface,
-    fieldOf(request, 'mcmd', $598_36),
-    false,
-    noValue(iface),
-    false,
-    hint,
-    fieldOf(request, 'mdest', $598_79),
-    fieldOf(request, 'msource', $598_94)
-  );
-  return memberOf(hint, founders(iface), $599_11) ? response : withServers(iface, response, members_2);
-}
-
-/**
- * OpenedResponse, raftkvs.tla:602
- * The answer to OpenSession. session is Nil if the cluster cannot open sessions yet.
+ * OpenedResponse, RaftClients.tla:32
+ * The response to OpenSession. `session` is Nil if the cluster cannot open sessions yet.
  */
 export function openedResponse(
   iface: ArchetypeInterface,
@@ -2196,14 +2533,14 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$31(/* opened: */ session), $603_90),
-    $603_5
+    (old) => mergeFunctions(old, record$30(/* opened: */ session), $RaftClients_33_88),
+    $RaftClients_33_3
   );
 }
 
 /**
- * AppliedResponse, raftkvs.tla:606
- * The answer to a request whose entry has been applied, <<message>>; <<>> if nobody waits for it any more.
+ * AppliedResponse, RaftClients.tla:36
+ * <<the response>> to an entry that was just applied, or <<>> if no client waits for it.
  */
 export function appliedResponse(
   iface: ArchetypeInterface,
@@ -2212,60 +2549,193 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $607_19));
-  const client = fieldOf(entry, 'client', $608_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_37_17));
+  const client = fieldOf(entry, 'client', $RaftClients_38_17);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
   );
-  if (equals(client, nil(iface), $610_11)) {
+  if (equals(client, nil(iface), $RaftClients_40_9)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $612_37), $612_30, $612_16)) {
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $RaftClients_42_35), $RaftClients_42_28, $RaftClients_42_14)) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm, 'sessions', $613_26), client, $613_26b));
+  const last = lazy(
+    () => applyFunction(fieldOf(xsm, 'sessions', $RaftClients_43_24), client, $RaftClients_43_24b)
+  );
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $615_29), changeServer(iface), $615_29b)
-      ? fieldOf(cmd(), 'refusal', $615_58)
-      : equals(fieldOf(last(), 'nonce', $616_34), nil(iface), $616_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $616_54), fieldOf(xsm, 'opened', $616_68), $616_54b)
-        ? fieldOf(cmd(), 'value', $616_84)
+    () => equals(fieldOf(cmd(), 'type', $RaftClients_45_27), changeServer(iface), $RaftClients_45_27b)
+      ? fieldOf(cmd(), 'refusal', $RaftClients_45_56)
+      : equals(fieldOf(last(), 'nonce', $RaftClients_46_32), nil(iface), $RaftClients_46_32b) ||
+        greaterThan(
+          fieldOf(cmd(), 'session', $RaftClients_46_52),
+          fieldOf(xsm, 'opened', $RaftClients_46_66),
+          $RaftClients_46_52b
+        )
+        ? fieldOf(cmd(), 'value', $RaftClients_46_82)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $617_19), openSession(iface), $617_19b)
+  return equals(fieldOf(cmd(), 'type', $RaftClients_47_17), openSession(iface), $RaftClients_47_17b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $617_69)), source, client)
+      openedResponse$lazy(
+        iface,
+        cmd(),
+        lazy(() => fieldOf(last(), 'session', $RaftClients_47_67)),
+        source,
+        client
+      )
     )
-    : notEquals(fieldOf(last(), 'session', $618_24), fieldOf(cmd(), 'session', $618_39), $618_24b)
-      ? greaterThan(fieldOf(xsm, 'opened', $618_60), 0, $618_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $619_24), fieldOf(cmd(), 'idx', $619_35), $619_24b)
+    : notEquals(
+      fieldOf(last(), 'session', $RaftClients_48_22),
+      fieldOf(cmd(), 'session', $RaftClients_48_37),
+      $RaftClients_48_22b
+    )
+      ? greaterThan(fieldOf(xsm, 'opened', $RaftClients_48_58), 0, $RaftClients_48_58b) ? Ended() : emptyTuple
+      : equals(
+        fieldOf(last(), 'idx', $RaftClients_49_22),
+        fieldOf(cmd(), 'idx', $RaftClients_49_33),
+        $RaftClients_49_22b
+      )
         ? makeTuple(
-          clientResponse(iface, cmd(), true, value(), fieldOf(last(), 'ok', $619_83), source, source, client)
+          clientResponse(
+            iface,
+            cmd(),
+            true,
+            value(),
+            fieldOf(last(), 'ok', $RaftClients_49_81),
+            source,
+            source,
+            client
+          )
         )
         : emptyTuple;
 }
 
 /**
- * AllAreNew, raftkvs.tla:627
- * TRUE: no server is of the first version.
+ * WithServers, RaftClients.tla:53
+ * Adds the servers' addresses to a response, if the client's configuration file may lack some.
+ */
+export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
+  return equals(
+    domain(fieldOf(members_2, 'servers', $RaftClients_54_13), $RaftClients_54_6),
+    founders(iface),
+    $RaftClients_54_6b
+  )
+    ? response
+    : mergeFunctions(
+      response,
+      record$31(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_54_85)),
+      $RaftClients_54_59
+    );
+}
+
+/**
+ * LeaderHints, RaftClients.tla:57
+ * The servers to which a server may redirect clients. A removed server hears from no leader, so it names any voter.
+ */
+export function leaderHints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
+  return isRemoved(iface, members_2, server)
+    ? fieldOf(members_2, 'voters', $RaftClients_57_75)
+    : differenceWith(makeSet([known], $RaftClients_57_95), nil(iface), $RaftClients_57_95b);
+}
+
+/** Redirection, RaftClients.tla:59 */
+export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
+  const response = clientResponse(
+    iface,
+    fieldOf(request, 'mcmd', $RaftClients_60_34),
+    false,
+    noValue(iface),
+    false,
+    hint,
+    fieldOf(request, 'mdest', $RaftClients_60_77),
+    fieldOf(request, 'msource', $RaftClients_60_92)
+  );
+  return memberOf(hint, founders(iface), $RaftClients_61_9)
+    ? response
+    : withServers(iface, response, members_2);
+}
+
+/**
+ * Answer, RaftClients.tla:64
+ * The answer that a client gives its user after a successful response.
+ */
+export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
+  const result = fieldOf(response, 'mresponse', $RaftClients_65_17);
+  const common = record$32(
+    /* client: */ client,
+    /* session: */ fieldOf(result, 'session', $RaftClients_66_49),
+    /* idx: */ fieldOf(result, 'idx', $RaftClients_66_73),
+    /* type: */ fieldOf(req, 'type', $RaftClients_67_27),
+    /* key: */ fieldOf(req, 'key', $RaftClients_67_45),
+    /* ok: */ fieldOf(result, 'ok', $RaftClients_67_61),
+    /* value: */ equals(fieldOf(req, 'type', $RaftClients_68_31), put(iface), $RaftClients_68_31b)
+      ? fieldOf(req, 'value', $RaftClients_68_51)
+      : fieldOf(result, 'value', $RaftClients_68_66)
+  );
+  return equals(fieldOf(req, 'type', $RaftClients_69_9), list(iface), $RaftClients_69_9b)
+    ? mergeFunctions(
+      common,
+      record$29(/* found: */ fieldOf(result, 'found', $RaftClients_69_51)),
+      $RaftClients_69_30
+    )
+    : common;
+}
+
+/** StoreFull, RaftClients.tla:73 */
+export function storeFull(_iface: ArchetypeInterface): Value {
+  return 'full';
+}
+
+/** SessionEnded, RaftClients.tla:74 */
+export function sessionEnded(_iface: ArchetypeInterface): Value {
+  return 'ended';
+}
+
+/** Abandoned, RaftClients.tla:75 */
+export function abandoned(_iface: ArchetypeInterface): Value {
+  return 'abandoned';
+}
+
+/**
+ * Failure, RaftClients.tla:78
+ * The answer after a failure. Unless the client is in doubt, the request never takes effect.
+ */
+export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
+  return record$33(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
+}
+
+/** IsFailure, RaftClients.tla:80 */
+export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean {
+  return inDomain('failure', answer_2, $RaftClients_80_36, $RaftClients_80_22);
+}
+
+/** PerServer, ModelEnvironment.tla:17 */
+export function perServer(iface: ArchetypeInterface, value: Value): Value {
+  return makeFunction(serverSet(iface), () => value, $ModelEnvironment_17_21);
+}
+
+/**
+ * AllAreNew, ModelEnvironment.tla:22
+ * TRUE: no server runs version 1.
  */
 export function allAreNew(_iface: ArchetypeInterface): boolean {
   return false;
 }
 
 /**
- * CompactUpTo, raftkvs.tla:630
- * The last index up to which a log may be replaced by a snapshot; 0: there are no snapshots.
+ * CompactUpTo, ModelEnvironment.tla:25
+ * The last index that a snapshot may replace, or 0 for no snapshots.
  */
 export function compactUpTo(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
 /**
- * RequestsMayFail, raftkvs.tla:633
+ * RequestsMayFail, ModelEnvironment.tla:28
  * TRUE: the store may be full at any time, and users may abandon any request.
  */
 export function requestsMayFail(_iface: ArchetypeInterface): boolean {
@@ -2273,174 +2743,375 @@ export function requestsMayFail(_iface: ArchetypeInterface): boolean {
 }
 
 /**
- * Always, raftkvs.tla:636
- * For these and for sets of servers.
+ * EmptiedServers, ModelEnvironment.tla:31
+ * The servers that start with a new data directory.
  */
+export function emptiedServers(_iface: ArchetypeInterface): Value {
+  return emptySet;
+}
+
+/** InitialTerm, ModelEnvironment.tla:33 */
+export function initialTerm(_iface: ArchetypeInterface): Value {
+  return 0;
+}
+
+/** InitialLogs, ModelEnvironment.tla:34 */
+export function initialLogs(iface: ArchetypeInterface): Value {
+  return (iface.memo[22] ??= perServer(iface, emptyLog(iface)));
+}
+
+/** Always, ModelEnvironment.tla:38 */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, raftkvs.tla:637 */
+/** FirstServer, ModelEnvironment.tla:39 */
 export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$5;
 }
 
-/** SecondServer, raftkvs.tla:638 */
+/** SecondServer, ModelEnvironment.tla:40 */
 export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** AllServers, raftkvs.tla:639 */
+/** AllServers, ModelEnvironment.tla:41 */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[24] ??= serverSet(iface));
+  return (iface.memo[23] ??= serverSet(iface));
 }
 
-/** ModelFitting, raftkvs.tla:641 */
-export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $641_26);
+/** InitialPersistentLogs, ModelEnvironment.tla:45 */
+export function initialPersistentLogs(iface: ArchetypeInterface): Value {
+  return (iface.memo[24] ??= makeFunction(
+    serverSet(iface),
+    (i) => record$34(
+      /* dropped: */ fieldOf(
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_45_60),
+        'index',
+        $ModelEnvironment_45_60b
+      ),
+      /* entries: */ fieldOf(
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_45_94),
+        'entries',
+        $ModelEnvironment_45_94b
+      )
+    ),
+    $ModelEnvironment_45_26
+  ));
+}
+
+/** InitialConfigurations, ModelEnvironment.tla:46 */
+export function initialConfigurations(iface: ArchetypeInterface): Value {
+  return (iface.memo[25] ??= makeFunction(
+    serverSet(iface),
+    (i) => lastMembers$lazy(
+      iface,
+      applyFunction(initialLogs(iface), i, $ModelEnvironment_46_59),
+      lazy(() => initialMembers(iface))
+    ),
+    $ModelEnvironment_46_26
+  ));
+}
+
+/** InitialIncarnations, ModelEnvironment.tla:47 */
+export function initialIncarnations(iface: ArchetypeInterface): Value {
+  return (iface.memo[26] ??= makeFunction(
+    serverSet(iface),
+    (i) => concat('directory', toStringOf(i), $ModelEnvironment_47_47),
+    $ModelEnvironment_47_26
+  ));
+}
+
+/** InitialVersions, ModelEnvironment.tla:48 */
+export function initialVersions(iface: ArchetypeInterface): Value {
+  return (iface.memo[27] ??= allAreNew(iface)
+    ? record$35(/* old: */ emptySet, /* new: */ founders(iface))
+    : record$35(/* old: */ founders(iface), /* new: */ emptySet));
+}
+
+/** InitialKnownServers, ModelEnvironment.tla:49 */
+export function initialKnownServers(iface: ArchetypeInterface): Value {
+  return (iface.memo[28] ??= perServer$lazy(
+    iface,
+    lazy(
+      () => record$36(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
+    )
+  ));
+}
+
+/** Key1, ModelEnvironment.tla:53 */
+export function key1(_iface: ArchetypeInterface): Value {
+  return 'key1';
+}
+
+/** Key2, ModelEnvironment.tla:54 */
+export function key2(_iface: ArchetypeInterface): Value {
+  return 'key2';
+}
+
+/** KeySet, ModelEnvironment.tla:55 */
+export function keySet(iface: ArchetypeInterface): Value {
+  return (iface.memo[29] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_55_11));
+}
+
+/** Value1, ModelEnvironment.tla:56 */
+export function value1(_iface: ArchetypeInterface): Value {
+  return 'value1';
 }
 
 /**
- * ModelPart, raftkvs.tla:644
- * The data in one message, the sessions in another.
+ * ModelRequest, ModelEnvironment.tla:59
+ * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
+ */
+export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
+  const request = record$39(
+    /* session: */ 1,
+    /* nonce: */ 1,
+    /* type: */ type_,
+    /* key: */ key,
+    /* value: */ memberOf(
+      type_,
+      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_61_41),
+      $ModelEnvironment_61_32
+    )
+      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_61_67)
+      : noValue(iface)
+  );
+  return equals(type_, compareAndSet(iface), $ModelEnvironment_62_11)
+    ? mergeFunctions(request, literal$7, $ModelEnvironment_62_35)
+    : equals(type_, list(iface), $ModelEnvironment_63_11)
+      ? mergeFunctions(
+        except(request, 'key', noValue(iface), $ModelEnvironment_63_26),
+        record$38(/* from: */ noValue(iface), /* limit: */ 2),
+        $ModelEnvironment_63_26b
+      )
+      : equals(type_, changeServer(iface), $ModelEnvironment_64_11)
+        ? equals(n, 1, $ModelEnvironment_64_37) &&
+          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_64_46)
+          ? mergeFunctions(
+            record$37(/* value: */ 'address', /* server: */ numServers(iface)),
+            request,
+            $ModelEnvironment_65_39
+          )
+          : mergeFunctions(
+            record$37(/* value: */ removed(iface), /* server: */ 1),
+            request,
+            $ModelEnvironment_66_39
+          )
+        : request;
+}
+
+/** AsGuest, ModelEnvironment.tla:69 */
+export function asGuest(iface: ArchetypeInterface, request: Value): Value {
+  return except(request, 'session', nil(iface), $ModelEnvironment_69_21);
+}
+
+/**
+ * Sent, ModelEnvironment.tla:74
+ * A node's link after a message is sent to it. A crashed node gets nothing.
+ */
+export function sent(_iface: ArchetypeInterface, link: Value, message: Value): Value {
+  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_74_27), $ModelEnvironment_74_27)
+    ? except(
+      link,
+      'bag',
+      (old) => bagSum(
+        old,
+        setToBag(makeSet([message], $ModelEnvironment_74_81), $ModelEnvironment_74_72),
+        $ModelEnvironment_74_66
+      ),
+      $ModelEnvironment_74_45
+    )
+    : link;
+}
+
+/** Received, ModelEnvironment.tla:76 */
+export function received(_iface: ArchetypeInterface, link: Value, message: Value): Value {
+  return except(
+    link,
+    'bag',
+    (old) => bagDifference(
+      old,
+      setToBag(makeSet([message], $ModelEnvironment_76_64), $ModelEnvironment_76_55),
+      $ModelEnvironment_76_49
+    ),
+    $ModelEnvironment_76_28
+  );
+}
+
+/**
+ * Persisted, ModelEnvironment.tla:79
+ * A persistent log after a command. `dropped` counts the entries before its first one.
+ */
+export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Value): Value {
+  return equals(fieldOf(command_2, 'cmd', $ModelEnvironment_80_8), logConcat(iface), $ModelEnvironment_80_8b)
+    ? except(
+      disk,
+      'entries',
+      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_80_65), $ModelEnvironment_80_60),
+      $ModelEnvironment_80_35
+    )
+    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_81_8), logPop(iface), $ModelEnvironment_81_8b)
+      ? except(
+        disk,
+        'entries',
+        (old) => subSeq(
+          old,
+          1,
+          subtract(
+            len(old, $ModelEnvironment_81_73),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_81_82),
+            $ModelEnvironment_81_73b
+          ),
+          $ModelEnvironment_81_60
+        ),
+        $ModelEnvironment_81_35
+      )
+      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_82_8), logDrop(iface), $ModelEnvironment_82_8b)
+        ? record$34(
+          /* dropped: */ add(
+            fieldOf(disk, 'dropped', $ModelEnvironment_82_48),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_82_63),
+            $ModelEnvironment_82_48b
+          ),
+          /* entries: */ subSeq(
+            fieldOf(disk, 'entries', $ModelEnvironment_83_55),
+            add(fieldOf(command_2, 'cnt', $ModelEnvironment_83_69), 1, $ModelEnvironment_83_69b),
+            len(fieldOf(disk, 'entries', $ModelEnvironment_83_90), $ModelEnvironment_83_86),
+            $ModelEnvironment_83_48
+          )
+        )
+        : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_84_8), logReset(iface), $ModelEnvironment_84_8b)
+          ? record$34(
+            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_84_48),
+            /* entries: */ emptyTuple
+          )
+          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_80_3);
+}
+
+/** ModelFitting, ModelEnvironment.tla:88 */
+export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
+  return len(entries, $ModelEnvironment_88_26);
+}
+
+/**
+ * ModelPart, ModelEnvironment.tla:91
+ * Sends the data in one part, and the sessions in another.
  */
 export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $645_8)
-    ? record$32(
-      /* data: */ fieldOf(xsm, 'data', $646_20),
+  return equals(after, emptyTuple, $ModelEnvironment_92_6)
+    ? record$40(
+      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_93_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$7,
+      /* last: */ literal$8,
       /* isLast: */ false
     )
-    : record$32(
+    : record$40(
       /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $647_39),
-      /* last: */ literal$8,
+      /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_94_37),
+      /* last: */ literal$9,
       /* isLast: */ true
     );
 }
 
 /**
- * ModelListing, raftkvs.tla:650
- * All keys begin with the only prefix there is, NoValue.
+ * ModelListing, ModelEnvironment.tla:97
+ * Models list only with the empty prefix.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $651_54) &&
-      (!equals(k, key1(iface), $651_74) || notEquals(fieldOf(cmd, 'from', $651_86), key2(iface), $651_86b)),
-    $651_17
+    (k) => memberOf(k, xsmDomain, $ModelEnvironment_98_52) &&
+      (!equals(k, key1(iface), $ModelEnvironment_98_72) ||
+        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_98_84), key2(iface), $ModelEnvironment_98_84b)),
+    $ModelEnvironment_98_15
   );
   return makeFunction(
-    interval(1, lesser(iface, fieldOf(cmd, 'limit', $652_25), len(keys, $652_36)), $652_15),
-    (k) => makeTuple(
-      applyFunction(keys, k, $652_53),
-      applyFunction(data, applyFunction(keys, k, $652_67), $652_62)
+    interval(
+      1,
+      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_99_23), len(keys, $ModelEnvironment_99_34)),
+      $ModelEnvironment_99_13
     ),
-    $652_8
+    (k) => makeTuple(
+      applyFunction(keys, k, $ModelEnvironment_99_51),
+      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_99_65), $ModelEnvironment_99_60)
+    ),
+    $ModelEnvironment_99_6
   );
 }
 
-/** ModelWithoutKey, raftkvs.tla:654 */
+/** ModelWithoutKey, ModelEnvironment.tla:101 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
-/**
- * ModelRequest, raftkvs.tla:657
- * Request number n of the users. One that changes a server adds the last one, or removes the first.
- */
-export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
-  const request = record$35(
-    /* session: */ 1,
-    /* nonce: */ 1,
-    /* type: */ type_,
-    /* key: */ key,
-    /* value: */ memberOf(type_, makeSet([put(iface), compareAndSet(iface)], $659_43), $659_34)
-      ? concat(value1(iface), toStringOf(n), $659_69)
-      : noValue(iface)
-  );
-  return equals(type_, compareAndSet(iface), $660_13)
-    ? mergeFunctions(request, literal$9, $660_37)
-    : equals(type_, list(iface), $661_13)
-      ? mergeFunctions(
-        except(request, 'key', noValue(iface), $661_28),
-        record$34(/* from: */ noValue(iface), /* limit: */ 2),
-        $661_28b
-      )
-      : equals(type_, changeServer(iface), $662_13)
-        ? equals(n, 1, $662_39) && notMemberOf(numServers(iface), founders(iface), $662_48)
-          ? mergeFunctions(
-            record$33(/* value: */ 'address', /* server: */ numServers(iface)),
-            request,
-            $663_41
-          )
-          : mergeFunctions(record$33(/* value: */ removed(iface), /* server: */ 1), request, $664_41)
-        : request;
-}
-
-/**
- * DivergedTerm, raftkvs.tla:2542
- * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
- * more; server 2, elected by the others, has entries of term 2 that nobody else has.
- */
+/** DivergedTerm, ModelEnvironment.tla:105 */
 export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs.tla:2543 */
+/**
+ * DivergedLogs, ModelEnvironment.tla:108
+ * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
+ */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[25] !== undefined) return iface.memo[25];
-  const Entry = (term: Value, number_: Value): Value => record$1(
+  if (iface.memo[30] !== undefined) return iface.memo[30];
+  const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $2545_40), 1, $2545_40b),
-    /* cmd: */ record$9(
+    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_110_36), 1, $ModelEnvironment_110_36b),
+    /* cmd: */ record$1(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $2547_33)
+      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_111_88)
     )
   );
-  return (iface.memo[25] ??= makeFunction(
+  return (iface.memo[30] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $2549_45)
+      () => equals(i, 1, $ModelEnvironment_113_41)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $2550_50) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-      $2549_13
+        : equals(i, 2, $ModelEnvironment_114_46)
+          ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4))
+          : makeTuple(Entry(1, 1)),
+      $ModelEnvironment_113_9
     ),
-    $2548_8
+    $ModelEnvironment_112_6
   ));
 }
 
 /**
- * LogsAfterLoss, raftkvs.tla:2554
- * For InitialLogs: servers 1 and 2 acknowledged an entry, server 3 was away. Server 2 has lost its data since.
+ * LogsAfterLoss, ModelEnvironment.tla:118
+ * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[26] ??= makeFunction(
+  return (iface.memo[31] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
       () => subSeq(
         makeTuple(
-          ownEntry(
+          internalEntry(
             iface,
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$36(/* members: */ except(initialMembers(iface), 'index', 1, $2557_67)),
-              $2557_34
+              record$41(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_121_68)),
+              $ModelEnvironment_121_35
             )
           ),
-          record$1(
+          record$2(
             /* term: */ 2,
-            /* client: */ add(multiply(6, numServers(iface), $2558_46), 1, $2558_46b),
-            /* cmd: */ record$9(
+            /* client: */ add(
+              multiply(6, numServers(iface), $ModelEnvironment_122_42),
+              1,
+              $ModelEnvironment_122_42b
+            ),
+            /* cmd: */ record$1(
               /* session: */ 0,
               /* idx: */ 1,
               /* type: */ put(iface),
@@ -2450,49 +3121,63 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $2560_26) ? 2 : equals(i, 2, $2560_47) ? 0 : 1,
-        $2557_13
+        equals(i, 1, $ModelEnvironment_124_22) ? 2 : equals(i, 2, $ModelEnvironment_124_43) ? 0 : 1,
+        $ModelEnvironment_121_9
       ),
-      $2556_9
+      $ModelEnvironment_120_6
     ),
-    $2555_5,
+    $ModelEnvironment_119_3,
     true
   ));
 }
 
 /**
- * LogsAfterGrowth, raftkvs.tla:2568
- * For InitialLogs: server 1 founded the cluster, and the others joined it. Server 1 has lost its data since.
+ * LogsAfterGrowth, ModelEnvironment.tla:127
+ * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[27] !== undefined) return iface.memo[27];
+  if (iface.memo[32] !== undefined) return iface.memo[32];
   const grown = lazy(
-    () => record$4(
+    () => record$17(
       /* index: */ 1,
       /* cluster: */ 'lost directory',
-      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $2569_74),
-      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $2570_36),
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_128_72),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_129_34),
       /* voters: */ serverSet(iface),
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[27] ??= makeFunction(
+  return (iface.memo[32] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $2572_15)
+    (i) => equals(i, 1, $ModelEnvironment_131_12)
       ? emptyLog(iface)
-      : logAnd$lazy(
+      : appendToLog$lazy(
         iface,
         emptyLog(iface),
         lazy(
-          () => ownEntry(
+          () => internalEntry(
             iface,
             1,
-            mergeFunctions(command(iface, members(iface)), record$36(/* members: */ grown()), $2572_69)
+            mergeFunctions(
+              command(iface, members(iface)),
+              record$41(/* members: */ grown()),
+              $ModelEnvironment_131_76
+            )
           )
         )
       ),
-    $2571_8
+    $ModelEnvironment_130_6
   ));
+}
+
+/**
+ * ValueOf, ModelProperties.tla:128
+ * The value that a read of the key returns.
+ */
+export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
+  return memberOf(key, xsmDomain, $ModelProperties_128_36)
+    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_128_59), key, $ModelProperties_128_59b)
+    : noValue(iface);
 }
 
 /** LastOfOtherTerm, with arguments that are evaluated only when needed. */
@@ -2506,13 +3191,13 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $249_8)) {
+    if (lessOrEqual(index, low, $RaftReplication_35_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $250_13)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $RaftReplication_36_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $251_32);
+    next_index = subtract(index, 1, $RaftReplication_37_30);
     continue;
   }
 }
@@ -2521,21 +3206,28 @@ function lastOfOtherTerm$lazy(
 function hasQuorum$lazy(_iface: ArchetypeInterface, members_2: Value, s: () => Value): boolean {
   return greaterThan(
     multiply(
-      countWhere(fieldOf(members_2, 'voters', $315_45), (k) => memberOf(k, s(), $315_62), $315_38, $315_26),
+      countWhere(
+        fieldOf(members_2, 'voters', $RaftMembership_32_45),
+        (k) => memberOf(k, s(), $RaftMembership_32_62),
+        $RaftMembership_32_38,
+        $RaftMembership_32_26
+      ),
       2,
-      $315_26b
+      $RaftMembership_32_26b
     ),
-    cardinality(fieldOf(members_2, 'voters', $315_90), $315_78),
-    $315_26c
+    cardinality(fieldOf(members_2, 'voters', $RaftMembership_32_90), $RaftMembership_32_78),
+    $RaftMembership_32_26c
   );
 }
 
 /** Padded, with arguments that are evaluated only when needed. */
 function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () => Value): Value {
   return makeFunction(
-    interval(1, greater(iface, n, len(s, $175_46)), $175_32),
-    (k) => lessOrEqual(k, len(s, $175_66), $175_61) ? applyFunction(s, k, $175_78) : filler(),
-    $175_25
+    interval(1, greater(iface, n, len(s, $RaftBase_36_46)), $RaftBase_36_32),
+    (k) => lessOrEqual(k, len(s, $RaftBase_36_66), $RaftBase_36_61)
+      ? applyFunction(s, k, $RaftBase_36_78)
+      : filler(),
+    $RaftBase_36_25
   );
 }
 
@@ -2543,21 +3235,29 @@ function padded$lazy(iface: ArchetypeInterface, s: Value, n: Value, filler: () =
 function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, xsm: Value): Value {
   const kept = lazy(
     () => setFilter(
-      domain(fieldOf(xsm, 'sessions', $381_31), $381_24),
-      (c) => !inDomain(c, unused(), $381_52, $381_46) ||
+      domain(fieldOf(xsm, 'sessions', $RaftStateMachine_39_29), $RaftStateMachine_39_22),
+      (c) => !inDomain(c, unused(), $RaftStateMachine_39_50, $RaftStateMachine_39_44) ||
         notEquals(
-          fieldOf(applyFunction(fieldOf(xsm, 'sessions', $381_69), c, $381_69b), 'idx', $381_69c),
-          applyFunction(unused(), c, $381_91),
-          $381_69d
+          fieldOf(
+            applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_39_67), c, $RaftStateMachine_39_67b),
+            'idx',
+            $RaftStateMachine_39_67c
+          ),
+          applyFunction(unused(), c, $RaftStateMachine_39_89),
+          $RaftStateMachine_39_67d
         ),
-      $381_17
+      $RaftStateMachine_39_15
     )
   );
   return except(
     xsm,
     'sessions',
-    () => makeFunction(kept(), (c) => applyFunction(fieldOf(xsm, 'sessions', $382_49), c, $382_49b), $382_33),
-    $382_8
+    () => makeFunction(
+      kept(),
+      (c) => applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_40_47), c, $RaftStateMachine_40_47b),
+      $RaftStateMachine_40_31
+    ),
+    $RaftStateMachine_40_6
   );
 }
 
@@ -2572,61 +3272,39 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$31(/* opened: */ session()), $603_90),
-    $603_5
-  );
-}
-
-/** LogAnd, with arguments that are evaluated only when needed. */
-function logAnd$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry(), $204_49), $204_24);
-}
-
-/** NeedsRoom, with arguments that are evaluated only when needed. */
-function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Value, xsm: () => Value): boolean {
-  return (equals(fieldOf(cmd, 'type', $397_8), put(iface), $397_8b) ||
-    equals(fieldOf(cmd, 'type', $397_26), compareAndSet(iface), $397_26b)) &&
-    (!inDomain(fieldOf(cmd, 'key', $398_8), fieldOf(xsm(), 'data', $398_27), $398_20, $398_8b) ||
-      greaterThan(
-        len(fieldOf(cmd, 'value', $398_43), $398_39),
-        len(applyFunction(fieldOf(xsm(), 'data', $398_60), fieldOf(cmd, 'key', $398_69), $398_60b), $398_56),
-        $398_39b
-      )) &&
-    (isNewRequest(iface, cmd, client(), fieldOf(xsm(), 'sessions', $399_34)) ||
-      !inDomain(client(), fieldOf(xsm(), 'sessions', $399_72), $399_65, $399_51));
-}
-
-/** Agrees, with arguments that are evaluated only when needed. */
-function agrees$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $222_5) &&
-    (lessThan(index, fieldOf(xlog, 'index', $222_42), $222_34) ||
-      equals(termAt(iface, xlog, index), term(), $222_56));
-}
-
-/** LogWith, with arguments that are evaluated only when needed. */
-function logWith$lazy(_iface: ArchetypeInterface, xlog: Value, last: () => Value, entries: () => Value): Value {
-  return except(
-    xlog,
-    'entries',
-    (old) => concat(
-      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $201_50), $201_43), $201_30),
-      entries(),
-      $201_30b
-    ),
-    $201_5
+    (old) => mergeFunctions(old, record$30(/* opened: */ session()), $RaftClients_33_88),
+    $RaftClients_33_3
   );
 }
 
 /** LastMembers, with arguments that are evaluated only when needed. */
 function lastMembers$lazy(iface: ArchetypeInterface, xlog: Value, known: () => Value): Value {
-  const found = selectSeq(fieldOf(xlog, 'entries', $308_28), (a) => isMembersEntry(iface, a), $308_18);
-  return equals(found, emptyTuple, $309_11)
+  const found = selectSeq(
+    fieldOf(xlog, 'entries', $RaftMembership_26_26),
+    (a) => isMembersEntry(iface, a),
+    $RaftMembership_26_16
+  );
+  return equals(found, emptyTuple, $RaftMembership_26_62)
     ? known()
     : fieldOf(
-      fieldOf(applyFunction(found, len(found, $309_46), $309_40), 'cmd', $309_40b),
+      fieldOf(
+        applyFunction(found, len(found, $RaftMembership_26_97), $RaftMembership_26_91),
+        'cmd',
+        $RaftMembership_26_91b
+      ),
       'members',
-      $309_40c
+      $RaftMembership_26_91c
     );
+}
+
+/** PerServer, with arguments that are evaluated only when needed. */
+function perServer$lazy(iface: ArchetypeInterface, value: () => Value): Value {
+  return makeFunction(serverSet(iface), () => value(), $ModelEnvironment_17_21);
+}
+
+/** AppendToLog, with arguments that are evaluated only when needed. */
+function appendToLog$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
+  return except(xlog, 'entries', (old) => append(old, entry(), $RaftLog_45_54), $RaftLog_45_29);
 }
 
 /** WinsElection, with arguments that are evaluated only when needed. */
@@ -2636,8 +3314,12 @@ function winsElection$lazy(
   granted: () => Value,
   learners: () => Value
 ): boolean {
-  return hasQuorum$lazy(iface, members_2, lazy(() => difference(granted(), learners(), $322_24))) ||
-    subsetOf(everybody(iface, members_2), granted(), $322_47);
+  return hasQuorum$lazy(
+    iface,
+    members_2,
+    lazy(() => difference(granted(), learners(), $RaftMembership_39_22))
+  ) ||
+    subsetOf(electorate(iface, members_2), granted(), $RaftMembership_39_45);
 }
 
 /** AppliedResponse, with arguments that are evaluated only when needed. */
@@ -2648,43 +3330,70 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $607_19));
-  const client = fieldOf(entry, 'client', $608_19);
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_37_17));
+  const client = fieldOf(entry, 'client', $RaftClients_38_17);
   const Ended = lazy(
     () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
   );
-  if (equals(client, nil(iface), $610_11)) {
+  if (equals(client, nil(iface), $RaftClients_40_9)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse$lazy(iface, cmd(), xsm, xsmDomain, source(), client));
   }
-  if (!inDomain(client, fieldOf(xsm(), 'sessions', $612_37), $612_30, $612_16)) {
+  if (!inDomain(
+    client,
+    fieldOf(xsm(), 'sessions', $RaftClients_42_35),
+    $RaftClients_42_28,
+    $RaftClients_42_14
+  )) {
     return Ended();
   }
-  const last = lazy(() => applyFunction(fieldOf(xsm(), 'sessions', $613_26), client, $613_26b));
+  const last = lazy(
+    () => applyFunction(fieldOf(xsm(), 'sessions', $RaftClients_43_24), client, $RaftClients_43_24b)
+  );
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $615_29), changeServer(iface), $615_29b)
-      ? fieldOf(cmd(), 'refusal', $615_58)
-      : equals(fieldOf(last(), 'nonce', $616_34), nil(iface), $616_34b) ||
-        greaterThan(fieldOf(cmd(), 'session', $616_54), fieldOf(xsm(), 'opened', $616_68), $616_54b)
-        ? fieldOf(cmd(), 'value', $616_84)
+    () => equals(fieldOf(cmd(), 'type', $RaftClients_45_27), changeServer(iface), $RaftClients_45_27b)
+      ? fieldOf(cmd(), 'refusal', $RaftClients_45_56)
+      : equals(fieldOf(last(), 'nonce', $RaftClients_46_32), nil(iface), $RaftClients_46_32b) ||
+        greaterThan(
+          fieldOf(cmd(), 'session', $RaftClients_46_52),
+          fieldOf(xsm(), 'opened', $RaftClients_46_66),
+          $RaftClients_46_52b
+        )
+        ? fieldOf(cmd(), 'value', $RaftClients_46_82)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $617_19), openSession(iface), $617_19b)
+  return equals(fieldOf(cmd(), 'type', $RaftClients_47_17), openSession(iface), $RaftClients_47_17b)
     ? makeTuple(
-      openedResponse$lazy(iface, cmd(), lazy(() => fieldOf(last(), 'session', $617_69)), source(), client)
+      openedResponse$lazy(
+        iface,
+        cmd(),
+        lazy(() => fieldOf(last(), 'session', $RaftClients_47_67)),
+        source(),
+        client
+      )
     )
-    : notEquals(fieldOf(last(), 'session', $618_24), fieldOf(cmd(), 'session', $618_39), $618_24b)
-      ? greaterThan(fieldOf(xsm(), 'opened', $618_60), 0, $618_60b) ? Ended() : emptyTuple
-      : equals(fieldOf(last(), 'idx', $619_24), fieldOf(cmd(), 'idx', $619_35), $619_24b)
+    : notEquals(
+      fieldOf(last(), 'session', $RaftClients_48_22),
+      fieldOf(cmd(), 'session', $RaftClients_48_37),
+      $RaftClients_48_22b
+    )
+      ? greaterThan(fieldOf(xsm(), 'opened', $RaftClients_48_58), 0, $RaftClients_48_58b)
+        ? Ended()
+        : emptyTuple
+      : equals(
+        fieldOf(last(), 'idx', $RaftClients_49_22),
+        fieldOf(cmd(), 'idx', $RaftClients_49_33),
+        $RaftClients_49_22b
+      )
         ? makeTuple(
           clientResponse(
             iface,
             cmd(),
             true,
             value(),
-            fieldOf(last(), 'ok', $619_83),
+            fieldOf(last(), 'ok', $RaftClients_49_81),
             source(),
             source(),
             client
@@ -2693,50 +3402,174 @@ function appliedResponse$lazy(
         : emptyTuple;
 }
 
+/** Working, with arguments that are evaluated only when needed. */
+function working$lazy(_iface: ArchetypeInterface, members_2: () => Value, learners: () => Value, live: Value): Value {
+  return setFilter(
+    live,
+    (j) => !inDomain(j, learners(), $RaftMembership_59_23, $RaftMembership_59_17) ||
+      equals(
+        fieldOf(applyFunction(learners(), j, $RaftMembership_59_42), 'name', $RaftMembership_59_42b),
+        fieldOf(
+          applyFunction(
+            fieldOf(members_2(), 'incarnations', $RaftMembership_59_61),
+            j,
+            $RaftMembership_59_61b
+          ),
+          'name',
+          $RaftMembership_59_61c
+        ),
+        $RaftMembership_59_42c
+      ),
+    $RaftMembership_59_3
+  );
+}
+
 /** Refusal, with arguments that are evaluated only when needed. */
 function refusal$lazy(
   iface: ArchetypeInterface,
   members_2: () => Value,
   server: Value,
   address: () => Value,
-  working: () => Value
+  working_2: () => Value
 ): Value {
-  return !inInterval(server, 1, maxServerId(iface), $342_22, $342_8)
+  return !inInterval(server, 1, maxServerId(iface), $RaftMembership_63_20, $RaftMembership_63_6)
     ? 'id'
-    : notEquals(address(), removed(iface), $343_13)
+    : notEquals(address(), removed(iface), $RaftMembership_64_11)
       ? isMember(iface, members_2(), server) ? 'member' : noValue(iface)
       : !isMember(iface, members_2(), server)
         ? 'stranger'
-        : !hasQuorum$lazy(iface, withServer(iface, members_2(), server, address()), working)
+        : !hasQuorum$lazy(iface, withServer(iface, members_2(), server, address()), working_2)
           ? 'quorum'
           : noValue(iface);
 }
 
 /** WithServer, with arguments that are evaluated only when needed. */
 function withServer$lazy(iface: ArchetypeInterface, members_2: Value, server: () => Value, address: Value): Value {
-  return equals(address, removed(iface), $335_8)
+  return equals(address, removed(iface), $RaftMembership_52_6)
     ? except(
       except(
-        exceptPath(members_2, ['servers', server()], removed(iface), $336_10),
+        exceptPath(members_2, ['servers', server()], removed(iface), $RaftMembership_53_8),
         'voters',
-        (old) => differenceWith(old, server(), $336_66),
-        $336_10
+        (old) => differenceWith(old, server(), $RaftMembership_53_64),
+        $RaftMembership_53_8
       ),
       'leaving',
-      () => makeSet([server()], $336_92),
-      $336_10
+      () => makeSet([server()], $RaftMembership_53_90),
+      $RaftMembership_53_8
     )
     : except(
       except(
         members_2,
         'servers',
-        (old) => except(padded(iface, old, server(), removed(iface)), server(), address, $337_43),
-        $337_10
+        (old) => except(
+          padded(iface, old, server(), removed(iface)),
+          server(),
+          address,
+          $RaftMembership_54_41
+        ),
+        $RaftMembership_54_8
       ),
       'incarnations',
       (old) => padded$lazy(iface, old, server(), lazy(() => noIncarnation(iface))),
-      $337_10
+      $RaftMembership_54_8
     );
+}
+
+/** NeedsRoom, with arguments that are evaluated only when needed. */
+function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Value, xsm: () => Value): boolean {
+  return (equals(fieldOf(cmd, 'type', $RaftStateMachine_55_6), put(iface), $RaftStateMachine_55_6b) ||
+    equals(fieldOf(cmd, 'type', $RaftStateMachine_55_24), compareAndSet(iface), $RaftStateMachine_55_24b)) &&
+    (!inDomain(
+      fieldOf(cmd, 'key', $RaftStateMachine_56_6),
+      fieldOf(xsm(), 'data', $RaftStateMachine_56_25),
+      $RaftStateMachine_56_18,
+      $RaftStateMachine_56_6b
+    ) ||
+      greaterThan(
+        len(fieldOf(cmd, 'value', $RaftStateMachine_56_41), $RaftStateMachine_56_37),
+        len(
+          applyFunction(
+            fieldOf(xsm(), 'data', $RaftStateMachine_56_58),
+            fieldOf(cmd, 'key', $RaftStateMachine_56_67),
+            $RaftStateMachine_56_58b
+          ),
+          $RaftStateMachine_56_54
+        ),
+        $RaftStateMachine_56_37b
+      )) &&
+    (isNewRequest(iface, cmd, client(), fieldOf(xsm(), 'sessions', $RaftStateMachine_57_32)) ||
+      !inDomain(
+        client(),
+        fieldOf(xsm(), 'sessions', $RaftStateMachine_57_70),
+        $RaftStateMachine_57_63,
+        $RaftStateMachine_57_49
+      ));
+}
+
+/** Acknowledged, with arguments that are evaluated only when needed. */
+function acknowledged$lazy(_iface: ArchetypeInterface, transfer: Value, part: Value, fresh: () => Value): Value {
+  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_22_14), $RaftSnapshots_22_6) &&
+    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_22_32), $RaftSnapshots_22_32)
+    ? transfer
+    : equals(
+      part,
+      subtract(fieldOf(transfer, 'part', $RaftSnapshots_23_18), 1, $RaftSnapshots_23_18b),
+      $RaftSnapshots_23_11
+    ) &&
+      greaterThan(part, 0, $RaftSnapshots_23_39)
+      ? except(
+        except(transfer, 'part', part, $RaftSnapshots_23_53),
+        'to',
+        () => fieldOf(transfer, 'from', $RaftSnapshots_23_92),
+        $RaftSnapshots_23_53
+      )
+      : fresh();
+}
+
+/** AfterSending, with arguments that are evaluated only when needed. */
+function afterSending$lazy(_iface: ArchetypeInterface, transfer: Value, content: () => Value): Value {
+  return except(
+    except(
+      except(
+        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_27_29), $RaftSnapshots_27_3),
+        'from',
+        () => fieldOf(transfer, 'to', $RaftSnapshots_27_45),
+        $RaftSnapshots_27_3
+      ),
+      'to',
+      () => fieldOf(content(), 'last', $RaftSnapshots_27_65),
+      $RaftSnapshots_27_3
+    ),
+    'isLast',
+    () => fieldOf(content(), 'isLast', $RaftSnapshots_27_90),
+    $RaftSnapshots_27_3
+  );
+}
+
+/** HasEntry, with arguments that are evaluated only when needed. */
+function hasEntry$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_61_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_61_69), $RaftLog_61_61) ||
+      equals(termAt(iface, xlog, index), term(), $RaftLog_61_83));
+}
+
+/** TruncateAndAppend, with arguments that are evaluated only when needed. */
+function truncateAndAppend$lazy(
+  _iface: ArchetypeInterface,
+  xlog: Value,
+  last: () => Value,
+  entries: () => Value
+): Value {
+  return except(
+    xlog,
+    'entries',
+    (old) => concat(
+      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $RaftLog_48_88), $RaftLog_48_81), $RaftLog_48_68),
+      entries(),
+      $RaftLog_48_68b
+    ),
+    $RaftLog_48_43
+  );
 }
 
 /** ReadResponse, with arguments that are evaluated only when needed. */
@@ -2748,32 +3581,2715 @@ function readResponse$lazy(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $582_21), get_(iface), $582_21b) &&
-    inDomain(fieldOf(cmd, 'key', $582_39), fieldOf(xsm(), 'data', $582_58), $582_51, $582_39b);
+  const found = equals(fieldOf(cmd, 'type', $RaftClients_26_19), get_(iface), $RaftClients_26_19b) &&
+    inDomain(
+      fieldOf(cmd, 'key', $RaftClients_26_37),
+      fieldOf(xsm(), 'data', $RaftClients_26_56),
+      $RaftClients_26_49,
+      $RaftClients_26_37b
+    );
   const response = clientResponse(
     iface,
     cmd,
     true,
     found
-      ? applyFunction(fieldOf(xsm(), 'data', $583_61), fieldOf(cmd, 'key', $583_70), $583_61b)
+      ? applyFunction(
+        fieldOf(xsm(), 'data', $RaftClients_27_59),
+        fieldOf(cmd, 'key', $RaftClients_27_68),
+        $RaftClients_27_59b
+      )
       : noValue(iface),
     found,
     source,
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $585_11), list(iface), $585_11b)
+  return equals(fieldOf(cmd, 'type', $RaftClients_28_9), list(iface), $RaftClients_28_9b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$27(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $586_73), xsmDomain())),
-        $586_44
+        record$29(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $RaftClients_28_90), xsmDomain())),
+        $RaftClients_28_61
       ),
-      $586_13
+      $RaftClients_28_30
     )
     : response;
+}
+
+// -------- archetype AServerRequestVote --------
+
+class AServerRequestVoteFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netLen!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  plog!: Resource;
+  commitIndex!: Resource;
+  nextIndex!: Resource;
+  matchIndex!: Resource;
+  votedFor!: Resource;
+  votesResponded!: Resource;
+  votesGranted!: Resource;
+  leader!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
+  leaderTimeout!: Resource;
+  appendEntriesCh!: Resource;
+  becomeLeaderCh!: Resource;
+  quorumTimeout!: Resource;
+  cluster!: Resource;
+  incarnation!: Resource;
+  isLearner!: Resource;
+  versions!: Resource;
+  members!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
+  preVotes!: Resource;
+  learnerVotes!: Resource;
+  origins!: Resource;
+  foundingTimeout!: Resource;
+  idx: Value = defaultInitValue;
+  term: Value = defaultInitValue;
+  isPreVote: Value = defaultInitValue;
+}
+
+function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
+  // raftkvs.tla:179
+  frame.idx = 1;
+  // raftkvs.tla:179
+  frame.term = 0;
+  // raftkvs.tla:179
+  frame.isPreVote = false;
+}
+
+function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
+  const srvId = frame.srvId;
+  let idx = frame.idx;
+  let term = frame.term;
+  let isPreVote = frame.isPreVote;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:184
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  if (equals(state, leader(iface), $184_9)) {
+    // raftkvs.tla:151
+    const quorumTimeout = iface.read(frame.quorumTimeout);
+    if (quorumTimeout === undefined) return BLOCKED;
+    if (!(asBoolean(sendPulses(iface), $151_9) && asBoolean(quorumTimeout, $151_23))) return BLOCKED;
+    // raftkvs.tla:152
+    const netLen = iface.readAt(frame.netLen, srvId);
+    if (netLen === undefined) return BLOCKED;
+    if (!equals(netLen, 0, $152_9)) return BLOCKED;
+    // raftkvs.tla:153
+    const members_2 = iface.readAt(frame.members, srvId);
+    if (members_2 === undefined) return BLOCKED;
+    const heard = iface.readAt(frame.heard, srvId);
+    if (heard === undefined) return BLOCKED;
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $153_34)))) {
+      // raftkvs.tla:142
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      if (!iface.writeAt(
+        frame.net,
+        srvId,
+        requestVoteReply(iface, add(currentTerm, 1, $142_51), false, srvId, srvId)
+      ))
+        return BLOCKED;
+    }
+    // raftkvs.tla:154
+    const heard_2 = iface.readAt(frame.heard, srvId);
+    if (heard_2 === undefined) return BLOCKED;
+    if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
+    // raftkvs.tla:155
+    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+    // raftkvs.tla:156
+    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+    // raftkvs.tla:186
+    return label$AServerRequestVote_serverRequestVoteLoop;
+  } else {
+    // raftkvs.tla:187
+    const config = iface.readAt(frame.members, srvId);
+    if (config === undefined) return BLOCKED;
+    {
+      const learns = iface.readAt(frame.isLearner, srvId);
+      if (learns === undefined) return BLOCKED;
+      // raftkvs.tla:188
+      switch (iface.choose(0, 2)) {
+        case 0: {
+          // raftkvs.tla:161
+          if (!isMember(iface, config, srvId)) {
+            // raftkvs.tla:161
+            const commitIndex = iface.readAt(frame.commitIndex, srvId);
+            if (commitIndex === undefined) return BLOCKED;
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $161_51), $161_41) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $161_90), $161_69)))
+              return BLOCKED;
+          }
+          // raftkvs.tla:162
+          if (asBoolean(learns, $189_31)) {
+            // raftkvs.tla:163
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            if (!greaterThan(lastIndex(iface, log), 0, $163_11)) return BLOCKED;
+            // raftkvs.tla:165
+            if (equals(
+              union(contacts(iface), fieldOf(config, 'voters', $165_23), $165_9),
+              makeSet([srvId], $165_39),
+              $165_9b
+            )) {
+              // raftkvs.tla:165
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              const origins = iface.readAt(frame.origins, srvId);
+              if (origins === undefined) return BLOCKED;
+              if (!(asBoolean(foundingTimeout, $165_56) && equals(origins, emptyTuple, $165_75)))
+                return BLOCKED;
+            }
+          }
+          // raftkvs.tla:190
+          const leaderTimeout = iface.read(frame.leaderTimeout);
+          if (leaderTimeout === undefined) return BLOCKED;
+          if (!asBoolean(leaderTimeout, $190_15)) return BLOCKED;
+          // raftkvs.tla:191
+          const netLen = iface.readAt(frame.netLen, srvId);
+          if (netLen === undefined) return BLOCKED;
+          if (!equals(netLen, 0, $191_15)) return BLOCKED;
+          // raftkvs.tla:192
+          const versions = iface.read(frame.versions);
+          if (versions === undefined) return BLOCKED;
+          isPreVote = greaterThan(fieldOf(config, 'index', $192_22), 0, $192_22b) ||
+            asBoolean(learns, $192_42) ||
+            equals(fieldOf(versions, 'new', $192_52), founders(iface), $192_52b);
+          break;
+        }
+        default: {
+          // raftkvs.tla:194
+          const preVotes = iface.readAt(frame.preVotes, srvId);
+          if (preVotes === undefined) return BLOCKED;
+          const leader_2 = iface.readAt(frame.leader, srvId);
+          if (leader_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!(notEquals(preVotes, emptySet, $194_15) && equals(leader_2, nil(iface), $194_39) &&
+            equals(term, add(currentTerm, 1, $194_69), $194_62)))
+            return BLOCKED;
+          // raftkvs.tla:195
+          const preVotes_2 = iface.readAt(frame.preVotes, srvId);
+          if (preVotes_2 === undefined) return BLOCKED;
+          const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+          if (learnerVotes === undefined) return BLOCKED;
+          if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
+          // raftkvs.tla:196
+          isPreVote = false;
+        }
+      }
+      // raftkvs.tla:198
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      term = add(currentTerm, 1, $198_15);
+      // raftkvs.tla:199
+      idx = 1;
+      // raftkvs.tla:200
+      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:201
+      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      // raftkvs.tla:202
+      if (!iface.writeAt(frame.learnerVotes, srvId, initialLearnerVotes(iface, config, srvId, learns)))
+        return BLOCKED;
+      // raftkvs.tla:203
+      if (asBoolean(isPreVote, $203_11)) {
+        // raftkvs.tla:204
+        if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+        // raftkvs.tla:205
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $205_28))) return BLOCKED;
+      } else {
+        // raftkvs.tla:207
+        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
+        // raftkvs.tla:208
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        // raftkvs.tla:209
+        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
+        // raftkvs.tla:210
+        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        // raftkvs.tla:211
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $211_34))) return BLOCKED;
+        // raftkvs.tla:212
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $212_32))) return BLOCKED;
+        // raftkvs.tla:213
+        const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+        if (learnerVotes === undefined) return BLOCKED;
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $213_34)), () => learnerVotes)) {
+          // raftkvs.tla:213
+          if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
+        }
+        // raftkvs.tla:86
+        if (asBoolean(debug(iface), $86_22)) {
+          // raftkvs.tla:86
+          iface.print(makeTuple('election', srvId, term));
+        }
+      }
+    }
+    frame.idx = idx;
+    frame.term = term;
+    frame.isPreVote = isPreVote;
+    return label$AServerRequestVote_requestVoteLoop;
+  }
+}
+
+function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
+  const srvId = frame.srvId;
+  let idx = frame.idx;
+  const term = frame.term;
+  const isPreVote = frame.isPreVote;
+  // raftkvs.tla:218
+  const members_2 = iface.readAt(frame.members, srvId);
+  if (members_2 === undefined) return BLOCKED;
+  if (lessOrEqual(idx, max(iface, electorate(iface, members_2)), $218_12)) {
+    // raftkvs.tla:88
+    if (asBoolean(exploreFail(iface), $88_29)) {
+      // raftkvs.tla:88
+      const netEnabled = iface.readAt(frame.netEnabled, srvId);
+      if (netEnabled === undefined) return BLOCKED;
+      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    }
+    // raftkvs.tla:220
+    const members_3 = iface.readAt(frame.members, srvId);
+    if (members_3 === undefined) return BLOCKED;
+    if (notEquals(idx, srvId, $220_11) && memberOf(idx, electorate_2(iface, members_3), $220_26)) {
+      // raftkvs.tla:221
+      if (asBoolean(isPreVote, $221_13)) {
+        // raftkvs.tla:98
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        const plain = lazy(() => preVote(iface, term, log, srvId, idx));
+        const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
+        // raftkvs.tla:99
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!asBoolean(isLearner, $99_10)) {
+          // raftkvs.tla:92
+          if (asBoolean(exploreFail(iface), $92_7)) {
+            // raftkvs.tla:92
+            switch (iface.choose(0, 2)) {
+              case 0: {
+                // raftkvs.tla:92
+                const cluster = iface.readAt(frame.cluster, srvId);
+                if (cluster === undefined) return BLOCKED;
+                if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
+                  return BLOCKED;
+                break;
+              }
+              default: {
+                // raftkvs.tla:92
+                const fd = iface.readAt(frame.fd, to());
+                if (fd === undefined) return BLOCKED;
+                if (!asBoolean(fd, $92_66)) return BLOCKED;
+              }
+            }
+          } else {
+            // raftkvs.tla:92
+            const cluster = iface.readAt(frame.cluster, srvId);
+            if (cluster === undefined) return BLOCKED;
+            if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
+              return BLOCKED;
+          }
+        } else {
+          // raftkvs.tla:101
+          const known = iface.read(frame.versions);
+          if (known === undefined) return BLOCKED;
+          // raftkvs.tla:102
+          if (isUpgraded(iface, known, to())) {
+            // raftkvs.tla:92
+            if (asBoolean(exploreFail(iface), $92_7)) {
+              // raftkvs.tla:92
+              switch (iface.choose(1, 2)) {
+                case 0: {
+                  // raftkvs.tla:92
+                  const cluster = iface.readAt(frame.cluster, srvId);
+                  if (cluster === undefined) return BLOCKED;
+                  const incarnation = iface.readAt(frame.incarnation, srvId);
+                  if (incarnation === undefined) return BLOCKED;
+                  if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, incarnation)))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:92
+                  const fd = iface.readAt(frame.fd, to());
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:92
+              const cluster = iface.readAt(frame.cluster, srvId);
+              if (cluster === undefined) return BLOCKED;
+              const incarnation = iface.readAt(frame.incarnation, srvId);
+              if (incarnation === undefined) return BLOCKED;
+              if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, incarnation)))
+                return BLOCKED;
+            }
+          } else {
+            // raftkvs.tla:104
+            const members_4 = iface.readAt(frame.members, srvId);
+            if (members_4 === undefined) return BLOCKED;
+            if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
+              equals(fieldOf(members_4, 'index', $104_38), 0, $104_38b) &&
+              equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
+              // raftkvs.tla:92
+              if (asBoolean(exploreFail(iface), $92_7)) {
+                // raftkvs.tla:92
+                switch (iface.choose(2, 2)) {
+                  case 0: {
+                    // raftkvs.tla:92
+                    if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:92
+                    const fd = iface.readAt(frame.fd, to());
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:92
+                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+              }
+            }
+          }
+        }
+      } else {
+        // raftkvs.tla:223
+        const state = iface.readAt(frame.state, srvId);
+        if (state === undefined) return BLOCKED;
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (equals(state, candidate(iface), $223_20) && equals(currentTerm, term, $223_48)) {
+          // raftkvs.tla:98
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
+          const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
+          // raftkvs.tla:99
+          const isLearner = iface.readAt(frame.isLearner, srvId);
+          if (isLearner === undefined) return BLOCKED;
+          if (!asBoolean(isLearner, $99_10)) {
+            // raftkvs.tla:92
+            if (asBoolean(exploreFail(iface), $92_7)) {
+              // raftkvs.tla:92
+              switch (iface.choose(3, 2)) {
+                case 0: {
+                  // raftkvs.tla:92
+                  const cluster = iface.readAt(frame.cluster, srvId);
+                  if (cluster === undefined) return BLOCKED;
+                  if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:92
+                  const fd = iface.readAt(frame.fd, to());
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:92
+              const cluster = iface.readAt(frame.cluster, srvId);
+              if (cluster === undefined) return BLOCKED;
+              if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
+                return BLOCKED;
+            }
+          } else {
+            // raftkvs.tla:101
+            const known = iface.read(frame.versions);
+            if (known === undefined) return BLOCKED;
+            // raftkvs.tla:102
+            if (isUpgraded(iface, known, to())) {
+              // raftkvs.tla:92
+              if (asBoolean(exploreFail(iface), $92_7)) {
+                // raftkvs.tla:92
+                switch (iface.choose(4, 2)) {
+                  case 0: {
+                    // raftkvs.tla:92
+                    const cluster = iface.readAt(frame.cluster, srvId);
+                    if (cluster === undefined) return BLOCKED;
+                    const incarnation = iface.readAt(frame.incarnation, srvId);
+                    if (incarnation === undefined) return BLOCKED;
+                    if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, incarnation)))
+                      return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:92
+                    const fd = iface.readAt(frame.fd, to());
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:92
+                const cluster = iface.readAt(frame.cluster, srvId);
+                if (cluster === undefined) return BLOCKED;
+                const incarnation = iface.readAt(frame.incarnation, srvId);
+                if (incarnation === undefined) return BLOCKED;
+                if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, incarnation)))
+                  return BLOCKED;
+              }
+            } else {
+              // raftkvs.tla:104
+              const members_4 = iface.readAt(frame.members, srvId);
+              if (members_4 === undefined) return BLOCKED;
+              if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
+                equals(fieldOf(members_4, 'index', $104_38), 0, $104_38b) &&
+                equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
+                // raftkvs.tla:92
+                if (asBoolean(exploreFail(iface), $92_7)) {
+                  // raftkvs.tla:92
+                  switch (iface.choose(5, 2)) {
+                    case 0: {
+                      // raftkvs.tla:92
+                      if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                      break;
+                    }
+                    default: {
+                      // raftkvs.tla:92
+                      const fd = iface.readAt(frame.fd, to());
+                      if (fd === undefined) return BLOCKED;
+                      if (!asBoolean(fd, $92_66)) return BLOCKED;
+                    }
+                  }
+                } else {
+                  // raftkvs.tla:92
+                  if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                }
+              }
+            }
+          }
+        }
+      }
+    }
+    // raftkvs.tla:227
+    idx = add(idx, 1, $227_14);
+    frame.idx = idx;
+    return label$AServerRequestVote_requestVoteLoop;
+  }
+  return label$AServerRequestVote_serverRequestVoteLoop;
+}
+
+// -------- archetype AServerBecomeLeader --------
+
+class AServerBecomeLeaderFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netLen!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  plog!: Resource;
+  commitIndex!: Resource;
+  nextIndex!: Resource;
+  matchIndex!: Resource;
+  votedFor!: Resource;
+  votesResponded!: Resource;
+  votesGranted!: Resource;
+  leader!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
+  leaderTimeout!: Resource;
+  appendEntriesCh!: Resource;
+  becomeLeaderCh!: Resource;
+  quorumTimeout!: Resource;
+  isLearner!: Resource;
+  members!: Resource;
+  joining!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
+  learnerVotes!: Resource;
+}
+
+function AServerBecomeLeader_serverBecomeLeaderLoop(
+  iface: ArchetypeInterface,
+  frame: AServerBecomeLeaderFrame
+): number {
+  const srvId = frame.srvId;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:292
+  const signal = iface.readAt(frame.becomeLeaderCh, srvId);
+  if (signal === undefined) return BLOCKED;
+  {
+    const config = iface.readAt(frame.members, srvId);
+    if (config === undefined) return BLOCKED;
+    const xlog = iface.readAt(frame.log, srvId);
+    if (xlog === undefined) return BLOCKED;
+    // raftkvs.tla:294
+    const state = iface.readAt(frame.state, srvId);
+    if (state === undefined) return BLOCKED;
+    const votesGranted = iface.readAt(frame.votesGranted, srvId);
+    if (votesGranted === undefined) return BLOCKED;
+    const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+    if (learnerVotes === undefined) return BLOCKED;
+    if (asBoolean(signal, $294_11) && equals(state, candidate(iface), $294_21) &&
+      winsElection(iface, config, votesGranted, learnerVotes)) {
+      // raftkvs.tla:295
+      if (!iface.writeAt(
+        frame.nextIndex,
+        srvId,
+        makeFunction(
+          domain(fieldOf(config, 'servers', $295_43), $295_36),
+          () => add(lastIndex(iface, xlog), 1, $295_62),
+          $295_29
+        )
+      ))
+        return BLOCKED;
+      // raftkvs.tla:296
+      if (!iface.writeAt(
+        frame.matchIndex,
+        srvId,
+        makeFunction(
+          domain(fieldOf(config, 'servers', $296_44), $296_37),
+          (j) => equals(j, srvId, $296_66) ? lastIndex(iface, xlog) : 0,
+          $296_30
+        )
+      ))
+        return BLOCKED;
+      // raftkvs.tla:297
+      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
+      // raftkvs.tla:298
+      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
+      // raftkvs.tla:299
+      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+      // raftkvs.tla:300
+      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
+      // raftkvs.tla:300
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      // raftkvs.tla:300
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $300_75))) return BLOCKED;
+      // raftkvs.tla:301
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:303
+      if (greaterThan(fieldOf(config, 'index', $303_13), 0, $303_13b)) {
+        // raftkvs.tla:303
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.log,
+          srvId,
+          appendToLog$lazy(iface, xlog, lazy(() => internalEntry(iface, currentTerm, noOpCommand(iface))))
+        ))
+          return BLOCKED;
+      }
+      // raftkvs.tla:304
+      if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
+      // raftkvs.tla:86
+      if (asBoolean(debug(iface), $86_22)) {
+        // raftkvs.tla:86
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        iface.print(makeTuple('leader', srvId, currentTerm));
+      }
+    }
+  }
+  return label$AServerBecomeLeader_serverBecomeLeaderLoop;
+}
+
+// -------- archetype AServerAppendEntries --------
+
+class AServerAppendEntriesFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netLen!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  plog!: Resource;
+  commitIndex!: Resource;
+  nextIndex!: Resource;
+  matchIndex!: Resource;
+  votedFor!: Resource;
+  votesResponded!: Resource;
+  votesGranted!: Resource;
+  leader!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
+  leaderTimeout!: Resource;
+  appendEntriesCh!: Resource;
+  becomeLeaderCh!: Resource;
+  bulkTimeout!: Resource;
+  cluster!: Resource;
+  members!: Resource;
+  snapshot!: Resource;
+  transfers!: Resource;
+  spare!: Resource;
+  isAnswering!: Resource;
+  idx: Value = defaultInitValue;
+  isOwing: Value = defaultInitValue;
+  inBulk: Value = defaultInitValue;
+  heartbeat: Value = defaultInitValue;
+}
+
+function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
+  // raftkvs.tla:363
+  frame.isOwing = false;
+  // raftkvs.tla:364
+  frame.inBulk = false;
+  // raftkvs.tla:365
+  frame.heartbeat = false;
+}
+
+function AServerAppendEntries_serverAppendEntriesLoop(
+  iface: ArchetypeInterface,
+  frame: AServerAppendEntriesFrame
+): number {
+  const srvId = frame.srvId;
+  let idx = frame.idx;
+  let isOwing = frame.isOwing;
+  let inBulk = frame.inBulk;
+  let heartbeat = frame.heartbeat;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:370
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  if (!equals(state, leader(iface), $370_11)) return BLOCKED;
+  // raftkvs.tla:371
+  if (asBoolean(isOwing, $371_9)) {
+    // raftkvs.tla:371
+    const bulkTimeout = iface.read(frame.bulkTimeout);
+    if (bulkTimeout === undefined) return BLOCKED;
+    inBulk = bulkTimeout;
+  }
+  // raftkvs.tla:372
+  if (asBoolean(inBulk, $372_9)) {
+    // raftkvs.tla:372
+    isOwing = false;
+  } else {
+    // raftkvs.tla:372
+    const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
+    if (appendEntriesCh === undefined) return BLOCKED;
+    heartbeat = appendEntriesCh;
+  }
+  // raftkvs.tla:374
+  if (!asBoolean(heartbeat, $374_10) && !asBoolean(inBulk, $374_24)) {
+    // raftkvs.tla:374
+    const arrived = iface.readAt(frame.netLen, srvId);
+    if (arrived === undefined) return BLOCKED;
+    // raftkvs.tla:375
+    const log = iface.readAt(frame.log, srvId);
+    if (log === undefined) return BLOCKED;
+    const commitIndex = iface.readAt(frame.commitIndex, srvId);
+    if (commitIndex === undefined) return BLOCKED;
+    if (!(equals(arrived, 0, $375_13) ||
+      greaterOrEqual(subtract(lastIndex(iface, log), commitIndex, $375_28), maxAppendEntries(iface), $375_28b)))
+      return BLOCKED;
+  }
+  // raftkvs.tla:377
+  idx = 1;
+  frame.idx = idx;
+  frame.isOwing = isOwing;
+  frame.inBulk = inBulk;
+  frame.heartbeat = heartbeat;
+  return label$AServerAppendEntries_appendEntriesLoop;
+}
+
+function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): number {
+  const srvId = frame.srvId;
+  let idx = frame.idx;
+  let isOwing = frame.isOwing;
+  let inBulk = frame.inBulk;
+  let heartbeat = frame.heartbeat;
+  // raftkvs.tla:379
+  const matchIndex = iface.readAt(frame.matchIndex, srvId);
+  if (matchIndex === undefined) return BLOCKED;
+  if (lessOrEqual(idx, len(matchIndex, $379_19), $379_12)) {
+    // raftkvs.tla:88
+    if (asBoolean(exploreFail(iface), $88_29)) {
+      // raftkvs.tla:88
+      const netEnabled = iface.readAt(frame.netEnabled, srvId);
+      if (netEnabled === undefined) return BLOCKED;
+      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    }
+    // raftkvs.tla:381
+    const state = iface.readAt(frame.state, srvId);
+    if (state === undefined) return BLOCKED;
+    if (!(equals(idx, srvId, $381_11) || notEquals(state, leader(iface), $381_26))) {
+      // raftkvs.tla:383
+      const spare = iface.readAt(frame.spare, srvId);
+      if (spare === undefined) return BLOCKED;
+      if (memberOf(idx, spare, $383_18) && !asBoolean(heartbeat, $383_43) && !asBoolean(inBulk, $383_57)) {
+        // raftkvs.tla:385
+        if (!asBoolean(isOwing, $385_14)) {
+          // raftkvs.tla:385
+          isOwing = true;
+          // raftkvs.tla:385
+          if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        }
+      } else {
+        // raftkvs.tla:327
+        const config = iface.readAt(frame.members, srvId);
+        if (config === undefined) return BLOCKED;
+        const name = iface.readAt(frame.cluster, srvId);
+        if (name === undefined) return BLOCKED;
+        const term = iface.readAt(frame.currentTerm, srvId);
+        if (term === undefined) return BLOCKED;
+        const xlog = iface.readAt(frame.log, srvId);
+        if (xlog === undefined) return BLOCKED;
+        const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+        if (matchIndex_2 === undefined) return BLOCKED;
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $328_17));
+        const next = iface.readAt(frame.nextIndex, srvId);
+        if (next === undefined) return BLOCKED;
+        const prev = lazy(() => subtract(applyFunction(next, idx, $328_71), 1, $328_71b));
+        // raftkvs.tla:330
+        if (isMember(iface, config, idx) ||
+          (memberOf(idx, fieldOf(config, 'leaving', $330_39), $330_33) &&
+            lessThan(match(), fieldOf(config, 'index', $330_65), $330_57))) {
+          // raftkvs.tla:332
+          if (asBoolean(heartbeat, $332_11) && asBoolean(sendPulses(iface), $332_24)) {
+            // raftkvs.tla:92
+            if (asBoolean(exploreFail(iface), $92_7)) {
+              // raftkvs.tla:92
+              switch (iface.choose(0, 2)) {
+                case 0: {
+                  // raftkvs.tla:92
+                  if (!iface.writeAt(
+                    frame.net,
+                    idx,
+                    withIdentity(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+                  ))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:92
+                  const fd = iface.readAt(frame.fd, idx);
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:92
+              if (!iface.writeAt(
+                frame.net,
+                idx,
+                withIdentity(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
+              ))
+                return BLOCKED;
+            }
+          }
+          // raftkvs.tla:333
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $333_19), $333_11)) {
+            // raftkvs.tla:335
+            const entries = equals(match(), prev(), $335_28) ? nextBatch(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:336
+            if (notEquals(entries, emptyTuple, $336_15)) {
+              // raftkvs.tla:336
+              if (!iface.writeAt(
+                frame.nextIndex,
+                srvId,
+                except(
+                  next,
+                  idx,
+                  () => add(add(prev(), len(entries, $336_80), $336_73), 1, $336_73b),
+                  $336_53
+                )
+              ))
+                return BLOCKED;
+            }
+            // raftkvs.tla:337
+            if (asBoolean(heartbeat, $337_15) || notEquals(entries, emptyTuple, $337_28)) {
+              // raftkvs.tla:92
+              if (asBoolean(exploreFail(iface), $92_7)) {
+                // raftkvs.tla:92
+                switch (iface.choose(1, 2)) {
+                  case 0: {
+                    // raftkvs.tla:92
+                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                    if (commitIndex === undefined) return BLOCKED;
+                    if (!iface.writeAt(
+                      frame.net,
+                      idx,
+                      withIdentity(
+                        iface,
+                        appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                        name,
+                        unknown_(iface)
+                      )
+                    ))
+                      return BLOCKED;
+                    break;
+                  }
+                  default: {
+                    // raftkvs.tla:92
+                    const fd = iface.readAt(frame.fd, idx);
+                    if (fd === undefined) return BLOCKED;
+                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  }
+                }
+              } else {
+                // raftkvs.tla:92
+                const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                if (commitIndex === undefined) return BLOCKED;
+                if (!iface.writeAt(
+                  frame.net,
+                  idx,
+                  withIdentity(
+                    iface,
+                    appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
+                    name,
+                    unknown_(iface)
+                  )
+                ))
+                  return BLOCKED;
+              }
+            }
+          } else if (asBoolean(heartbeat, $342_18)) {
+            // raftkvs.tla:342
+            // raftkvs.tla:344
+            const active = iface.readAt(frame.transfers, srvId);
+            if (active === undefined) return BLOCKED;
+            const snapshot = iface.readAt(frame.snapshot, srvId);
+            if (snapshot === undefined) return BLOCKED;
+            const sent_2 = lazy(
+              () => inDomain(idx, active, $345_31, $345_25)
+                ? applyFunction(active, idx, $345_50)
+                : newTransfer(iface, snapshot)
+            );
+            // raftkvs.tla:92
+            if (asBoolean(exploreFail(iface), $92_7)) {
+              // raftkvs.tla:92
+              switch (iface.choose(2, 2)) {
+                case 0: {
+                  // raftkvs.tla:92
+                  if (!iface.writeAt(
+                    frame.net,
+                    idx,
+                    withIdentity(
+                      iface,
+                      installSnapshot(
+                        iface,
+                        term,
+                        fieldOf(sent_2(), 'snapshot', $346_54),
+                        fieldOf(sent_2(), 'part', $346_69),
+                        emptyTuple,
+                        srvId,
+                        idx
+                      ),
+                      name,
+                      unknown_(iface)
+                    )
+                  ))
+                    return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:92
+                  const fd = iface.readAt(frame.fd, idx);
+                  if (fd === undefined) return BLOCKED;
+                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                }
+              }
+            } else {
+              // raftkvs.tla:92
+              if (!iface.writeAt(
+                frame.net,
+                idx,
+                withIdentity(
+                  iface,
+                  installSnapshot(
+                    iface,
+                    term,
+                    fieldOf(sent_2(), 'snapshot', $346_54),
+                    fieldOf(sent_2(), 'part', $346_69),
+                    emptyTuple,
+                    srvId,
+                    idx
+                  ),
+                  name,
+                  unknown_(iface)
+                )
+              ))
+                return BLOCKED;
+            }
+          }
+        }
+      }
+    }
+    // raftkvs.tla:389
+    idx = add(idx, 1, $389_14);
+    frame.idx = idx;
+    frame.isOwing = isOwing;
+    return label$AServerAppendEntries_appendEntriesLoop;
+  }
+  // raftkvs.tla:391
+  heartbeat = false;
+  // raftkvs.tla:391
+  inBulk = false;
+  // raftkvs.tla:392
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  if (equals(state, leader(iface), $392_9)) {
+    // raftkvs.tla:392
+    const xlog = iface.readAt(frame.log, srvId);
+    if (xlog === undefined) return BLOCKED;
+    const matched = iface.readAt(frame.matchIndex, srvId);
+    if (matched === undefined) return BLOCKED;
+    // raftkvs.tla:393
+    if (lessThan(applyFunction(matched, srvId, $393_11), lastIndex(iface, xlog), $393_11b)) {
+      // raftkvs.tla:394
+      const isAnswering = iface.readAt(frame.isAnswering, srvId);
+      if (isAnswering === undefined) return BLOCKED;
+      if (!!asBoolean(isAnswering, $394_16)) return BLOCKED;
+      // raftkvs.tla:395
+      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, applyFunction(matched, srvId, $395_43))))
+        return BLOCKED;
+      // raftkvs.tla:396
+      if (!iface.writeAt(
+        frame.matchIndex,
+        srvId,
+        except(matched, srvId, () => lastIndex(iface, xlog), $396_30)
+      ))
+        return BLOCKED;
+    }
+  }
+  frame.inBulk = inBulk;
+  frame.heartbeat = heartbeat;
+  return label$AServerAppendEntries_serverAppendEntriesLoop;
+}
+
+// -------- archetype AServerAdvanceCommitIndex --------
+
+class AServerAdvanceCommitIndexFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netLen!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  plog!: Resource;
+  commitIndex!: Resource;
+  nextIndex!: Resource;
+  matchIndex!: Resource;
+  votedFor!: Resource;
+  votesResponded!: Resource;
+  votesGranted!: Resource;
+  leader!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
+  leaderTimeout!: Resource;
+  appendEntriesCh!: Resource;
+  becomeLeaderCh!: Resource;
+  members!: Resource;
+  joining!: Resource;
+  spare!: Resource;
+  isAnswering!: Resource;
+  newCommitIndex: Value = defaultInitValue;
+}
+
+function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
+  // raftkvs.tla:481
+  frame.newCommitIndex = 0;
+}
+
+function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
+  iface: ArchetypeInterface,
+  frame: AServerAdvanceCommitIndexFrame
+): number {
+  const srvId = frame.srvId;
+  let newCommitIndex = frame.newCommitIndex;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:486
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  if (!equals(state, leader(iface), $486_11)) return BLOCKED;
+  // raftkvs.tla:487
+  const committed = iface.readAt(frame.commitIndex, srvId);
+  if (committed === undefined) return BLOCKED;
+  {
+    const members_2 = iface.readAt(frame.members, srvId);
+    if (members_2 === undefined) return BLOCKED;
+    const matchIndex = iface.readAt(frame.matchIndex, srvId);
+    if (matchIndex === undefined) return BLOCKED;
+    const joining = iface.readAt(frame.joining, srvId);
+    if (joining === undefined) return BLOCKED;
+    const matched = voterMatchIndex(iface, fieldOf(members_2, 'voters', $488_37), matchIndex, joining);
+    // raftkvs.tla:490
+    if (!greaterOrEqual(
+      multiply(
+        countWhere(
+          domain(matched, $490_32),
+          (k) => greaterThan(applyFunction(matched, k, $490_49), committed, $490_49b),
+          $490_25,
+          $490_13
+        ),
+        2,
+        $490_13b
+      ),
+      cardinality(domain(matched, $490_93), $490_81),
+      $490_13c
+    ))
+      return BLOCKED;
+    // raftkvs.tla:491
+    const xlog = iface.readAt(frame.log, srvId);
+    if (xlog === undefined) return BLOCKED;
+    const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
+    // raftkvs.tla:492
+    if (!greaterThan(agreed, committed, $492_15)) return BLOCKED;
+    // raftkvs.tla:494
+    const currentTerm = iface.readAt(frame.currentTerm, srvId);
+    if (currentTerm === undefined) return BLOCKED;
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $494_15)) return BLOCKED;
+    // raftkvs.tla:495
+    newCommitIndex = agreed;
+    // raftkvs.tla:496
+    if (asBoolean(thrifty(iface), $496_13)) {
+      // raftkvs.tla:497
+      if (!iface.writeAt(
+        frame.spare,
+        srvId,
+        setFilter(
+          domain(matched, $497_34),
+          (k) => lessThan(applyFunction(matched, k, $497_51), agreed, $497_51b),
+          $497_27
+        )
+      ))
+        return BLOCKED;
+      // raftkvs.tla:498
+      if (!iface.writeAt(
+        frame.isAnswering,
+        srvId,
+        lessOrEqual(subtract(agreed, committed, $498_33), maxAppendEntries(iface), $498_33b)
+      ))
+        return BLOCKED;
+    }
+  }
+  frame.newCommitIndex = newCommitIndex;
+  return label$AServerAdvanceCommitIndex_applyLoop;
+}
+
+function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
+  const srvId = frame.srvId;
+  const newCommitIndex = frame.newCommitIndex;
+  // raftkvs.tla:503
+  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+  if (commitIndex === undefined) return BLOCKED;
+  if (lessThan(commitIndex, newCommitIndex, $503_12)) {
+    // raftkvs.tla:88
+    if (asBoolean(exploreFail(iface), $88_29)) {
+      // raftkvs.tla:88
+      const netEnabled = iface.readAt(frame.netEnabled, srvId);
+      if (netEnabled === undefined) return BLOCKED;
+      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    }
+    // raftkvs.tla:506
+    const xlog = iface.readAt(frame.log, srvId);
+    if (xlog === undefined) return BLOCKED;
+    {
+      const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
+      const from_ = iface.readAt(frame.commitIndex, srvId);
+      if (from_ === undefined) return BLOCKED;
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $507_42)));
+      const to = lazy(
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $507_68) ? far() : add(from_, 1, $507_110)
+      );
+      const sm = iface.readAt(frame.sm, srvId);
+      if (sm === undefined) return BLOCKED;
+      const smDomain = iface.readAt(frame.smDomain, srvId);
+      if (smDomain === undefined) return BLOCKED;
+      const applied = applyLog(iface, xlog, add(from_, 1, $508_38), to(), sm, smDomain);
+      const entry = lazy(() => entryAt(iface, xlog, to()));
+      // raftkvs.tla:472
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $472_47))) return BLOCKED;
+      // raftkvs.tla:472
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $472_78))) return BLOCKED;
+      // raftkvs.tla:472
+      if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
+      // raftkvs.tla:510
+      if (equals(fieldOf(entry(), 'term', $510_13), ownTerm(), $510_13b)) {
+        // raftkvs.tla:510
+        const answer_2 = appliedResponse$lazy(
+          iface,
+          entry(),
+          lazy(() => applyFunction(applied, 1, $510_73)),
+          lazy(() => applyFunction(applied, 2, $510_85)),
+          () => srvId
+        );
+        // raftkvs.tla:511
+        if (greaterThan(len(answer_2, $511_15), 0, $511_15b)) {
+          // raftkvs.tla:512
+          if (equals(
+            fieldOf(fieldOf(entry(), 'cmd', $512_17), 'type', $512_17b),
+            openSession(iface),
+            $512_17c
+          ) ||
+            equals(fieldOf(fieldOf(entry(), 'cmd', $512_49), 'type', $512_49b), changeServer(iface), $512_49c)) {
+            // raftkvs.tla:513
+            const members_2 = iface.readAt(frame.members, srvId);
+            if (members_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(entry(), 'client', $513_19),
+              withServers(iface, applyFunction(answer_2, 1, $513_48), members_2)
+            ))
+              return BLOCKED;
+          } else {
+            // raftkvs.tla:514
+            if (!iface.writeAt(
+              frame.net,
+              fieldOf(entry(), 'client', $514_26),
+              applyFunction(answer_2, 1, $514_43)
+            ))
+              return BLOCKED;
+          }
+        }
+      }
+    }
+    return label$AServerAdvanceCommitIndex_applyLoop;
+  }
+  // raftkvs.tla:519
+  if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
+  // raftkvs.tla:521
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  const members_2 = iface.readAt(frame.members, srvId);
+  if (members_2 === undefined) return BLOCKED;
+  const members_3 = iface.readAt(frame.members, srvId);
+  if (members_3 === undefined) return BLOCKED;
+  const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
+  if (commitIndex_2 === undefined) return BLOCKED;
+  if (equals(state, leader(iface), $521_9) && isRemoved(iface, members_2, srvId) &&
+    lessOrEqual(fieldOf(members_3, 'index', $521_70), commitIndex_2, $521_70b)) {
+    // raftkvs.tla:142
+    const currentTerm = iface.readAt(frame.currentTerm, srvId);
+    if (currentTerm === undefined) return BLOCKED;
+    if (!iface.writeAt(
+      frame.net,
+      srvId,
+      requestVoteReply(iface, add(currentTerm, 1, $142_51), false, srvId, srvId)
+    ))
+      return BLOCKED;
+  }
+  return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
+}
+
+// -------- archetype AClient --------
+
+class AClientFrame extends Frame {
+  net!: Resource;
+  netLen!: Resource;
+  fd!: Resource;
+  reqCh!: Resource;
+  respCh!: Resource;
+  timeout!: Resource;
+  servers!: Resource;
+  isAbandoned!: Resource;
+  leader: Value = defaultInitValue;
+  req: Value = defaultInitValue;
+  resp: Value = defaultInitValue;
+  reqIdx: Value = defaultInitValue;
+  isInDoubt: Value = defaultInitValue;
+  session: Value = defaultInitValue;
+}
+
+function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
+  // raftkvs.tla:589
+  frame.leader = nil(iface);
+  // raftkvs.tla:590
+  frame.reqIdx = 0;
+  // raftkvs.tla:591
+  frame.isInDoubt = false;
+  // raftkvs.tla:592
+  frame.session = nil(iface);
+}
+
+function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
+  let req = frame.req;
+  let reqIdx = frame.reqIdx;
+  // raftkvs.tla:596
+  const reqCh = iface.read(frame.reqCh);
+  if (reqCh === undefined) return BLOCKED;
+  req = reqCh;
+  // raftkvs.tla:597
+  reqIdx = add(reqIdx, 1, $597_15);
+  frame.req = req;
+  frame.reqIdx = reqIdx;
+  return label$AClient_sendRequest;
+}
+
+function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): number {
+  let leader_2 = frame.leader;
+  let req = frame.req;
+  const reqIdx = frame.reqIdx;
+  let isInDoubt = frame.isInDoubt;
+  let session = frame.session;
+  // raftkvs.tla:599
+  const isAbandoned = iface.read(frame.isAbandoned);
+  if (isAbandoned === undefined) return BLOCKED;
+  if (asBoolean(isAbandoned, $599_9)) {
+    // raftkvs.tla:582
+    if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
+      return BLOCKED;
+    // raftkvs.tla:582
+    req = nil(iface);
+    // raftkvs.tla:582
+    isInDoubt = false;
+    // raftkvs.tla:601
+    frame.req = req;
+    frame.isInDoubt = isInDoubt;
+    return label$AClient_clientLoop;
+  } else {
+    // raftkvs.tla:602
+    const known = iface.read(frame.servers);
+    if (known === undefined) return BLOCKED;
+    // raftkvs.tla:603
+    if (equals(leader_2, nil(iface), $603_11)) {
+      // raftkvs.tla:603
+      const i_set = iface.choices.recall() ?? iface.choices.keep(
+        setFilter(
+          domain(known, $603_44),
+          (j) => fieldOf(applyFunction(known, j, $603_59), 'isMember', $603_59b),
+          $603_37
+        )
+      );
+      const i_count = elementCount(i_set, $603_37);
+      if (i_count === 0) return BLOCKED;
+      const i = elementAt(i_set, iface.choose(0, i_count), $603_37);
+      // raftkvs.tla:604
+      switch (iface.choose(1, 2)) {
+        case 0: {
+          // raftkvs.tla:604
+          const fd = iface.readAt(frame.fd, i);
+          if (fd === undefined) return BLOCKED;
+          if (!!asBoolean(fd, $604_25)) return BLOCKED;
+          break;
+        }
+        default: {
+          // raftkvs.tla:604
+          const timeout = iface.read(frame.timeout);
+          if (timeout === undefined) return BLOCKED;
+          if (!asBoolean(timeout, $604_45)) return BLOCKED;
+        }
+      }
+      // raftkvs.tla:605
+      leader_2 = i;
+    }
+    // raftkvs.tla:607
+    if (equals(session, nil(iface), $607_11) && inDomain(leader_2, known, $607_39, $607_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $607_55), 'isOld', $607_55b), $607_55b)) {
+      // raftkvs.tla:607
+      session = fieldOf(req, 'session', $607_89);
+    }
+    // raftkvs.tla:608
+    if (inDomain(leader_2, known, $608_22, $608_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $608_39), 'isOld', $608_39b), $608_39b) ||
+        notEquals(session, nil(iface), $608_62) && isVersion1Command(iface, req))) {
+      // raftkvs.tla:92
+      if (asBoolean(exploreFail(iface), $92_7)) {
+        // raftkvs.tla:92
+        switch (iface.choose(2, 2)) {
+          case 0: {
+            // raftkvs.tla:92
+            if (!iface.writeAt(
+              frame.net,
+              leader_2,
+              clientRequest(
+                iface,
+                equals(session, nil(iface), $609_39) ? openSessionCommand(iface, req) : req,
+                session,
+                equals(session, nil(iface), $610_39) ? fieldOf(req, 'nonce', $610_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $610_81), 'cluster', $610_81b),
+                iface.self,
+                leader_2
+              )
+            ))
+              return BLOCKED;
+            break;
+          }
+          default: {
+            // raftkvs.tla:92
+            const fd = iface.readAt(frame.fd, leader_2);
+            if (fd === undefined) return BLOCKED;
+            if (!asBoolean(fd, $92_66)) return BLOCKED;
+          }
+        }
+      } else {
+        // raftkvs.tla:92
+        if (!iface.writeAt(
+          frame.net,
+          leader_2,
+          clientRequest(
+            iface,
+            equals(session, nil(iface), $609_39) ? openSessionCommand(iface, req) : req,
+            session,
+            equals(session, nil(iface), $610_39) ? fieldOf(req, 'nonce', $610_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $610_81), 'cluster', $610_81b),
+            iface.self,
+            leader_2
+          )
+        ))
+          return BLOCKED;
+      }
+      // raftkvs.tla:611
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      frame.leader = leader_2;
+      frame.session = session;
+      return label$AClient_receiveResponse;
+    } else {
+      // raftkvs.tla:613
+      const timeout = iface.read(frame.timeout);
+      if (timeout === undefined) return BLOCKED;
+      if (!asBoolean(timeout, $613_15)) return BLOCKED;
+      // raftkvs.tla:614
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      // raftkvs.tla:614
+      leader_2 = nil(iface);
+      // raftkvs.tla:615
+      frame.leader = leader_2;
+      frame.session = session;
+      return label$AClient_sendRequest;
+    }
+  }
+}
+
+function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame): number {
+  let leader_2 = frame.leader;
+  let req = frame.req;
+  let resp = frame.resp;
+  const reqIdx = frame.reqIdx;
+  let isInDoubt = frame.isInDoubt;
+  let session = frame.session;
+  // raftkvs.tla:619
+  switch (iface.choose(0, 2)) {
+    case 0: {
+      // raftkvs.tla:620
+      const net = iface.readAt(frame.net, iface.self);
+      if (net === undefined) return BLOCKED;
+      resp = net;
+      // raftkvs.tla:621
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $621_38);
+      // raftkvs.tla:622
+      resp = nil(iface);
+      // raftkvs.tla:623
+      if (notEquals(fieldOf(result, 'session', $623_13), session, $623_13b) ||
+        notEquals(
+          fieldOf(result, 'idx', $623_41),
+          equals(session, nil(iface), $623_58) ? fieldOf(req, 'nonce', $623_77) : reqIdx,
+          $623_41b
+        )) {
+        // raftkvs.tla:624
+        frame.resp = resp;
+        return label$AClient_receiveResponse;
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $625_21), $625_21) &&
+        equals(fieldOf(result, 'value', $625_41), storeFull(iface), $625_41b)) {
+        // raftkvs.tla:625
+        // raftkvs.tla:582
+        if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
+          return BLOCKED;
+        // raftkvs.tla:582
+        req = nil(iface);
+        // raftkvs.tla:582
+        isInDoubt = false;
+        frame.req = req;
+        frame.resp = resp;
+        frame.isInDoubt = isInDoubt;
+        return label$AClient_clientLoop;
+      } else {
+        // raftkvs.tla:628
+        leader_2 = fieldOf(message, 'mleaderHint', $628_21);
+        // raftkvs.tla:629
+        if (!asBoolean(fieldOf(message, 'msuccess', $629_16), $629_16) &&
+          (notEquals(leader_2, nil(iface), $629_37) || equals(session, nil(iface), $629_53))) {
+          // raftkvs.tla:630
+          frame.leader = leader_2;
+          frame.resp = resp;
+          return label$AClient_sendRequest;
+        } else if (equals(session, nil(iface), $631_22)) {
+          // raftkvs.tla:631
+          // raftkvs.tla:632
+          session = equals(fieldOf(result, 'opened', $632_27), nil(iface), $632_27b)
+            ? fieldOf(req, 'session', $632_52)
+            : fieldOf(result, 'opened', $632_69);
+          // raftkvs.tla:633
+          frame.leader = leader_2;
+          frame.resp = resp;
+          frame.session = session;
+          return label$AClient_sendRequest;
+        } else {
+          // raftkvs.tla:634
+          if (asBoolean(fieldOf(message, 'msuccess', $634_22), $634_22)) {
+            // raftkvs.tla:582
+            if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
+            // raftkvs.tla:582
+            req = nil(iface);
+            // raftkvs.tla:582
+            isInDoubt = false;
+          } else {
+            // raftkvs.tla:582
+            if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
+              return BLOCKED;
+            // raftkvs.tla:582
+            req = nil(iface);
+            // raftkvs.tla:582
+            isInDoubt = false;
+            // raftkvs.tla:638
+            session = nil(iface);
+          }
+          frame.leader = leader_2;
+          frame.req = req;
+          frame.resp = resp;
+          frame.isInDoubt = isInDoubt;
+          frame.session = session;
+          return label$AClient_clientLoop;
+        }
+      }
+    }
+    default: {
+      // raftkvs.tla:643
+      const timeout = iface.read(frame.timeout);
+      if (timeout === undefined) return BLOCKED;
+      const isAbandoned = iface.read(frame.isAbandoned);
+      if (isAbandoned === undefined) return BLOCKED;
+      if (!asBoolean(timeout, $643_12) && !asBoolean(isAbandoned, $643_24)) {
+        // raftkvs.tla:643
+        const fd = iface.readAt(frame.fd, leader_2);
+        if (fd === undefined) return BLOCKED;
+        if (!asBoolean(fd, $643_45)) return BLOCKED;
+        // raftkvs.tla:643
+        const netLen = iface.readAt(frame.netLen, iface.self);
+        if (netLen === undefined) return BLOCKED;
+        if (!equals(netLen, 0, $643_64)) return BLOCKED;
+      }
+      // raftkvs.tla:644
+      isInDoubt = notEquals(session, nil(iface), $644_20);
+      // raftkvs.tla:645
+      leader_2 = nil(iface);
+      // raftkvs.tla:646
+      frame.leader = leader_2;
+      frame.isInDoubt = isInDoubt;
+      return label$AClient_sendRequest;
+    }
+  }
+}
+
+// -------- archetype AServerTakeSnapshot --------
+
+class AServerTakeSnapshotFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  netEnabled!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  plog!: Resource;
+  commitIndex!: Resource;
+  matchIndex!: Resource;
+  sm!: Resource;
+  appendEntriesCh!: Resource;
+  members!: Resource;
+  snapshot!: Resource;
+  compaction!: Resource;
+}
+
+function AServerTakeSnapshot_serverTakeSnapshotLoop(
+  iface: ArchetypeInterface,
+  frame: AServerTakeSnapshotFrame
+): number {
+  const srvId = frame.srvId;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:661
+  const upTo = iface.readAt(frame.compaction, srvId);
+  if (upTo === undefined) return BLOCKED;
+  {
+    const config = iface.readAt(frame.members, srvId);
+    if (config === undefined) return BLOCKED;
+    // raftkvs.tla:662
+    if (!greaterThan(fieldOf(config, 'index', $662_13), 0, $662_13b)) return BLOCKED;
+    // raftkvs.tla:663
+    const committed = iface.readAt(frame.commitIndex, srvId);
+    if (committed === undefined) return BLOCKED;
+    const state = iface.readAt(frame.state, srvId);
+    if (state === undefined) return BLOCKED;
+    const matchIndex = iface.readAt(frame.matchIndex, srvId);
+    if (matchIndex === undefined) return BLOCKED;
+    const written = lazy(
+      () => equals(state, leader(iface), $664_26) ? applyFunction(matchIndex, srvId, $664_53) : committed
+    );
+    const start = lazy(() => lesser(iface, upTo, committed));
+    const xlog = iface.readAt(frame.log, srvId);
+    if (xlog === undefined) return BLOCKED;
+    const before = iface.readAt(frame.snapshot, srvId);
+    if (before === undefined) return BLOCKED;
+    const now = iface.readAt(frame.sm, srvId);
+    if (now === undefined) return BLOCKED;
+    // raftkvs.tla:667
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $667_23), $667_15) &&
+      greaterOrEqual(written(), committed, $667_37) &&
+      lessOrEqual(fieldOf(config, 'index', $667_61), committed, $667_61b)))
+      return BLOCKED;
+    // raftkvs.tla:668
+    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+      return BLOCKED;
+    // raftkvs.tla:669
+    if (!iface.writeAt(
+      frame.plog,
+      srvId,
+      record$42(
+        /* cmd: */ logDrop(iface),
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $669_58), $669_50)
+      )
+    ))
+      return BLOCKED;
+    // raftkvs.tla:670
+    const state_2 = iface.readAt(frame.state, srvId);
+    if (state_2 === undefined) return BLOCKED;
+    if (equals(state_2, leader(iface), $670_13) &&
+      greaterThan(
+        cardinality(domain(fieldOf(now, 'sessions', $670_57), $670_50), $670_38),
+        maxSessions(iface),
+        $670_38b
+      )) {
+      // raftkvs.tla:672
+      const currentTerm = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm === undefined) return BLOCKED;
+      if (!iface.writeAt(
+        frame.log,
+        srvId,
+        appendToLog$lazy(
+          iface,
+          compact(iface, xlog, start()),
+          lazy(
+            () => internalEntry(
+              iface,
+              currentTerm,
+              endSessionsCommand(iface, fieldOf(before, 'sm', $673_90), now)
+            )
+          )
+        )
+      ))
+        return BLOCKED;
+      // raftkvs.tla:674
+      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+    } else {
+      // raftkvs.tla:675
+      if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
+    }
+  }
+  return label$AServerTakeSnapshot_serverTakeSnapshotLoop;
+}
+
+// -------- archetype AServerReconfigure --------
+
+class AServerReconfigureFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  netEnabled!: Resource;
+  state!: Resource;
+  currentTerm!: Resource;
+  log!: Resource;
+  commitIndex!: Resource;
+  nextIndex!: Resource;
+  matchIndex!: Resource;
+  appendEntriesCh!: Resource;
+  members!: Resource;
+  joining!: Resource;
+  changesCh!: Resource;
+  heard!: Resource;
+  reachable!: Resource;
+  sm!: Resource;
+  incarnation!: Resource;
+  versions!: Resource;
+}
+
+function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
+  const srvId = frame.srvId;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:754
+  const members_2 = iface.readAt(frame.members, srvId);
+  if (members_2 === undefined) return BLOCKED;
+  {
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $754_20));
+    // raftkvs.tla:755
+    const state = iface.readAt(frame.state, srvId);
+    if (state === undefined) return BLOCKED;
+    if (notEquals(state, leader(iface), $755_11)) {
+      // raftkvs.tla:756
+      const changesCh = iface.readAt(frame.changesCh, srvId);
+      if (changesCh === undefined) return BLOCKED;
+      if (!notEquals(fieldOf(changesCh, 'msource', $756_15), nil(iface), $756_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $757_18), 0, $757_18b)) {
+      // raftkvs.tla:757
+      // raftkvs.tla:760
+      const known = iface.read(frame.versions);
+      if (known === undefined) return BLOCKED;
+      {
+        // raftkvs.tla:761
+        if (!equals(fieldOf(known, 'old', $761_17), emptySet, $761_17b)) return BLOCKED;
+        // raftkvs.tla:762
+        if (notEquals(fieldOf(known, 'new', $762_15), founders(iface), $762_15b)) {
+          // raftkvs.tla:762
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $762_45)) return BLOCKED;
+        }
+      }
+      // raftkvs.tla:736
+      const xlog = iface.readAt(frame.log, srvId);
+      if (xlog === undefined) return BLOCKED;
+      {
+        const incarnation = iface.readAt(frame.incarnation, srvId);
+        if (incarnation === undefined) return BLOCKED;
+        const indexed = except(
+          except(config(), 'cluster', incarnation, $764_23),
+          'index',
+          () => add(lastIndex(iface, xlog), 1, $736_63),
+          $736_38
+        );
+        // raftkvs.tla:737
+        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        // raftkvs.tla:738
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.log,
+          srvId,
+          appendToLog$lazy(
+            iface,
+            xlog,
+            lazy(
+              () => record$2(
+                /* term: */ currentTerm,
+                /* client: */ nil(iface),
+                /* cmd: */ mergeFunctions(
+                  command(iface, members(iface)),
+                  record$41(/* members: */ indexed),
+                  $739_46
+                )
+              )
+            )
+          )
+        ))
+          return BLOCKED;
+        // raftkvs.tla:740
+        const matchIndex = iface.readAt(frame.matchIndex, srvId);
+        if (matchIndex === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.matchIndex,
+          srvId,
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+        ))
+          return BLOCKED;
+        // raftkvs.tla:741
+        const nextIndex = iface.readAt(frame.nextIndex, srvId);
+        if (nextIndex === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.nextIndex,
+          srvId,
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+        ))
+          return BLOCKED;
+      }
+      // raftkvs.tla:743
+      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+    } else {
+      // raftkvs.tla:765
+      switch (iface.choose(0, 3)) {
+        case 0: {
+          // raftkvs.tla:767
+          const request = iface.readAt(frame.changesCh, srvId);
+          if (request === undefined) return BLOCKED;
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $767_49));
+          // raftkvs.tla:730
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+            return BLOCKED;
+          // raftkvs.tla:731
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
+          // raftkvs.tla:769
+          const learners = iface.readAt(frame.joining, srvId);
+          if (learners === undefined) return BLOCKED;
+          const reachable = iface.readAt(frame.reachable, srvId);
+          if (reachable === undefined) return BLOCKED;
+          const heard = iface.readAt(frame.heard, srvId);
+          if (heard === undefined) return BLOCKED;
+          const working_2 = lazy(
+            () => working$lazy(
+              iface,
+              config,
+              () => learners,
+              unionWith(union(reachable, heard, $770_53), srvId, $770_53b)
+            )
+          );
+          const refusal_2 = lazy(
+            () => refusal$lazy(
+              iface,
+              config,
+              fieldOf(cmd(), 'server', $771_43),
+              lazy(() => fieldOf(cmd(), 'value', $771_55)),
+              working_2
+            )
+          );
+          const sm = iface.readAt(frame.sm, srvId);
+          if (sm === undefined) return BLOCKED;
+          const isDue = lazy(
+            () => equals(refusal_2(), noValue(iface), $772_25) &&
+              isNewRequest(
+                iface,
+                cmd(),
+                fieldOf(request, 'msource', $772_64),
+                fieldOf(sm, 'sessions', $772_81)
+              )
+          );
+          // raftkvs.tla:736
+          const xlog = iface.readAt(frame.log, srvId);
+          if (xlog === undefined) return BLOCKED;
+          {
+            const indexed = except(
+              isDue()
+                ? withServer$lazy(
+                  iface,
+                  config(),
+                  lazy(() => fieldOf(cmd(), 'server', $773_60)),
+                  fieldOf(cmd(), 'value', $773_72)
+                )
+                : config(),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $736_63),
+              $736_38
+            );
+            // raftkvs.tla:737
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:738
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.log,
+              srvId,
+              appendToLog$lazy(
+                iface,
+                xlog,
+                lazy(
+                  () => record$2(
+                    /* term: */ currentTerm_2,
+                    /* client: */ fieldOf(request, 'msource', $774_27),
+                    /* cmd: */ mergeFunctions(
+                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $774_44),
+                      record$41(/* members: */ indexed),
+                      $739_46
+                    )
+                  )
+                )
+              )
+            ))
+              return BLOCKED;
+            // raftkvs.tla:740
+            const matchIndex = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:741
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:743
+          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+          break;
+        }
+        case 1: {
+          // raftkvs.tla:779
+          const joining = iface.readAt(frame.joining, srvId);
+          if (joining === undefined) return BLOCKED;
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $779_21));
+          const j_count = elementCount(j_set, $779_21);
+          if (j_count === 0) return BLOCKED;
+          const j = elementAt(j_set, iface.choose(1, j_count), $779_21);
+          const joining_2 = iface.readAt(frame.joining, srvId);
+          if (joining_2 === undefined) return BLOCKED;
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $779_51), 'name', $779_51b));
+          // raftkvs.tla:780
+          if (!isMember(iface, config(), j)) return BLOCKED;
+          // raftkvs.tla:782
+          if (equals(
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $782_15), j, $782_15b), 'name', $782_15c),
+            name(),
+            $782_15d
+          )) {
+            // raftkvs.tla:783
+            const joining_3 = iface.readAt(frame.joining, srvId);
+            if (joining_3 === undefined) return BLOCKED;
+            const log = iface.readAt(frame.log, srvId);
+            if (log === undefined) return BLOCKED;
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $783_28), $783_19) &&
+              equals(
+                fieldOf(applyFunction(joining_3, j, $783_45), 'since', $783_45b),
+                lastIndex(iface, log),
+                $783_45c
+              )))
+              return BLOCKED;
+          }
+          // raftkvs.tla:730
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+            return BLOCKED;
+          // raftkvs.tla:731
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
+          // raftkvs.tla:786
+          const log_2 = iface.readAt(frame.log, srvId);
+          if (log_2 === undefined) return BLOCKED;
+          const accepted = lazy(
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $786_54))
+          );
+          // raftkvs.tla:736
+          const xlog = iface.readAt(frame.log, srvId);
+          if (xlog === undefined) return BLOCKED;
+          {
+            const indexed = except(
+              exceptPath(config(), ['incarnations', j], () => accepted(), $787_27),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $736_63),
+              $736_38
+            );
+            // raftkvs.tla:737
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:738
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.log,
+              srvId,
+              appendToLog$lazy(
+                iface,
+                xlog,
+                lazy(
+                  () => record$2(
+                    /* term: */ currentTerm_2,
+                    /* client: */ nil(iface),
+                    /* cmd: */ mergeFunctions(
+                      command(iface, members(iface)),
+                      record$41(/* members: */ indexed),
+                      $739_46
+                    )
+                  )
+                )
+              )
+            ))
+              return BLOCKED;
+            // raftkvs.tla:740
+            const matchIndex = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:741
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:743
+          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+          break;
+        }
+        default: {
+          // raftkvs.tla:792
+          const j_set = iface.choices.recall() ?? iface.choices.keep(
+            setFilter(
+              difference(
+                domain(fieldOf(config(), 'servers', $792_35), $792_28),
+                fieldOf(config(), 'voters', $792_52),
+                $792_28b
+              ),
+              (k) => isMember(iface, config(), k),
+              $792_21
+            )
+          );
+          const j_count = elementCount(j_set, $792_21);
+          if (j_count === 0) return BLOCKED;
+          const j = elementAt(j_set, iface.choose(2, j_count), $792_21);
+          // raftkvs.tla:730
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+            return BLOCKED;
+          // raftkvs.tla:731
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex_2 === undefined) return BLOCKED;
+          const currentTerm = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm === undefined) return BLOCKED;
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
+          // raftkvs.tla:794
+          const joining = iface.readAt(frame.joining, srvId);
+          if (joining === undefined) return BLOCKED;
+          if (!!inDomain(j, joining, $794_26, $794_17)) return BLOCKED;
+          // raftkvs.tla:795
+          const matchIndex = iface.readAt(frame.matchIndex, srvId);
+          if (matchIndex === undefined) return BLOCKED;
+          const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex_3 === undefined) return BLOCKED;
+          if (!greaterOrEqual(
+            applyFunction(matchIndex, j, $795_17),
+            greater(
+              iface,
+              fieldOf(config(), 'index', $795_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $795_63)
+            ),
+            $795_17b
+          ))
+            return BLOCKED;
+          // raftkvs.tla:796
+          const heard = iface.readAt(frame.heard, srvId);
+          if (heard === undefined) return BLOCKED;
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $796_27))) return BLOCKED;
+          // raftkvs.tla:736
+          const xlog = iface.readAt(frame.log, srvId);
+          if (xlog === undefined) return BLOCKED;
+          {
+            const indexed = except(
+              except(config(), 'voters', (old) => unionWith(old, j, $797_51), $797_25),
+              'index',
+              () => add(lastIndex(iface, xlog), 1, $736_63),
+              $736_38
+            );
+            // raftkvs.tla:737
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:738
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.log,
+              srvId,
+              appendToLog$lazy(
+                iface,
+                xlog,
+                lazy(
+                  () => record$2(
+                    /* term: */ currentTerm_2,
+                    /* client: */ nil(iface),
+                    /* cmd: */ mergeFunctions(
+                      command(iface, members(iface)),
+                      record$41(/* members: */ indexed),
+                      $739_46
+                    )
+                  )
+                )
+              )
+            ))
+              return BLOCKED;
+            // raftkvs.tla:740
+            const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
+            if (matchIndex_2 === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.matchIndex,
+              srvId,
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+            ))
+              return BLOCKED;
+            // raftkvs.tla:741
+            const nextIndex = iface.readAt(frame.nextIndex, srvId);
+            if (nextIndex === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.nextIndex,
+              srvId,
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:743
+          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+        }
+      }
+    }
+  }
+  return label$AServerReconfigure_serverReconfigureLoop;
+}
+
+// -------- archetype AServerJoin --------
+
+class AServerJoinFrame extends Frame {
+  srvId: Value = defaultInitValue;
+  net!: Resource;
+  netEnabled!: Resource;
+  fd!: Resource;
+  leaderTimeout!: Resource;
+  joinTimeout!: Resource;
+  foundingTimeout!: Resource;
+  log!: Resource;
+  commitIndex!: Resource;
+  votedFor!: Resource;
+  cluster!: Resource;
+  incarnation!: Resource;
+  isLearner!: Resource;
+  versions!: Resource;
+  members!: Resource;
+  origins!: Resource;
+  isVouchedFor!: Resource;
+  plog!: Resource;
+  snapshot!: Resource;
+  sm!: Resource;
+  smDomain!: Resource;
+  greeted: Value = defaultInitValue;
+}
+
+function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
+  // raftkvs.tla:878
+  frame.greeted = emptySet;
+}
+
+function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
+  const srvId = frame.srvId;
+  let greeted = frame.greeted;
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
+    const netEnabled = iface.readAt(frame.netEnabled, srvId);
+    if (netEnabled === undefined) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+  }
+  // raftkvs.tla:883
+  const config = iface.readAt(frame.members, srvId);
+  if (config === undefined) return BLOCKED;
+  {
+    // raftkvs.tla:884
+    switch (iface.choose(0, 4)) {
+      case 0: {
+        // raftkvs.tla:885
+        const cluster = iface.readAt(frame.cluster, srvId);
+        if (cluster === undefined) return BLOCKED;
+        if (!(equals(cluster, unknown_(iface), $885_15) &&
+          notEquals(fieldOf(config, 'cluster', $885_43), unknown_(iface), $885_43b)))
+          return BLOCKED;
+        // raftkvs.tla:886
+        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+        if (commitIndex === undefined) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $886_37), $886_15)) return BLOCKED;
+        // raftkvs.tla:887
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $887_27))) return BLOCKED;
+        break;
+      }
+      case 1: {
+        // raftkvs.tla:889
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $889_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $889_52), $889_45, $889_35)))
+          return BLOCKED;
+        // raftkvs.tla:890
+        const incarnation = iface.readAt(frame.incarnation, srvId);
+        if (incarnation === undefined) return BLOCKED;
+        if (!equals(
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $890_15), srvId, $890_15b), 'name', $890_15c),
+          incarnation,
+          $890_15d
+        ))
+          return BLOCKED;
+        // raftkvs.tla:891
+        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+        if (commitIndex === undefined) return BLOCKED;
+        if (!greaterOrEqual(
+          commitIndex,
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $891_37), srvId, $891_37b), 'index', $891_37c),
+          $891_15
+        ))
+          return BLOCKED;
+        // raftkvs.tla:145
+        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+        // raftkvs.tla:145
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        break;
+      }
+      case 2: {
+        // raftkvs.tla:894
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
+        if (isVouchedFor === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $894_15) && asBoolean(isVouchedFor, $894_35))) return BLOCKED;
+        // raftkvs.tla:895
+        const known = iface.readAt(frame.origins, srvId);
+        if (known === undefined) return BLOCKED;
+        // raftkvs.tla:896
+        if (equals(fieldOf(config, 'index', $896_15), 0, $896_15b) ||
+          hasQuorum$lazy(
+            iface,
+            config,
+            lazy(
+              () => unionWith(
+                setFilter(
+                  domain(known, $896_60),
+                  (j) => notEquals(applyFunction(known, j, $896_75), 'new', $896_75b),
+                  $896_53
+                ),
+                srvId,
+                $896_53b
+              )
+            )
+          )) {
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        } else {
+          // raftkvs.tla:898
+          switch (iface.choose(1, 2)) {
+            case 0: {
+              // raftkvs.tla:899
+              if (!(isMember(iface, config, srvId) &&
+                forAll(
+                  domain(known, $899_55),
+                  (j) => notEquals(applyFunction(known, j, $899_70), 'data', $899_70b),
+                  $899_46
+                )))
+                return BLOCKED;
+              // raftkvs.tla:900
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $900_19)) return BLOCKED;
+              // raftkvs.tla:864
+              const xlog = iface.readAt(frame.log, srvId);
+              if (xlog === undefined) return BLOCKED;
+              const last = lazy(
+                () => record$22(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
+              );
+              const commitIndex = iface.readAt(frame.commitIndex, srvId);
+              if (commitIndex === undefined) return BLOCKED;
+              const sm = iface.readAt(frame.sm, srvId);
+              if (sm === undefined) return BLOCKED;
+              const smDomain = iface.readAt(frame.smDomain, srvId);
+              if (smDomain === undefined) return BLOCKED;
+              const applied = lazy(
+                () => applyLog(
+                  iface,
+                  xlog,
+                  add(commitIndex, 1, $865_34),
+                  fieldOf(last(), 'index', $865_58),
+                  sm,
+                  smDomain
+                )
+              );
+              const incarnation = iface.readAt(frame.incarnation, srvId);
+              if (incarnation === undefined) return BLOCKED;
+              const alone = lazy(
+                () => except(
+                  except(
+                    except(config, 'cluster', incarnation, $866_17),
+                    'voters',
+                    () => makeSet([srvId], $866_75),
+                    $866_17
+                  ),
+                  'leaving',
+                  emptySet,
+                  $866_17
+                )
+              );
+              // raftkvs.tla:683
+              if (!iface.writeAt(
+                frame.plog,
+                srvId,
+                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $683_49))
+              ))
+                return BLOCKED;
+              // raftkvs.tla:684
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $684_17)))
+                return BLOCKED;
+              // raftkvs.tla:685
+              if (!iface.writeAt(
+                frame.snapshot,
+                srvId,
+                mergeFunctions(
+                  last(),
+                  record$45(
+                    /* start: */ last(),
+                    /* members: */ alone(),
+                    /* sm: */ applyFunction(applied(), 1, $867_26)
+                  ),
+                  $685_22
+                )
+              ))
+                return BLOCKED;
+              // raftkvs.tla:686
+              if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
+              // raftkvs.tla:687
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $867_26))) return BLOCKED;
+              // raftkvs.tla:687
+              if (!iface.writeAt(
+                frame.smDomain,
+                srvId,
+                domain(fieldOf(applyFunction(applied(), 1, $867_26), 'data', $687_48), $687_41)
+              ))
+                return BLOCKED;
+              // raftkvs.tla:687
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $687_81))) return BLOCKED;
+              // raftkvs.tla:868
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $868_23))) return BLOCKED;
+              // raftkvs.tla:145
+              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+              // raftkvs.tla:145
+              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+              break;
+            }
+            default: {
+              // raftkvs.tla:850
+              switch (iface.choose(2, 2)) {
+                case 0: {
+                  // raftkvs.tla:850
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
+                    difference(
+                      difference(
+                        electorate(iface, config),
+                        unionWith(domain(known, $902_49), srvId, $902_49b),
+                        $902_27
+                      ),
+                      greeted,
+                      $850_22
+                    )
+                  );
+                  const j_count = elementCount(j_set, $850_22);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(3, j_count), $850_22);
+                  // raftkvs.tla:851
+                  const versions = iface.read(frame.versions);
+                  if (versions === undefined) return BLOCKED;
+                  if (!isUpgraded(iface, versions, j)) return BLOCKED;
+                  // raftkvs.tla:98
+                  {
+                    const plain = lazy(() => join(iface, srvId, j));
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
+                    // raftkvs.tla:99
+                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                    if (isLearner_2 === undefined) return BLOCKED;
+                    if (!asBoolean(isLearner_2, $99_10)) {
+                      // raftkvs.tla:92
+                      if (asBoolean(exploreFail(iface), $92_7)) {
+                        // raftkvs.tla:92
+                        switch (iface.choose(4, 2)) {
+                          case 0: {
+                            // raftkvs.tla:92
+                            const cluster = iface.readAt(frame.cluster, srvId);
+                            if (cluster === undefined) return BLOCKED;
+                            if (!iface.writeAt(
+                              frame.net,
+                              to(),
+                              withIdentity(iface, plain(), cluster, unknown_(iface))
+                            ))
+                              return BLOCKED;
+                            break;
+                          }
+                          default: {
+                            // raftkvs.tla:92
+                            const fd = iface.readAt(frame.fd, to());
+                            if (fd === undefined) return BLOCKED;
+                            if (!asBoolean(fd, $92_66)) return BLOCKED;
+                          }
+                        }
+                      } else {
+                        // raftkvs.tla:92
+                        const cluster = iface.readAt(frame.cluster, srvId);
+                        if (cluster === undefined) return BLOCKED;
+                        if (!iface.writeAt(
+                          frame.net,
+                          to(),
+                          withIdentity(iface, plain(), cluster, unknown_(iface))
+                        ))
+                          return BLOCKED;
+                      }
+                    } else {
+                      // raftkvs.tla:101
+                      const known_2 = iface.read(frame.versions);
+                      if (known_2 === undefined) return BLOCKED;
+                      // raftkvs.tla:102
+                      if (isUpgraded(iface, known_2, to())) {
+                        // raftkvs.tla:92
+                        if (asBoolean(exploreFail(iface), $92_7)) {
+                          // raftkvs.tla:92
+                          switch (iface.choose(5, 2)) {
+                            case 0: {
+                              // raftkvs.tla:92
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              const incarnation = iface.readAt(frame.incarnation, srvId);
+                              if (incarnation === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                withIdentity(iface, plain(), cluster, incarnation)
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // raftkvs.tla:92
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $92_66)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // raftkvs.tla:92
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          const incarnation = iface.readAt(frame.incarnation, srvId);
+                          if (incarnation === undefined) return BLOCKED;
+                          if (!iface.writeAt(
+                            frame.net,
+                            to(),
+                            withIdentity(iface, plain(), cluster, incarnation)
+                          ))
+                            return BLOCKED;
+                        }
+                      } else {
+                        // raftkvs.tla:104
+                        const members_2 = iface.readAt(frame.members, srvId);
+                        if (members_2 === undefined) return BLOCKED;
+                        if (memberOf(to(), fieldOf(known_2, 'old', $104_25), $104_18) &&
+                          equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
+                          // raftkvs.tla:92
+                          if (asBoolean(exploreFail(iface), $92_7)) {
+                            // raftkvs.tla:92
+                            switch (iface.choose(6, 2)) {
+                              case 0: {
+                                // raftkvs.tla:92
+                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                                break;
+                              }
+                              default: {
+                                // raftkvs.tla:92
+                                const fd = iface.readAt(frame.fd, to());
+                                if (fd === undefined) return BLOCKED;
+                                if (!asBoolean(fd, $92_66)) return BLOCKED;
+                              }
+                            }
+                          } else {
+                            // raftkvs.tla:92
+                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                          }
+                        }
+                      }
+                    }
+                  }
+                  // raftkvs.tla:853
+                  greeted = unionWith(greeted, j, $853_16);
+                  // raftkvs.tla:854
+                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:856
+                  const joinTimeout = iface.read(frame.joinTimeout);
+                  if (joinTimeout === undefined) return BLOCKED;
+                  if (!(notEquals(greeted, emptySet, $856_11) && asBoolean(joinTimeout, $856_27)))
+                    return BLOCKED;
+                  // raftkvs.tla:857
+                  greeted = emptySet;
+                }
+              }
+            }
+          }
+        }
+        break;
+      }
+      default: {
+        // raftkvs.tla:905
+        const isLearner = iface.readAt(frame.isLearner, srvId);
+        if (isLearner === undefined) return BLOCKED;
+        if (!(asBoolean(isLearner, $905_15) && memberOf(srvId, founders(iface), $905_35))) return BLOCKED;
+        // raftkvs.tla:906
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        if (!equals(lastIndex(iface, log), 0, $906_15)) return BLOCKED;
+        // raftkvs.tla:907
+        const origins = iface.readAt(frame.origins, srvId);
+        if (origins === undefined) return BLOCKED;
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $907_23);
+        // raftkvs.tla:908
+        if (!forAll(
+          domain(known, $908_26),
+          (j) => notEquals(applyFunction(known, j, $908_41), 'data', $908_41b),
+          $908_17
+        ))
+          return BLOCKED;
+        // raftkvs.tla:909
+        if (equals(contacts(iface), makeSet([srvId], $909_26), $909_15)) {
+          // raftkvs.tla:910
+          const foundingTimeout = iface.read(frame.foundingTimeout);
+          if (foundingTimeout === undefined) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $910_19)) return BLOCKED;
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        } else if (subsetOf(contacts(iface), domain(known, $912_41), $912_22)) {
+          // raftkvs.tla:912
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:145
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+          // raftkvs.tla:913
+          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        } else {
+          // raftkvs.tla:914
+          switch (iface.choose(7, 2)) {
+            case 0: {
+              // raftkvs.tla:915
+              if (!mayFound(
+                iface,
+                setFilter(
+                  domain(known, $915_35),
+                  (j) => equals(applyFunction(known, j, $915_50), 'new', $915_50b),
+                  $915_28
+                )
+              ))
+                return BLOCKED;
+              // raftkvs.tla:916
+              const foundingTimeout = iface.read(frame.foundingTimeout);
+              if (foundingTimeout === undefined) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $916_19)) return BLOCKED;
+              // raftkvs.tla:145
+              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+              // raftkvs.tla:145
+              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+              // raftkvs.tla:917
+              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              break;
+            }
+            default: {
+              // raftkvs.tla:850
+              switch (iface.choose(8, 2)) {
+                case 0: {
+                  // raftkvs.tla:850
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
+                    difference(difference(contacts(iface), domain(known, $918_38), $918_27), greeted, $850_22)
+                  );
+                  const j_count = elementCount(j_set, $850_22);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(9, j_count), $850_22);
+                  // raftkvs.tla:851
+                  const versions = iface.read(frame.versions);
+                  if (versions === undefined) return BLOCKED;
+                  if (!isUpgraded(iface, versions, j)) return BLOCKED;
+                  // raftkvs.tla:98
+                  {
+                    const plain = lazy(() => join(iface, srvId, j));
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
+                    // raftkvs.tla:99
+                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
+                    if (isLearner_2 === undefined) return BLOCKED;
+                    if (!asBoolean(isLearner_2, $99_10)) {
+                      // raftkvs.tla:92
+                      if (asBoolean(exploreFail(iface), $92_7)) {
+                        // raftkvs.tla:92
+                        switch (iface.choose(10, 2)) {
+                          case 0: {
+                            // raftkvs.tla:92
+                            const cluster = iface.readAt(frame.cluster, srvId);
+                            if (cluster === undefined) return BLOCKED;
+                            if (!iface.writeAt(
+                              frame.net,
+                              to(),
+                              withIdentity(iface, plain(), cluster, unknown_(iface))
+                            ))
+                              return BLOCKED;
+                            break;
+                          }
+                          default: {
+                            // raftkvs.tla:92
+                            const fd = iface.readAt(frame.fd, to());
+                            if (fd === undefined) return BLOCKED;
+                            if (!asBoolean(fd, $92_66)) return BLOCKED;
+                          }
+                        }
+                      } else {
+                        // raftkvs.tla:92
+                        const cluster = iface.readAt(frame.cluster, srvId);
+                        if (cluster === undefined) return BLOCKED;
+                        if (!iface.writeAt(
+                          frame.net,
+                          to(),
+                          withIdentity(iface, plain(), cluster, unknown_(iface))
+                        ))
+                          return BLOCKED;
+                      }
+                    } else {
+                      // raftkvs.tla:101
+                      const known_2 = iface.read(frame.versions);
+                      if (known_2 === undefined) return BLOCKED;
+                      // raftkvs.tla:102
+                      if (isUpgraded(iface, known_2, to())) {
+                        // raftkvs.tla:92
+                        if (asBoolean(exploreFail(iface), $92_7)) {
+                          // raftkvs.tla:92
+                          switch (iface.choose(11, 2)) {
+                            case 0: {
+                              // raftkvs.tla:92
+                              const cluster = iface.readAt(frame.cluster, srvId);
+                              if (cluster === undefined) return BLOCKED;
+                              const incarnation = iface.readAt(frame.incarnation, srvId);
+                              if (incarnation === undefined) return BLOCKED;
+                              if (!iface.writeAt(
+                                frame.net,
+                                to(),
+                                withIdentity(iface, plain(), cluster, incarnation)
+                              ))
+                                return BLOCKED;
+                              break;
+                            }
+                            default: {
+                              // raftkvs.tla:92
+                              const fd = iface.readAt(frame.fd, to());
+                              if (fd === undefined) return BLOCKED;
+                              if (!asBoolean(fd, $92_66)) return BLOCKED;
+                            }
+                          }
+                        } else {
+                          // raftkvs.tla:92
+                          const cluster = iface.readAt(frame.cluster, srvId);
+                          if (cluster === undefined) return BLOCKED;
+                          const incarnation = iface.readAt(frame.incarnation, srvId);
+                          if (incarnation === undefined) return BLOCKED;
+                          if (!iface.writeAt(
+                            frame.net,
+                            to(),
+                            withIdentity(iface, plain(), cluster, incarnation)
+                          ))
+                            return BLOCKED;
+                        }
+                      } else {
+                        // raftkvs.tla:104
+                        const members_2 = iface.readAt(frame.members, srvId);
+                        if (members_2 === undefined) return BLOCKED;
+                        if (memberOf(to(), fieldOf(known_2, 'old', $104_25), $104_18) &&
+                          equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
+                          // raftkvs.tla:92
+                          if (asBoolean(exploreFail(iface), $92_7)) {
+                            // raftkvs.tla:92
+                            switch (iface.choose(12, 2)) {
+                              case 0: {
+                                // raftkvs.tla:92
+                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                                break;
+                              }
+                              default: {
+                                // raftkvs.tla:92
+                                const fd = iface.readAt(frame.fd, to());
+                                if (fd === undefined) return BLOCKED;
+                                if (!asBoolean(fd, $92_66)) return BLOCKED;
+                              }
+                            }
+                          } else {
+                            // raftkvs.tla:92
+                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
+                          }
+                        }
+                      }
+                    }
+                  }
+                  // raftkvs.tla:853
+                  greeted = unionWith(greeted, j, $853_16);
+                  // raftkvs.tla:854
+                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                  break;
+                }
+                default: {
+                  // raftkvs.tla:856
+                  const joinTimeout = iface.read(frame.joinTimeout);
+                  if (joinTimeout === undefined) return BLOCKED;
+                  if (!(notEquals(greeted, emptySet, $856_11) && asBoolean(joinTimeout, $856_27)))
+                    return BLOCKED;
+                  // raftkvs.tla:857
+                  greeted = emptySet;
+                }
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+  frame.greeted = greeted;
+  return label$AServerJoin_serverJoinLoop;
 }
 
 // -------- archetype AServer --------
@@ -2829,22 +6345,22 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1300
+  // raftkvs.tla:975
   frame.idx = 1;
-  // raftkvs.tla:1302
+  // raftkvs.tla:976
   frame.reply = emptyTuple;
-  // raftkvs.tla:1303
+  // raftkvs.tla:977
   frame.waiting = emptySet;
-  // raftkvs.tla:1304
+  // raftkvs.tla:978
   frame.reads = emptyTuple;
-  // raftkvs.tla:1305
+  // raftkvs.tla:979
   frame.asked = emptyTuple;
-  // raftkvs.tla:1306
+  // raftkvs.tla:979
   frame.round = 0;
-  // raftkvs.tla:1307
+  // raftkvs.tla:980
   frame.confirmed = emptySet;
-  // raftkvs.tla:1309
-  frame.incoming = nothingOf(iface, 0, 0);
+  // raftkvs.tla:981
+  frame.incoming = noParts(iface, 0, 0);
 }
 
 function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
@@ -2859,152 +6375,152 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
+  // raftkvs.tla:88
+  if (asBoolean(exploreFail(iface), $88_29)) {
+    // raftkvs.tla:88
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
   }
-  // raftkvs.tla:1315
+  // raftkvs.tla:986
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1316
+      // raftkvs.tla:987
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1318
-      if (memberOf(fieldOf(m, 'mtype', $1318_21), clientRequests(iface), $1318_21b)) {
-        // raftkvs.tla:1319
+      // raftkvs.tla:988
+      if (memberOf(fieldOf(m, 'mtype', $988_11), clientRequests(iface), $988_11b)) {
+        // raftkvs.tla:988
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
-        // raftkvs.tla:776
+        // raftkvs.tla:542
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $776_13)) {
-          // raftkvs.tla:778
-          if (lessOrEqual(cardinality(waiting, $778_17), maxSessions(iface), $778_17b)) {
-            // raftkvs.tla:778
-            waiting = unionWith(waiting, m, $778_67);
+        if (notEquals(state, leader(iface), $542_7)) {
+          // raftkvs.tla:543
+          if (lessOrEqual(cardinality(waiting, $543_9), maxSessions(iface), $543_9b)) {
+            // raftkvs.tla:543
+            waiting = unionWith(waiting, m, $543_59);
           }
         } else {
-          // raftkvs.tla:779
-          if (!(inDomain('mcluster', m, $779_35, $779_20) &&
-            notEquals(fieldOf(m, 'mcluster', $779_47), fieldOf(config, 'cluster', $779_60), $779_47b))) {
-            // raftkvs.tla:782
-            if (equals(fieldOf(m, 'mtype', $782_20), clientCommandRequest(iface), $782_20b) &&
-              equals(fieldOf(config, 'index', $782_54), 0, $782_54b)) {
-              // raftkvs.tla:785
+          // raftkvs.tla:544
+          if (!(inDomain('mcluster', m, $544_29, $544_14) &&
+            notEquals(fieldOf(m, 'mcluster', $544_41), fieldOf(config, 'cluster', $544_54), $544_41b))) {
+            // raftkvs.tla:546
+            if (equals(fieldOf(m, 'mtype', $546_14), clientCommandRequest(iface), $546_14b) &&
+              equals(fieldOf(config, 'index', $546_48), 0, $546_48b)) {
+              // raftkvs.tla:548
               const known = iface.read(frame.versions);
               if (known === undefined) return BLOCKED;
-              // raftkvs.tla:786
-              if (equals(fieldOf(fieldOf(m, 'mcmd', $786_21), 'type', $786_21b), openSession(iface), $786_21c) &&
-                notEquals(fieldOf(fieldOf(m, 'mcmd', $786_50), 'value', $786_50b), 'guest', $786_50c) &&
-                notEquals(fieldOf(known, 'new', $786_76), founders(iface), $786_76b)) {
-                // raftkvs.tla:787
+              // raftkvs.tla:549
+              if (equals(fieldOf(fieldOf(m, 'mcmd', $549_11), 'type', $549_11b), openSession(iface), $549_11c) &&
+                notEquals(fieldOf(fieldOf(m, 'mcmd', $549_40), 'value', $549_40b), 'guest', $549_40c) &&
+                notEquals(fieldOf(known, 'new', $549_66), founders(iface), $549_66b)) {
+                // raftkvs.tla:550
                 if (!iface.writeAt(
                   frame.net,
-                  fieldOf(m, 'msource', $787_25),
+                  fieldOf(m, 'msource', $550_13),
                   openedResponse(
                     iface,
-                    fieldOf(m, 'mcmd', $787_54),
+                    fieldOf(m, 'mcmd', $550_42),
                     nil(iface),
                     srvId,
-                    fieldOf(m, 'msource', $787_74)
+                    fieldOf(m, 'msource', $550_62)
                   )
                 ))
                   return BLOCKED;
               }
             } else if (equals(
-              fieldOf(fieldOf(m, 'mcmd', $790_20), 'type', $790_20b),
+              fieldOf(fieldOf(m, 'mcmd', $553_14), 'type', $553_14b),
               changeServer(iface),
-              $790_20c
+              $553_14c
             )) {
-              // raftkvs.tla:790
-              // raftkvs.tla:791
+              // raftkvs.tla:553
+              // raftkvs.tla:554
               if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
             } else {
-              // raftkvs.tla:793
+              // raftkvs.tla:555
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const committed = iface.readAt(frame.commitIndex, srvId);
               if (committed === undefined) return BLOCKED;
               const term = iface.readAt(frame.currentTerm, srvId);
               if (term === undefined) return BLOCKED;
-              // raftkvs.tla:794
-              if (isRead(iface, fieldOf(m, 'mcmd', $794_28)) &&
-                equals(termAt(iface, xlog, committed), term, $794_39)) {
-                // raftkvs.tla:797
-                reads = append(reads, m, $797_30);
+              // raftkvs.tla:556
+              if (isRead(iface, fieldOf(m, 'mcmd', $556_16)) &&
+                equals(termAt(iface, xlog, committed), term, $556_27)) {
+                // raftkvs.tla:558
+                reads = append(reads, m, $558_16);
               } else {
-                // raftkvs.tla:798
+                // raftkvs.tla:559
                 const isFull = iface.readAt(frame.isFull, srvId);
                 if (isFull === undefined) return BLOCKED;
                 const sm = iface.readAt(frame.sm, srvId);
                 if (sm === undefined) return BLOCKED;
-                if (asBoolean(isFull, $798_28) &&
+                if (asBoolean(isFull, $559_16) &&
                   needsRoom$lazy(
                     iface,
-                    fieldOf(m, 'mcmd', $798_55),
-                    lazy(() => fieldOf(m, 'msource', $798_63)),
+                    fieldOf(m, 'mcmd', $559_43),
+                    lazy(() => fieldOf(m, 'msource', $559_51)),
                     () => sm
                   )) {
-                  // raftkvs.tla:800
+                  // raftkvs.tla:561
                   const sm_2 = iface.readAt(frame.sm, srvId);
                   if (sm_2 === undefined) return BLOCKED;
-                  if (notEquals(clusterOf(iface, m), unknown_(iface), $800_25) ||
+                  if (notEquals(clusterOf(iface, m), unknown_(iface), $561_11) ||
                     lessOrEqual(
-                      fieldOf(fieldOf(m, 'mcmd', $800_51), 'session', $800_51b),
-                      fieldOf(sm_2, 'opened', $800_69),
-                      $800_51c
+                      fieldOf(fieldOf(m, 'mcmd', $561_37), 'session', $561_37b),
+                      fieldOf(sm_2, 'opened', $561_55),
+                      $561_37c
                     )) {
-                    // raftkvs.tla:801
+                    // raftkvs.tla:562
                     if (!iface.writeAt(
                       frame.net,
-                      fieldOf(m, 'msource', $801_29),
+                      fieldOf(m, 'msource', $562_13),
                       clientResponse(
                         iface,
-                        fieldOf(m, 'mcmd', $801_58),
+                        fieldOf(m, 'mcmd', $562_42),
                         false,
                         storeFull(iface),
                         false,
                         nil(iface),
                         srvId,
-                        fieldOf(m, 'msource', $801_103)
+                        fieldOf(m, 'msource', $562_87)
                       )
                     ))
                       return BLOCKED;
                   }
                 } else if (lessThan(
-                  len(fieldOf(fieldOf(m, 'mcmd', $803_32), 'value', $803_32b), $803_28),
+                  len(fieldOf(fieldOf(m, 'mcmd', $564_20), 'value', $564_20b), $564_16),
                   longValue(iface),
-                  $803_28b
+                  $564_16b
                 ) ||
                   !isPending(iface, m, xlog, committed, term)) {
-                  // raftkvs.tla:803
-                  // raftkvs.tla:805
+                  // raftkvs.tla:564
+                  // raftkvs.tla:315
                   const entry = lazy(
-                    () => record$1(
+                    () => record$2(
                       /* term: */ term,
-                      /* client: */ fieldOf(m, 'msource', $806_60),
-                      /* cmd: */ fieldOf(m, 'mcmd', $806_79)
+                      /* client: */ fieldOf(m, 'msource', $315_44),
+                      /* cmd: */ fieldOf(m, 'mcmd', $315_63)
                     )
                   );
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
                   const isOnlyVoter = lazy(
-                    () => equals(cardinality(fieldOf(config, 'voters', $808_51), $808_39), 1, $808_39b)
+                    () => equals(cardinality(fieldOf(config, 'voters', $316_64), $316_52), 1, $316_52b)
                   );
-                  // raftkvs.tla:810
-                  if (!iface.writeAt(frame.log, srvId, logAnd$lazy(iface, xlog, entry))) return BLOCKED;
-                  // raftkvs.tla:811
+                  // raftkvs.tla:317
+                  if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry))) return BLOCKED;
+                  // raftkvs.tla:319
                   if (exists(
-                    interval(1, len(matched, $811_41), $811_38),
-                    (j) => equals(applyFunction(matched, j, $811_56), lastIndex(iface, xlog), $811_56b) &&
-                      (notEquals(j, srvId, $811_89) || isOnlyVoter()),
-                    $811_29
+                    interval(1, len(matched, $319_21), $319_18),
+                    (j) => equals(applyFunction(matched, j, $319_36), lastIndex(iface, xlog), $319_36b) &&
+                      (notEquals(j, srvId, $319_69) || isOnlyVoter()),
+                    $319_9
                   )) {
-                    // raftkvs.tla:813
+                    // raftkvs.tla:320
                     if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                   }
                 }
@@ -3013,178 +6529,165 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1320
+        // raftkvs.tla:989
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:936
+          // raftkvs.tla:833
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $936_13) && notEquals(clusterOf(iface, m), unknown_(iface), $936_33)) {
-            // raftkvs.tla:928
+          if (asBoolean(isLearner, $833_29) && notEquals(clusterOf(iface, m), unknown_(iface), $833_49)) {
+            // raftkvs.tla:826
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
-              (equals('data', 'data', $928_56) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
-              // raftkvs.tla:929
+            if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
+              (equals('data', 'data', $826_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69), 'data', $826_69b))) {
+              // raftkvs.tla:827
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $827_24), 'data'), origins_3, $827_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:930
+              // raftkvs.tla:828
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:936
+          // raftkvs.tla:833
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $936_13) && notEquals(clusterOf(iface, m), unknown_(iface), $936_33)) {
-            // raftkvs.tla:928
+          if (asBoolean(isLearner, $833_29) && notEquals(clusterOf(iface, m), unknown_(iface), $833_49)) {
+            // raftkvs.tla:826
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
-              (equals('data', 'data', $928_56) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75), 'data', $928_75b))) {
-              // raftkvs.tla:929
+            if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
+              (equals('data', 'data', $826_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69), 'data', $826_69b))) {
+              // raftkvs.tla:827
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $929_32), 'data'), origins_3, $929_31)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $827_24), 'data'), origins_3, $827_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:930
+              // raftkvs.tla:828
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1324
-          if (notEquals(fieldOf(m, 'mtype', $1324_25), preVoteRequest(iface), $1324_25b)) {
-            // raftkvs.tla:719
+          // raftkvs.tla:952
+          if (notEquals(fieldOf(m, 'mtype', $952_7), preVoteRequest(iface), $952_7b)) {
+            // raftkvs.tla:113
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1324_64), currentTerm, $719_13)) {
-              // raftkvs.tla:720
+            if (greaterThan(fieldOf(m, 'mterm', $952_46), currentTerm, $113_7)) {
+              // raftkvs.tla:114
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $720_17)) {
-                // raftkvs.tla:722
+              if (equals(state, leader(iface), $114_9)) {
+                // raftkvs.tla:115
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                // raftkvs.tla:724
+                // raftkvs.tla:117
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $724_52);
-                  // raftkvs.tla:725
-                  if (lessThan(written, lastIndex(iface, xlog), $725_25)) {
-                    // raftkvs.tla:726
-                    if (!iface.writeAt(
-                      frame.plog,
-                      srvId,
-                      record$37(
-                        /* cmd: */ logConcat(iface),
-                        /* entries: */ entriesFrom(
-                          iface,
-                          xlog,
-                          add(written, 1, $727_71),
-                          lastIndex(iface, xlog)
-                        )
-                      )
-                    ))
-                      return BLOCKED;
+                  const written = applyFunction(matchIndex, srvId, $117_42);
+                  // raftkvs.tla:118
+                  if (lessThan(written, lastIndex(iface, xlog), $118_13)) {
+                    // raftkvs.tla:118
+                    if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written))) return BLOCKED;
                   }
                 }
-                // raftkvs.tla:731
+                // raftkvs.tla:121
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $731_62), $731_59),
-                      (k) => applyFunction(reads_2, k, $731_42),
-                      $731_41
+                      interval(1, len(reads_2, $121_52), $121_49),
+                      (k) => applyFunction(reads_2, k, $121_32),
+                      $121_31
                     ),
-                    $731_28
+                    $121_18
                   ),
                   setMap(
-                    interval(1, len(asked_2, $732_62), $732_59),
-                    (k) => applyFunction(asked_2, k, $732_42),
-                    $732_41
+                    interval(1, len(asked_2, $121_90), $121_87),
+                    (k) => applyFunction(asked_2, k, $121_70),
+                    $121_69
                   ),
-                  $731_28b
+                  $121_18b
                 );
-                // raftkvs.tla:733
+                // raftkvs.tla:122
                 reads = emptyTuple;
-                // raftkvs.tla:734
+                // raftkvs.tla:122
                 asked = emptyTuple;
-                // raftkvs.tla:735
+                // raftkvs.tla:122
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:671
-                if (asBoolean(debug(iface), $671_13)) {
-                  // raftkvs.tla:671
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1324_64)));
+                // raftkvs.tla:86
+                if (asBoolean(debug(iface), $86_22)) {
+                  // raftkvs.tla:86
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $952_46)));
                 }
               }
-              // raftkvs.tla:738
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1324_64))) return BLOCKED;
-              // raftkvs.tla:739
+              // raftkvs.tla:125
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $952_46))) return BLOCKED;
+              // raftkvs.tla:126
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-              // raftkvs.tla:740
+              // raftkvs.tla:127
               if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-              // raftkvs.tla:741
+              // raftkvs.tla:128
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1326
-          if (memberOf(fieldOf(m, 'mtype', $1326_25), leaderResponses(iface), $1326_25b)) {
-            // raftkvs.tla:1327
+          // raftkvs.tla:953
+          if (memberOf(fieldOf(m, 'mtype', $953_7), followerResponses(iface), $953_7b)) {
+            // raftkvs.tla:941
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1327_32), currentTerm, $1327_32b) &&
-              equals(state, leader(iface), $1328_32) &&
-              inDomain(fieldOf(m, 'msource', $1329_32), matchIndex, $1329_46, $1329_32b)) {
-              // raftkvs.tla:1330
-              if (equals(fieldOf(m, 'mtype', $1330_33), appendEntriesResponse(iface), $1330_33b)) {
-                // raftkvs.tla:1331
+            if (equals(fieldOf(m, 'mterm', $941_7), currentTerm, $941_7b) &&
+              equals(state, leader(iface), $941_39) &&
+              inDomain(fieldOf(m, 'msource', $941_64), matchIndex, $941_78, $941_64b)) {
+              // raftkvs.tla:942
+              if (equals(fieldOf(m, 'mtype', $942_9), appendEntriesResponse(iface), $942_9b)) {
+                // raftkvs.tla:943
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1331_37), lastIndex(iface, log), $1331_37b)) {
-                  // raftkvs.tla:871
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $943_11), lastIndex(iface, log), $943_11b)) {
+                  // raftkvs.tla:812
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:872
-                    if (notEquals(name(), unknown_(iface), $872_17)) {
-                      // raftkvs.tla:873
-                      if (!inDomain(fieldOf(m, 'msource', $884_21), learners, $873_27, $873_21) ||
+                    // raftkvs.tla:813
+                    if (notEquals(name(), unknown_(iface), $813_9)) {
+                      // raftkvs.tla:814
+                      if (!inDomain(fieldOf(m, 'msource', $943_66), learners, $814_17, $814_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $884_21), $873_46),
+                            applyFunction(learners, fieldOf(m, 'msource', $943_66), $814_36),
                             'name',
-                            $873_46b
+                            $814_36b
                           ),
                           name(),
-                          $873_46c
+                          $814_36c
                         )) {
-                        // raftkvs.tla:874
+                        // raftkvs.tla:815
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -3192,171 +6695,171 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $884_21),
-                              record$38(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
+                              fieldOf(m, 'msource', $943_66),
+                              record$46(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $874_39
+                            $815_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:875
+                        // raftkvs.tla:816
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $884_21), 0, $875_42)
+                          except(matchIndex_2, fieldOf(m, 'msource', $943_66), 0, $816_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $884_21), learners, $877_30, $877_24) &&
-                      asBoolean(fieldOf(m, 'msuccess', $877_49), $877_49) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $943_66), learners, $818_22, $818_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $818_41), $818_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $877_63),
+                        fieldOf(m, 'mmatchIndex', $818_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $884_21), $877_79),
+                          applyFunction(learners, fieldOf(m, 'msource', $943_66), $818_71),
                           'since',
-                          $877_79b
+                          $818_71b
                         ),
-                        $877_63b
+                        $818_55b
                       )) {
-                      // raftkvs.tla:877
-                      // raftkvs.tla:878
+                      // raftkvs.tla:818
+                      // raftkvs.tla:819
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $884_21))
+                        without(iface, learners, fieldOf(m, 'msource', $943_66))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:885
-                  const j = lazy(() => fieldOf(m, 'msource', $885_19));
+                  // raftkvs.tla:439
+                  const j = lazy(() => fieldOf(m, 'msource', $439_13));
                   const xlog = iface.readAt(frame.log, srvId);
                   if (xlog === undefined) return BLOCKED;
-                  const nexts = iface.readAt(frame.nextIndex, srvId);
-                  if (nexts === undefined) return BLOCKED;
+                  const next_2 = iface.readAt(frame.nextIndex, srvId);
+                  if (next_2 === undefined) return BLOCKED;
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:886
-                  if (asBoolean(fieldOf(m, 'msuccess', $886_17), $886_17)) {
-                    // raftkvs.tla:887
-                    const under = iface.readAt(frame.transfers, srvId);
-                    if (under === undefined) return BLOCKED;
+                  // raftkvs.tla:440
+                  if (asBoolean(fieldOf(m, 'msuccess', $440_9), $440_9)) {
+                    // raftkvs.tla:441
+                    const active = iface.readAt(frame.transfers, srvId);
+                    if (active === undefined) return BLOCKED;
                     {
-                      // raftkvs.tla:888
-                      if (inDomain(j(), under, $888_31, $888_25) &&
+                      // raftkvs.tla:442
+                      if (inDomain(j(), active, $442_19, $442_13) &&
                         greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $888_47),
+                          fieldOf(m, 'mmatchIndex', $442_36),
                           lesser(
                             iface,
                             fieldOf(
-                              fieldOf(applyFunction(under, j(), $888_71), 'snapshot', $888_71b),
+                              fieldOf(applyFunction(active, j(), $442_60), 'snapshot', $442_60b),
                               'index',
-                              $888_71c
+                              $442_60c
                             ),
-                            fieldOf(xlog, 'index', $888_96)
+                            fieldOf(xlog, 'index', $442_86)
                           ),
-                          $888_47b
+                          $442_36b
                         )) {
-                        // raftkvs.tla:889
-                        if (!iface.writeAt(frame.transfers, srvId, without(iface, under, j())))
+                        // raftkvs.tla:443
+                        if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
                           return BLOCKED;
                       }
                     }
-                    // raftkvs.tla:893
+                    // raftkvs.tla:446
                     if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $893_21),
-                      applyFunction(matched, j(), $893_37),
-                      $893_21b
+                      fieldOf(m, 'mmatchIndex', $446_11),
+                      applyFunction(matched, j(), $446_27),
+                      $446_11b
                     )) {
-                      // raftkvs.tla:894
+                      // raftkvs.tla:447
                       if (!iface.writeAt(
                         frame.matchIndex,
                         srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $894_65), $894_42)
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $447_53), $447_30)
                       ))
                         return BLOCKED;
-                      // raftkvs.tla:895
+                      // raftkvs.tla:448
                       if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $895_25),
-                        subtract(applyFunction(nexts, j(), $895_42), 1, $895_42b),
-                        $895_25b
+                        fieldOf(m, 'mmatchIndex', $448_13),
+                        subtract(applyFunction(next_2, j(), $448_30), 1, $448_30b),
+                        $448_13b
                       )) {
-                        // raftkvs.tla:897
+                        // raftkvs.tla:449
                         if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $897_29),
-                          applyFunction(nexts, j(), $897_46),
-                          $897_29b
+                          fieldOf(m, 'mmatchIndex', $449_15),
+                          applyFunction(next_2, j(), $449_32),
+                          $449_15b
                         )) {
-                          // raftkvs.tla:898
+                          // raftkvs.tla:449
                           if (!iface.writeAt(
                             frame.nextIndex,
                             srvId,
                             except(
-                              nexts,
+                              next_2,
                               j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $898_70), 1, $898_70b),
-                              $898_49
+                              () => add(fieldOf(m, 'mmatchIndex', $449_83), 1, $449_83b),
+                              $449_63
                             )
                           ))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:900
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $900_47), $900_29)) {
-                          // raftkvs.tla:900
+                        // raftkvs.tla:450
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $450_33), $450_15)) {
+                          // raftkvs.tla:450
                           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                         }
                       }
-                    } else if (notEquals(asked, emptyTuple, $902_28) && notMemberOf(j(), confirmed, $902_44)) {
-                      // raftkvs.tla:902
-                      // raftkvs.tla:904
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $904_42), round, srvId, j()));
+                    } else if (notEquals(asked, emptyTuple, $452_18) && notMemberOf(j(), confirmed, $452_34)) {
+                      // raftkvs.tla:452
+                      // raftkvs.tla:453
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $453_30), round, srvId, j()));
                     }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $906_24), 0, $906_24b)) {
-                    // raftkvs.tla:906
-                    // raftkvs.tla:909
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $455_16), 0, $455_16b)) {
+                    // raftkvs.tla:455
+                    // raftkvs.tla:457
                     const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $910_32),
-                      applyFunction(matched, j(), $910_50),
-                      $910_32b
+                      fieldOf(m, 'mprevLogIndex', $457_24),
+                      applyFunction(matched, j(), $457_42),
+                      $457_24b
                     )
-                      ? applyFunction(matched, j(), $910_66)
+                      ? applyFunction(matched, j(), $457_58)
                       : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $911_36), known));
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $457_92), known));
                     const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $912_41), $912_34)
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $458_33), $458_26)
                         ? emptyTuple
-                        : entriesAfter(iface, xlog, prev())
+                        : nextBatch(iface, xlog, prev())
                     );
-                    // raftkvs.tla:914
-                    if (lessThan(known, applyFunction(matched, j(), $914_33), $914_25)) {
-                      // raftkvs.tla:914
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $914_68)))
+                    // raftkvs.tla:459
+                    if (lessThan(known, applyFunction(matched, j(), $459_21), $459_13)) {
+                      // raftkvs.tla:459
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $459_56)))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:915
+                    // raftkvs.tla:460
                     if (!iface.writeAt(
                       frame.nextIndex,
                       srvId,
                       except(
-                        nexts,
+                        next_2,
                         j(),
-                        () => add(add(prev(), len(entries(), $915_69), $915_62), 1, $915_62b),
-                        $915_41
+                        () => add(add(prev(), len(entries(), $460_56), $460_49), 1, $460_49b),
+                        $460_29
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:916
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $916_33), $916_25)) {
-                      // raftkvs.tla:917
+                    // raftkvs.tla:461
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $461_21), $461_13)) {
+                      // raftkvs.tla:462
                       const commitIndex = iface.readAt(frame.commitIndex, srvId);
                       if (commitIndex === undefined) return BLOCKED;
                       reply = makeTuple(
                         appendEntries(
                           iface,
-                          fieldOf(m, 'mterm', $917_50),
+                          fieldOf(m, 'mterm', $462_36),
                           xlog,
                           prev(),
                           entries(),
@@ -3366,17 +6869,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         )
                       );
                     } else {
-                      // raftkvs.tla:918
+                      // raftkvs.tla:463
                       const transfers = iface.readAt(frame.transfers, srvId);
                       if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $918_41, $918_32)) {
-                        // raftkvs.tla:919
+                      if (!inDomain(j(), transfers, $463_29, $463_20)) {
+                        // raftkvs.tla:464
                         const snapshot = iface.readAt(frame.snapshot, srvId);
                         if (snapshot === undefined) return BLOCKED;
                         reply = makeTuple(
                           installSnapshot(
                             iface,
-                            fieldOf(m, 'mterm', $919_52),
+                            fieldOf(m, 'mterm', $464_38),
                             snapshot,
                             0,
                             emptyTuple,
@@ -3388,226 +6891,199 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1332_40), installSnapshotResponse(iface), $1332_40b)) {
-                // raftkvs.tla:1332
-                // raftkvs.tla:1040
-                const j = lazy(() => fieldOf(m, 'msource', $1041_17));
-                const under = iface.readAt(frame.transfers, srvId);
-                if (under === undefined) return BLOCKED;
+              } else if (equals(fieldOf(m, 'mtype', $945_14), installSnapshotResponse(iface), $945_14b)) {
+                // raftkvs.tla:945
+                // raftkvs.tla:713
+                const j = lazy(() => fieldOf(m, 'msource', $713_13));
+                const active = iface.readAt(frame.transfers, srvId);
+                if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), under, $1044_28, $1044_22)
-                    ? applyFunction(under, j(), $1044_46)
+                  () => inDomain(j(), active, $714_24, $714_18)
+                    ? applyFunction(active, j(), $714_43)
                     : fresh()
                 );
-                // raftkvs.tla:1046
+                // raftkvs.tla:715
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $1046_17),
-                  fieldOf(log, 'index', $1046_40),
-                  $1046_17b
+                  applyFunction(nextIndex, j(), $715_9),
+                  fieldOf(log, 'index', $715_32),
+                  $715_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $1046_60),
-                    fieldOf(fieldOf(was(), 'snapshot', $1046_71), 'index', $1046_71b),
-                    $1046_60b
+                    fieldOf(m, 'mindex', $715_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $715_63), 'index', $715_63b),
+                    $715_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $1046_93), fieldOf(was(), 'part', $1046_104), $1046_93b)) {
-                  // raftkvs.tla:1047
-                  const arrived = greaterOrEqual(
-                    fieldOf(m, 'mpart', $1049_34),
-                    fieldOf(was(), 'part', $1049_45),
-                    $1049_34b
-                  ) &&
-                    !asBoolean(fieldOf(was(), 'isLast', $1049_58), $1049_58)
-                    ? was()
-                    : equals(
-                      fieldOf(m, 'mpart', $1050_39),
-                      subtract(fieldOf(was(), 'part', $1050_49), 1, $1050_49b),
-                      $1050_39b
-                    ) &&
-                      greaterThan(fieldOf(m, 'mpart', $1050_65), 0, $1050_65b)
-                      ? except(
-                        except(was(), 'part', () => fieldOf(m, 'mpart', $1051_57), $1051_36),
-                        'to',
-                        () => fieldOf(was(), 'from', $1051_73),
-                        $1051_36
-                      )
-                      : fresh();
+                  equals(fieldOf(m, 'masked', $715_85), fieldOf(was(), 'part', $715_96), $715_85b)) {
+                  // raftkvs.tla:716
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $716_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(arrived, 'snapshot', $1053_44), 'sm', $1053_44b),
-                      fieldOf(arrived, 'to', $1053_65)
+                      fieldOf(fieldOf(acked, 'snapshot', $716_79), 'sm', $716_79b),
+                      fieldOf(acked, 'to', $716_98)
                     )
                   );
-                  const sent = except(
-                    except(
-                      except(
-                        except(arrived, 'part', (old) => add(old, 1, $1054_53), $1054_28),
-                        'from',
-                        () => fieldOf(arrived, 'to', $1054_69),
-                        $1054_28
-                      ),
-                      'to',
-                      () => fieldOf(content(), 'last', $1055_51),
-                      $1054_28
-                    ),
-                    'isLast',
-                    () => fieldOf(content(), 'isLast', $1055_76),
-                    $1054_28
-                  );
-                  // raftkvs.tla:1057
+                  const sent_2 = afterSending$lazy(iface, acked, content);
+                  // raftkvs.tla:718
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent), under, $1057_41)
+                    mergeFunctions(singletonFunction(j(), sent_2), active, $718_29)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:1058
+                  // raftkvs.tla:719
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $1058_48),
-                      fieldOf(sent, 'snapshot', $1058_57),
-                      fieldOf(sent, 'part', $1058_72),
+                      fieldOf(m, 'mterm', $719_36),
+                      fieldOf(sent_2, 'snapshot', $719_45),
+                      fieldOf(sent_2, 'part', $719_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1334_40), 0, $1334_40b)) {
-                // raftkvs.tla:1334
-                // raftkvs.tla:1335
+              } else if (equals(fieldOf(m, 'mround', $946_14), 0, $946_14b)) {
+                // raftkvs.tla:946
+                // raftkvs.tla:946
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1335_68), $1335_49)
+                  unionWith(heard, fieldOf(m, 'msource', $946_65), $946_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1336_40), round, $1336_40b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1336_60)) {
-                // raftkvs.tla:1336
-                // raftkvs.tla:1337
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1337_62), $1337_46);
+              } else if (equals(fieldOf(m, 'mround', $947_14), round, $947_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $947_34)) {
+                // raftkvs.tla:947
+                // raftkvs.tla:947
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $947_89), $947_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1340_32), leaderRequests(iface), $1340_32b)) {
-            // raftkvs.tla:1340
-            // raftkvs.tla:1341
+          } else if (memberOf(fieldOf(m, 'mtype', $954_12), leaderRequests(iface), $954_12b)) {
+            // raftkvs.tla:954
+            // raftkvs.tla:928
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1341_29), currentTerm, $1341_29b)) {
-              // raftkvs.tla:1343
+            if (lessThan(fieldOf(m, 'mterm', $928_7), currentTerm, $928_7b)) {
+              // raftkvs.tla:930
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesAnswer(
-                  iface,
-                  currentTerm_2,
-                  false,
-                  0,
-                  0,
-                  srvId,
-                  fieldOf(m, 'msource', $1343_100)
-                )
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $930_75))
               );
             } else {
-              // raftkvs.tla:747
+              // raftkvs.tla:134
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $747_16))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $747_16);
-              // raftkvs.tla:748
+              if (!notEquals(state, leader(iface), $134_10))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $134_10);
+              // raftkvs.tla:135
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $748_13)) {
-                // raftkvs.tla:748
+              if (equals(state_2, candidate(iface), $135_7)) {
+                // raftkvs.tla:135
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:749
+              // raftkvs.tla:136
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1345_39), $749_13)) {
-                // raftkvs.tla:749
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1345_39))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $932_18), $136_7)) {
+                // raftkvs.tla:136
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $932_18))) return BLOCKED;
               }
-              // raftkvs.tla:750
+              // raftkvs.tla:137
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:751
+              // raftkvs.tla:138
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1346
-              if (equals(fieldOf(m, 'mtype', $1346_33), appendEntriesRequest(iface), $1346_33b)) {
-                // raftkvs.tla:822
+              // raftkvs.tla:933
+              if (equals(fieldOf(m, 'mtype', $933_9), appendEntriesRequest(iface), $933_9b)) {
+                // raftkvs.tla:404
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $822_41);
-                const entries = lazy(() => fieldOf(m, 'mentries', $822_68));
-                // raftkvs.tla:823
-                if (agrees$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $823_36)))) {
-                  // raftkvs.tla:826
-                  const last = add(prev, len(entries(), $827_35), $827_28);
-                  const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $829_40), last));
-                  // raftkvs.tla:831
-                  if (lessThan(agreed, last, $831_25)) {
-                    // raftkvs.tla:832
+                const prev = fieldOf(m, 'mprevLogIndex', $404_35);
+                const entries = lazy(() => fieldOf(m, 'mentries', $404_62));
+                // raftkvs.tla:405
+                if (!hasEntry$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $405_31)))) {
+                  // raftkvs.tla:407
+                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                  if (commitIndex === undefined) return BLOCKED;
+                  reply = makeTuple(
+                    appendEntriesReply(
+                      iface,
+                      fieldOf(m, 'mterm', $407_37),
+                      false,
+                      rejectHint(iface, xlog, prev, commitIndex),
+                      prev,
+                      srvId,
+                      fieldOf(m, 'msource', $408_44)
+                    )
+                  );
+                } else {
+                  // raftkvs.tla:409
+                  const last = add(prev, len(entries(), $409_32), $409_25);
+                  const agreed = lastMatchingIndex(iface, xlog, prev, entries(), 0);
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $410_37), last));
+                  // raftkvs.tla:411
+                  if (lessThan(agreed, last, $411_11)) {
+                    // raftkvs.tla:411
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $833_51), 1, $833_51b),
-                        len(entries(), $833_70),
-                        $833_35
+                        add(subtract(agreed, prev, $411_54), 1, $411_54b),
+                        len(entries(), $411_73),
+                        $411_38
                       )
                     );
-                    const newLog = lazy(() => logWith$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:836
-                    if (lessThan(agreed, lastIndex(iface, xlog), $836_33)) {
-                      // raftkvs.tla:837
+                    const newLog = lazy(() => truncateAndAppend$lazy(iface, xlog, () => agreed, new_));
+                    // raftkvs.tla:414
+                    if (lessThan(agreed, lastIndex(iface, xlog), $414_13)) {
+                      // raftkvs.tla:414
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$39(
+                        record$42(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $837_73)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $414_81)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:839
+                    // raftkvs.tla:416
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$37(/* cmd: */ logConcat(iface), /* entries: */ new_())
+                      record$15(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:840
+                    // raftkvs.tla:417
                     if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                    // raftkvs.tla:841
+                    // raftkvs.tla:419
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $841_33), agreed, $841_33b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $419_13), agreed, $419_13b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:842
+                      // raftkvs.tla:420
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $842_71)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $420_49)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:847
+                  // raftkvs.tla:424
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   if (greaterOrEqual(
@@ -3617,229 +7093,190 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       idx,
                       add(
                         commitIndex,
-                        equals(len(entries(), $847_75), 0, $847_75b) ? 1 : maxApply(iface),
-                        $847_51
+                        equals(len(entries(), $424_61), 0, $424_61b) ? 1 : maxApply(iface),
+                        $424_37
                       )
                     ),
-                    $847_25
+                    $424_11
                   )) {
-                    // raftkvs.tla:848
-                    idx = add(committed(), 1, $848_32);
+                    // raftkvs.tla:425
+                    idx = add(committed(), 1, $425_16);
                   }
-                  // raftkvs.tla:850
+                  // raftkvs.tla:428
                   const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                   if (isLearner_2 === undefined) return BLOCKED;
-                  if (asBoolean(isLearner_2, $850_25)) {
-                    // raftkvs.tla:853
+                  if (asBoolean(isLearner_2, $428_11)) {
+                    // raftkvs.tla:429
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $853_32), emptySet, $853_32b) &&
-                      equals(fieldOf(members_2, 'index', $853_53), 0, $853_53b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $854_40), $854_32) &&
-                      (equals(last, 0, $855_32) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $855_67), $855_44))) {
-                      // raftkvs.tla:708
+                    if (notEquals(fieldOf(versions, 'old', $429_16), emptySet, $429_16b) &&
+                      equals(fieldOf(members_2, 'index', $429_37), 0, $429_37b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $429_73), $429_65) &&
+                      (equals(last, 0, $430_16) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $430_51), $430_28))) {
+                      // raftkvs.tla:145
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:709
+                      // raftkvs.tla:145
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:859
+                  // raftkvs.tla:432
                   reply = makeTuple(
-                    appendEntriesAnswer(
+                    appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $859_52),
+                      fieldOf(m, 'mterm', $432_37),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $859_86)
-                    )
-                  );
-                } else {
-                  // raftkvs.tla:862
-                  const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                  if (commitIndex === undefined) return BLOCKED;
-                  reply = makeTuple(
-                    appendEntriesAnswer(
-                      iface,
-                      fieldOf(m, 'mterm', $862_48),
-                      false,
-                      agreementHint(iface, xlog, prev, commitIndex),
-                      prev,
-                      srvId,
-                      fieldOf(m, 'msource', $863_61)
+                      fieldOf(m, 'msource', $432_71)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1348_40), readIndexRequest(iface), $1348_40b)) {
-                // raftkvs.tla:1348
-                // raftkvs.tla:1349
+              } else if (equals(fieldOf(m, 'mtype', $934_14), readIndexRequest(iface), $934_14b)) {
+                // raftkvs.tla:934
+                // raftkvs.tla:934
                 reply = makeTuple(
-                  readIndexAnswer(
+                  readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $1349_60),
-                    fieldOf(m, 'mround', $1349_69),
+                    fieldOf(m, 'mterm', $934_70),
+                    fieldOf(m, 'mround', $934_79),
                     srvId,
-                    fieldOf(m, 'msource', $1349_86)
+                    fieldOf(m, 'msource', $934_96)
                   )
                 );
               } else {
-                // raftkvs.tla:1008
+                // raftkvs.tla:692
                 const incoming_2 = incoming;
-                const had = lazy(
-                  () => equals(
-                    fieldOf(incoming_2, 'index', $1009_22),
-                    fieldOf(m, 'mindex', $1009_39),
-                    $1009_22b
-                  ) &&
-                    equals(fieldOf(incoming_2, 'term', $1009_51), fieldOf(m, 'mterm', $1009_67), $1009_51b)
-                    ? incoming_2
-                    : nothingOf(iface, fieldOf(m, 'mindex', $1010_34), fieldOf(m, 'mterm', $1010_44))
-                );
+                const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
-                  () => appendEntriesAnswer(
+                  () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $1011_40),
+                    fieldOf(m, 'mterm', $692_66),
                     true,
-                    fieldOf(m, 'mindex', $1011_55),
-                    fieldOf(m, 'mindex', $1011_65),
+                    fieldOf(m, 'mindex', $692_81),
+                    fieldOf(m, 'mindex', $692_91),
                     srvId,
-                    fieldOf(m, 'msource', $1011_82)
+                    fieldOf(m, 'msource', $692_108)
                   )
                 );
-                // raftkvs.tla:1013
+                // raftkvs.tla:693
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (agrees$lazy(
+                if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $1013_36),
-                  lazy(() => fieldOf(m, 'mindexTerm', $1013_46))
+                  fieldOf(m, 'mindex', $693_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $693_40))
                 )) {
-                  // raftkvs.tla:1014
+                  // raftkvs.tla:694
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $1015_24), emptyTuple, $1015_24b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $695_16), emptyTuple, $695_16b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $1015_45),
-                    add(fieldOf(had(), 'part', $1015_55), 1, $1015_55b),
-                    $1015_45b
+                    fieldOf(m, 'mpart', $695_37),
+                    add(fieldOf(had(), 'part', $695_47), 1, $695_47b),
+                    $695_37b
                   )) {
-                  // raftkvs.tla:1015
-                  // raftkvs.tla:1016
+                  // raftkvs.tla:695
+                  // raftkvs.tla:696
                   reply = makeTuple(
-                    installSnapshotAnswer(
+                    installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $1016_50),
+                      fieldOf(m, 'mterm', $696_39),
                       m,
-                      fieldOf(had(), 'part', $1016_62)
+                      fieldOf(had(), 'part', $696_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:1018
-                  const content = applyFunction(fieldOf(m, 'mcontent', $1019_31), 1, $1019_31b);
-                  const new_ = lazy(
-                    () => record$6(
-                      /* data: */ mergeFunctions(
-                        fieldOf(had(), 'data', $1020_37),
-                        fieldOf(content, 'data', $1020_49),
-                        $1020_37b
-                      ),
-                      /* sessions: */ mergeFunctions(
-                        fieldOf(had(), 'sessions', $1020_76),
-                        fieldOf(content, 'sessions', $1020_92),
-                        $1020_76b
-                      ),
-                      /* opened: */ fieldOf(m, 'mopened', $1021_39)
+                  // raftkvs.tla:697
+                  const content = applyFunction(fieldOf(m, 'mcontent', $697_28), 1, $697_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $697_72)));
+                  const last = lazy(
+                    () => record$22(
+                      /* index: */ fieldOf(m, 'mindex', $698_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $698_55)
                     )
                   );
-                  const start = lazy(
-                    () => record$40(
-                      /* index: */ fieldOf(m, 'mindex', $1022_40),
-                      /* term: */ fieldOf(m, 'mindexTerm', $1022_59)
-                    )
-                  );
-                  // raftkvs.tla:1024
-                  if (!asBoolean(fieldOf(content, 'isLast', $1024_26), $1024_26)) {
-                    // raftkvs.tla:1025
+                  // raftkvs.tla:699
+                  if (!asBoolean(fieldOf(content, 'isLast', $699_12), $699_12)) {
+                    // raftkvs.tla:700
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $1025_58), $1025_37),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $700_42), $700_21),
                         'data',
-                        () => fieldOf(new_(), 'data', $1025_76),
-                        $1025_37
+                        () => fieldOf(new_(), 'data', $700_60),
+                        $700_21
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $1025_99),
-                      $1025_37
+                      () => fieldOf(new_(), 'sessions', $700_83),
+                      $700_21
                     );
-                    // raftkvs.tla:1026
+                    // raftkvs.tla:701
                     reply = makeTuple(
-                      installSnapshotAnswer(
+                      installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $1026_58),
+                        fieldOf(m, 'mterm', $701_41),
                         m,
-                        fieldOf(m, 'mpart', $1026_70)
+                        fieldOf(m, 'mpart', $701_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:997
+                    // raftkvs.tla:683
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $997_55))
+                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $683_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:998
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $998_23)))
+                    // raftkvs.tla:684
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $684_17)))
                       return BLOCKED;
-                    // raftkvs.tla:999
+                    // raftkvs.tla:685
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
                       mergeFunctions(
-                        start(),
-                        record$42(
-                          /* start: */ start(),
-                          /* members: */ fieldOf(m, 'mmembers', $1028_40),
+                        last(),
+                        record$45(
+                          /* start: */ last(),
+                          /* members: */ fieldOf(m, 'mmembers', $703_23),
                           /* sm: */ new_()
                         ),
-                        $999_28
+                        $685_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:1000
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $1028_40)))
-                      return BLOCKED;
-                    // raftkvs.tla:1001
+                    // raftkvs.tla:686
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $703_23))) return BLOCKED;
+                    // raftkvs.tla:687
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:1002
+                    // raftkvs.tla:687
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $1002_35), $1002_28)
+                      domain(fieldOf(new_(), 'data', $687_48), $687_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:1003
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $1003_31)))
+                    // raftkvs.tla:687
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $687_81)))
                       return BLOCKED;
-                    // raftkvs.tla:1029
+                    // raftkvs.tla:704
                     idx = 1;
-                    // raftkvs.tla:1030
-                    incoming = nothingOf(iface, 0, 0);
-                    // raftkvs.tla:1031
+                    // raftkvs.tla:704
+                    incoming = noParts(iface, 0, 0);
+                    // raftkvs.tla:705
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1354_32), requestVoteRequest(iface), $1354_32b)) {
-            // raftkvs.tla:1354
-            // raftkvs.tla:940
+          } else if (equals(fieldOf(m, 'mtype', $955_12), requestVoteRequest(iface), $955_12b)) {
+            // raftkvs.tla:955
+            // raftkvs.tla:234
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -3847,46 +7284,48 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $941_24), currentTerm, $941_24b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $942_50)], $942_44), $942_24) &&
+              const grant = equals(fieldOf(m, 'mterm', $234_20), currentTerm, $234_20b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $235_46)], $235_40), $235_20) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:945
+              // raftkvs.tla:237
               if (grant) {
-                // raftkvs.tla:946
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $946_36))) return BLOCKED;
-                // raftkvs.tla:947
+                // raftkvs.tla:238
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $238_26))) return BLOCKED;
+                // raftkvs.tla:239
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:949
+              // raftkvs.tla:241
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
-              reply = makeTuple(vote(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $949_63)));
+              reply = makeTuple(
+                requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $241_67))
+              );
             }
-            // raftkvs.tla:951
+            // raftkvs.tla:837
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $951_13)) {
-              // raftkvs.tla:953
+            if (asBoolean(isLearner_2, $837_7)) {
+              // raftkvs.tla:838
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $953_17), fieldOf(versions, 'old', $953_31), $953_17b)) {
-                // raftkvs.tla:928
+              if (memberOf(fieldOf(m, 'msource', $838_9), fieldOf(versions, 'old', $838_23), $838_9b)) {
+                // raftkvs.tla:826
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+                if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $953_61), 0, $953_61b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $838_55), 0, $838_55b) ? 'new' : 'data',
                     'data',
-                    $928_56
+                    $826_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69),
                       'data',
-                      $928_75b
+                      $826_69b
                     ))) {
-                  // raftkvs.tla:929
+                  // raftkvs.tla:827
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -3894,71 +7333,71 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $929_32),
-                        equals(fieldOf(m, 'mlastLogIndex', $953_61), 0, $953_61b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $827_24),
+                        equals(fieldOf(m, 'mlastLogIndex', $838_55), 0, $838_55b) ? 'new' : 'data'
                       ),
                       origins_3,
-                      $929_31
+                      $827_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:930
+                  // raftkvs.tla:828
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1356_32), requestVoteResponse(iface), $1356_32b)) {
-            // raftkvs.tla:1356
-            // raftkvs.tla:962
+          } else if (equals(fieldOf(m, 'mtype', $956_12), requestVoteResponse(iface), $956_12b)) {
+            // raftkvs.tla:956
+            // raftkvs.tla:251
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $962_13), currentTerm, $962_13b) &&
-              equals(state, candidate(iface), $962_45)) {
-              // raftkvs.tla:963
+            if (equals(fieldOf(m, 'mterm', $251_7), currentTerm, $251_7b) &&
+              equals(state, candidate(iface), $251_39)) {
+              // raftkvs.tla:252
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $963_66), $963_38)
+                unionWith(votesResponded, fieldOf(m, 'msource', $252_58), $252_30)
               ))
                 return BLOCKED;
-              // raftkvs.tla:964
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $964_17), $964_17)) {
-                // raftkvs.tla:958
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $958_13)) {
-                  // raftkvs.tla:958
+              // raftkvs.tla:253
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $253_9), $253_9)) {
+                // raftkvs.tla:246
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $246_7)) {
+                  // raftkvs.tla:246
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $958_88), $958_62)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $246_82), $246_56)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:966
+                // raftkvs.tla:255
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $966_59), $966_33);
-                // raftkvs.tla:967
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $255_49), $255_23);
+                // raftkvs.tla:256
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:968
+                // raftkvs.tla:257
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:969
+                  // raftkvs.tla:257
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1358_32), preVoteRequest(iface), $1358_32b)) {
-            // raftkvs.tla:1358
-            // raftkvs.tla:978
+          } else if (equals(fieldOf(m, 'mtype', $957_12), preVoteRequest(iface), $957_12b)) {
+            // raftkvs.tla:957
+            // raftkvs.tla:265
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -3966,109 +7405,109 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $979_22) &&
-                (equals(leader_2, nil(iface), $979_48) || asBoolean(leaseTimeout, $979_71))
+              () => notEquals(state, leader(iface), $265_18) &&
+                (equals(leader_2, nil(iface), $265_44) || asBoolean(leaseTimeout, $265_67))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $980_31), currentTerm, $980_31b) &&
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $266_27), currentTerm, $266_27b) &&
               isUpToDate(iface, m, log);
-            // raftkvs.tla:983
-            if (grant && lessThan(fieldOf(m, 'msource', $983_26), srvId, $983_26b)) {
-              // raftkvs.tla:983
+            // raftkvs.tla:268
+            if (grant && lessThan(fieldOf(m, 'msource', $268_18), srvId, $268_18b)) {
+              // raftkvs.tla:268
               if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
             }
-            // raftkvs.tla:984
+            // raftkvs.tla:269
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
-              preVoteAnswer(
+              preVoteReply(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $984_58),
+                fieldOf(m, 'mterm', $269_49),
                 grant,
                 srvId,
-                fieldOf(m, 'msource', $984_81)
+                fieldOf(m, 'msource', $269_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1360_32), preVoteResponse(iface), $1360_32b)) {
-            // raftkvs.tla:1360
-            // raftkvs.tla:989
+          } else if (equals(fieldOf(m, 'mtype', $958_12), preVoteResponse(iface), $958_12b)) {
+            // raftkvs.tla:958
+            // raftkvs.tla:274
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $989_13), $989_13) &&
-              equals(fieldOf(m, 'masked', $989_31), add(currentTerm, 1, $989_42), $989_31b) &&
-              notEquals(preVotes, emptySet, $989_68)) {
-              // raftkvs.tla:958
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $958_13)) {
-                // raftkvs.tla:958
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $274_7), $274_7) &&
+              equals(fieldOf(m, 'masked', $274_25), add(currentTerm, 1, $274_36), $274_25b) &&
+              notEquals(preVotes, emptySet, $274_62)) {
+              // raftkvs.tla:246
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $246_7)) {
+                // raftkvs.tla:246
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $958_88), $958_62)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $246_82), $246_56)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:991
+              // raftkvs.tla:276
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $991_54), $991_32)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $276_46), $276_24)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1362_32), joinRequest(iface), $1362_32b)) {
-            // raftkvs.tla:1362
-            // raftkvs.tla:1363
+          } else if (equals(fieldOf(m, 'mtype', $959_12), joinRequest(iface), $959_12b)) {
+            // raftkvs.tla:959
+            // raftkvs.tla:960
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             reply = makeTuple(
-              joinAnswer(
+              joinReply(
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1363_81),
+                equals(lastIndex(iface, log), 0, $960_60),
                 srvId,
-                fieldOf(m, 'msource', $1364_54)
+                fieldOf(m, 'msource', $960_94)
               )
             );
           } else {
-            // raftkvs.tla:1065
+            // raftkvs.tla:843
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $1065_13) &&
-              equals(fieldOf(m, 'mincarnation', $1065_33), incarnation, $1065_33b)) {
-              // raftkvs.tla:928
+            if (asBoolean(isLearner_2, $843_7) &&
+              equals(fieldOf(m, 'mincarnation', $843_27), incarnation, $843_27b)) {
+              // raftkvs.tla:826
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $928_13), origins, $928_30, $928_13b) ||
+              if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1066_28), $1066_28)
+                  !asBoolean(fieldOf(m, 'misEmpty', $844_22), $844_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1066_59) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $844_53) ? 'empty' : 'new',
                   'data',
-                  $928_56
+                  $826_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $928_90), $928_75),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69),
                     'data',
-                    $928_75b
+                    $826_69b
                   ))) {
-                // raftkvs.tla:929
+                // raftkvs.tla:827
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -4076,130 +7515,142 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $929_32),
-                      !asBoolean(fieldOf(m, 'misEmpty', $1066_28), $1066_28)
+                      fieldOf(m, 'msource', $827_24),
+                      !asBoolean(fieldOf(m, 'misEmpty', $844_22), $844_22)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $1066_59) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $844_53) ? 'empty' : 'new'
                     ),
                     origins_3,
-                    $929_31
+                    $827_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:930
+                // raftkvs.tla:828
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1369
-          if (greaterThan(len(reply, $1369_25), 0, $1369_25b)) {
-            // raftkvs.tla:691
+          // raftkvs.tla:964
+          if (greaterThan(len(reply, $964_7), 0, $964_7b)) {
+            // raftkvs.tla:98
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1370_30));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
-              // raftkvs.tla:692
+              const plain = lazy(() => applyFunction(reply, 1, $964_36));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
+              // raftkvs.tla:99
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
               if (isLearner_2 === undefined) return BLOCKED;
-              if (!asBoolean(isLearner_2, $692_18)) {
-                // raftkvs.tla:681
-                if (asBoolean(exploreFail(iface), $681_13)) {
-                  // raftkvs.tla:682
+              if (!asBoolean(isLearner_2, $99_10)) {
+                // raftkvs.tla:92
+                if (asBoolean(exploreFail(iface), $92_7)) {
+                  // raftkvs.tla:92
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:682
+                      // raftkvs.tla:92
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
-                      if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
+                      if (!iface.writeAt(
+                        frame.net,
+                        to(),
+                        withIdentity(iface, plain(), cluster_2, unknown_(iface))
+                      ))
                         return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:682
+                      // raftkvs.tla:92
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $682_57)) return BLOCKED;
+                      if (!asBoolean(fd, $92_66)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:684
+                  // raftkvs.tla:92
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
-                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, unknown_(iface))))
+                  if (!iface.writeAt(
+                    frame.net,
+                    to(),
+                    withIdentity(iface, plain(), cluster_2, unknown_(iface))
+                  ))
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:695
+                // raftkvs.tla:101
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:696
-                if (isNew(iface, known, to())) {
-                  // raftkvs.tla:681
-                  if (asBoolean(exploreFail(iface), $681_13)) {
-                    // raftkvs.tla:682
+                // raftkvs.tla:102
+                if (isUpgraded(iface, known, to())) {
+                  // raftkvs.tla:92
+                  if (asBoolean(exploreFail(iface), $92_7)) {
+                    // raftkvs.tla:92
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:682
+                        // raftkvs.tla:92
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
                         if (incarnation === undefined) return BLOCKED;
-                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, incarnation)))
+                        if (!iface.writeAt(
+                          frame.net,
+                          to(),
+                          withIdentity(iface, plain(), cluster_2, incarnation)
+                        ))
                           return BLOCKED;
                         break;
                       }
                       default: {
-                        // raftkvs.tla:682
+                        // raftkvs.tla:92
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $682_57)) return BLOCKED;
+                        if (!asBoolean(fd, $92_66)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:684
+                    // raftkvs.tla:92
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
                     if (incarnation === undefined) return BLOCKED;
-                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster_2, incarnation)))
+                    if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster_2, incarnation)))
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:698
+                  // raftkvs.tla:104
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
-                    equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
-                    equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
-                    // raftkvs.tla:681
-                    if (asBoolean(exploreFail(iface), $681_13)) {
-                      // raftkvs.tla:682
+                  if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
+                    equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
+                    equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
+                    // raftkvs.tla:92
+                    if (asBoolean(exploreFail(iface), $92_7)) {
+                      // raftkvs.tla:92
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:682
+                          // raftkvs.tla:92
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:682
+                          // raftkvs.tla:92
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $682_57)) return BLOCKED;
+                          if (!asBoolean(fd, $92_66)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:684
+                      // raftkvs.tla:92
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:1371
+            // raftkvs.tla:964
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1376
+      // raftkvs.tla:991
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -4212,33 +7663,35 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:1380
-      if (!notEquals(waiting, emptySet, $1380_23)) return BLOCKED;
-      // raftkvs.tla:1381
+      // raftkvs.tla:572
+      if (!notEquals(waiting, emptySet, $572_9)) return BLOCKED;
+      // raftkvs.tla:573
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
         const leader_2 = iface.readAt(frame.leader, srvId);
         if (leader_2 === undefined) return BLOCKED;
-        const hint_set = iface.choices.recall() ?? iface.choices.keep(hints(iface, srvId, leader_2, config));
-        const hint_count = elementCount(hint_set, $1381_57);
+        const hint_set = iface.choices.recall() ?? iface.choices.keep(
+          leaderHints(iface, srvId, leader_2, config)
+        );
+        const hint_count = elementCount(hint_set, $573_43);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $1381_57);
-        // raftkvs.tla:1382
-        if (notEquals(hint, srvId, $1382_25)) {
-          // raftkvs.tla:1382
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $573_43);
+        // raftkvs.tla:574
+        if (notEquals(hint, srvId, $574_9)) {
+          // raftkvs.tla:574
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1382_48)) return BLOCKED;
+          if (!!asBoolean(fd, $574_32)) return BLOCKED;
         }
-        // raftkvs.tla:1383
-        const request = choose(waiting, () => true, $1383_37);
-        // raftkvs.tla:1384
-        waiting = differenceWith(waiting, request, $1384_36);
-        // raftkvs.tla:1385
+        // raftkvs.tla:575
+        const request = choose(waiting, () => true, $575_21);
+        // raftkvs.tla:576
+        waiting = differenceWith(waiting, request, $576_18);
+        // raftkvs.tla:577
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $1385_29),
+          fieldOf(request, 'msource', $577_11),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -4247,26 +7700,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1392
-      if (!(notEquals(reads, emptyTuple, $1392_23) && equals(asked, emptyTuple, $1392_39))) return BLOCKED;
-      // raftkvs.tla:1393
+      // raftkvs.tla:996
+      if (!(notEquals(reads, emptyTuple, $996_13) && equals(asked, emptyTuple, $996_29))) return BLOCKED;
+      // raftkvs.tla:997
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1394
-        if (!(equals(arrived, 0, $1394_27) ||
-          greaterOrEqual(len(reads, $1394_42), maxAppendEntries(iface), $1394_42b)))
+        // raftkvs.tla:997
+        if (!(equals(arrived, 0, $997_46) ||
+          greaterOrEqual(len(reads, $997_61), maxAppendEntries(iface), $997_61b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1396
+      // raftkvs.tla:998
       asked = reads;
-      // raftkvs.tla:1397
+      // raftkvs.tla:998
       reads = emptyTuple;
-      // raftkvs.tla:1398
-      round = add(round, 1, $1398_26);
-      // raftkvs.tla:1399
-      confirmed = makeSet([srvId], $1399_30);
-      // raftkvs.tla:1400
+      // raftkvs.tla:998
+      round = add(round, 1, $998_49);
+      // raftkvs.tla:999
+      confirmed = makeSet([srvId], $999_20);
+      // raftkvs.tla:1000
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -4276,42 +7729,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1413
-      if (!notEquals(asked, emptyTuple, $1413_23)) return BLOCKED;
-      // raftkvs.tla:1414
+      // raftkvs.tla:1011
+      if (!notEquals(asked, emptyTuple, $1011_13)) return BLOCKED;
+      // raftkvs.tla:1012
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:1429
-      if (!greaterThan(idx, 1, $1429_23)) return BLOCKED;
-      // raftkvs.tla:1430
+      // raftkvs.tla:529
+      if (!greaterThan(idx, 1, $529_9)) return BLOCKED;
+      // raftkvs.tla:530
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $1430_62), add(from_, maxApply(iface), $1430_71));
-        // raftkvs.tla:1431
-        if (lessThan(from_, to, $1431_25)) {
-          // raftkvs.tla:1432
+        const to = lesser(iface, subtract(idx, 1, $530_48), add(from_, maxApply(iface), $530_57));
+        // raftkvs.tla:531
+        if (lessThan(from_, to, $531_9)) {
+          // raftkvs.tla:531
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $1432_62), to, sm, smDomain);
-          // raftkvs.tla:1433
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1433_42))) return BLOCKED;
-          // raftkvs.tla:1434
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1434_48))) return BLOCKED;
-          // raftkvs.tla:1435
+          const applied = applyLog(iface, log, add(from_, 1, $531_57), to, sm, smDomain);
+          // raftkvs.tla:472
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $472_47))) return BLOCKED;
+          // raftkvs.tla:472
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $472_78))) return BLOCKED;
+          // raftkvs.tla:472
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:1438
-        if (equals(to, subtract(idx, 1, $1438_30), $1438_25)) {
-          // raftkvs.tla:1438
+        // raftkvs.tla:534
+        if (equals(to, subtract(idx, 1, $534_14), $534_9)) {
+          // raftkvs.tla:534
           idx = 1;
         }
       }
@@ -4325,27 +7778,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1403
+  // raftkvs.tla:1002
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1403_32), $1403_24)) {
-    // raftkvs.tla:676
-    if (asBoolean(exploreFail(iface), $676_13)) {
-      // raftkvs.tla:676
+  if (lessOrEqual(next, len(matchIndex, $1002_22), $1002_14)) {
+    // raftkvs.tla:88
+    if (asBoolean(exploreFail(iface), $88_29)) {
+      // raftkvs.tla:88
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
     }
-    // raftkvs.tla:1405
+    // raftkvs.tla:1004
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1405_25) && memberOf(next, fieldOf(members_2, 'voters', $1405_50), $1405_41)) {
-      // raftkvs.tla:681
-      if (asBoolean(exploreFail(iface), $681_13)) {
-        // raftkvs.tla:682
+    if (notEquals(next, srvId, $1004_13) && memberOf(next, fieldOf(members_2, 'voters', $1004_38), $1004_29)) {
+      // raftkvs.tla:92
+      if (asBoolean(exploreFail(iface), $92_7)) {
+        // raftkvs.tla:92
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:682
+            // raftkvs.tla:92
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -4353,20 +7806,20 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             if (!iface.writeAt(
               frame.net,
               next,
-              signed(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
+              withIdentity(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
             ))
               return BLOCKED;
             break;
           }
           default: {
-            // raftkvs.tla:682
+            // raftkvs.tla:92
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $682_57)) return BLOCKED;
+            if (!asBoolean(fd, $92_66)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:684
+        // raftkvs.tla:92
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -4374,13 +7827,13 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
         if (!iface.writeAt(
           frame.net,
           next,
-          signed(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
+          withIdentity(iface, readIndex(iface, currentTerm, round, srvId, next), cluster, unknown_(iface))
         ))
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1409
-    next = add(next, 1, $1409_29);
+    // raftkvs.tla:1007
+    next = add(next, 1, $1007_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -4390,2465 +7843,43 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1417
-  if (notEquals(asked, emptyTuple, $1417_24)) {
-    // raftkvs.tla:676
-    if (asBoolean(exploreFail(iface), $676_13)) {
-      // raftkvs.tla:676
+  // raftkvs.tla:1014
+  if (notEquals(asked, emptyTuple, $1014_14)) {
+    // raftkvs.tla:88
+    if (asBoolean(exploreFail(iface), $88_29)) {
+      // raftkvs.tla:88
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
     }
-    // raftkvs.tla:1419
+    // raftkvs.tla:1016
     {
-      const request = lazy(() => head(asked, $1419_37));
-      // raftkvs.tla:1420
+      const request = lazy(() => head(asked, $1016_25));
+      // raftkvs.tla:1017
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1420_29),
+        fieldOf(request(), 'msource', $1017_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1420_62),
+          fieldOf(request(), 'mcmd', $1017_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1421_69)
+          fieldOf(request(), 'msource', $1017_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1423
-    asked = tail(asked, $1423_30);
+    // raftkvs.tla:1019
+    asked = tail(asked, $1019_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
   return label$AServer_serverLoop;
-}
-
-// -------- archetype AServerRequestVote --------
-
-class AServerRequestVoteFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  net!: Resource;
-  netLen!: Resource;
-  netEnabled!: Resource;
-  fd!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  plog!: Resource;
-  commitIndex!: Resource;
-  nextIndex!: Resource;
-  matchIndex!: Resource;
-  votedFor!: Resource;
-  votesResponded!: Resource;
-  votesGranted!: Resource;
-  leader!: Resource;
-  sm!: Resource;
-  smDomain!: Resource;
-  leaderTimeout!: Resource;
-  appendEntriesCh!: Resource;
-  becomeLeaderCh!: Resource;
-  quorumTimeout!: Resource;
-  cluster!: Resource;
-  incarnation!: Resource;
-  isLearner!: Resource;
-  versions!: Resource;
-  members!: Resource;
-  heard!: Resource;
-  reachable!: Resource;
-  preVotes!: Resource;
-  learnerVotes!: Resource;
-  origins!: Resource;
-  foundingTimeout!: Resource;
-  idx: Value = defaultInitValue;
-  term: Value = defaultInitValue;
-  isPreVote: Value = defaultInitValue;
-}
-
-function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:1461
-  frame.idx = 1;
-  // raftkvs.tla:1462
-  frame.term = 0;
-  // raftkvs.tla:1463
-  frame.isPreVote = false;
-}
-
-function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
-  const srvId = frame.srvId;
-  let idx = frame.idx;
-  let term = frame.term;
-  let isPreVote = frame.isPreVote;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1469
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1469_17)) {
-    // raftkvs.tla:1472
-    const quorumTimeout = iface.read(frame.quorumTimeout);
-    if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $1472_23) && asBoolean(quorumTimeout, $1472_37))) return BLOCKED;
-    // raftkvs.tla:1473
-    const netLen = iface.readAt(frame.netLen, srvId);
-    if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $1473_23)) return BLOCKED;
-    // raftkvs.tla:1474
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    const heard = iface.readAt(frame.heard, srvId);
-    if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $1474_48)))) {
-      // raftkvs.tla:714
-      const currentTerm = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $714_28), false, srvId, srvId)))
-        return BLOCKED;
-    }
-    // raftkvs.tla:1475
-    const heard_2 = iface.readAt(frame.heard, srvId);
-    if (heard_2 === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:1476
-    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:1477
-    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:1478
-    return label$AServerRequestVote_serverRequestVoteLoop;
-  } else {
-    // raftkvs.tla:1480
-    const config = iface.readAt(frame.members, srvId);
-    if (config === undefined) return BLOCKED;
-    {
-      const learns = iface.readAt(frame.isLearner, srvId);
-      if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:1481
-      switch (iface.choose(0, 2)) {
-        case 0: {
-          // raftkvs.tla:1483
-          if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:1484
-            const commitIndex = iface.readAt(frame.commitIndex, srvId);
-            if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $1484_45), $1484_35) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $1484_84), $1484_63)))
-              return BLOCKED;
-          }
-          // raftkvs.tla:1486
-          if (asBoolean(learns, $1486_29)) {
-            // raftkvs.tla:1487
-            const log = iface.readAt(frame.log, srvId);
-            if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $1487_35)) return BLOCKED;
-            // raftkvs.tla:1489
-            if (equals(
-              union(contacts(iface), fieldOf(config, 'voters', $1489_47), $1489_33),
-              makeSet([srvId], $1489_63),
-              $1489_33b
-            )) {
-              // raftkvs.tla:1490
-              const foundingTimeout = iface.read(frame.foundingTimeout);
-              if (foundingTimeout === undefined) return BLOCKED;
-              const origins = iface.readAt(frame.origins, srvId);
-              if (origins === undefined) return BLOCKED;
-              if (!(asBoolean(foundingTimeout, $1490_39) && equals(origins, emptyTuple, $1490_58)))
-                return BLOCKED;
-            }
-          }
-          // raftkvs.tla:1493
-          const leaderTimeout = iface.read(frame.leaderTimeout);
-          if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $1493_31)) return BLOCKED;
-          // raftkvs.tla:1495
-          const netLen = iface.readAt(frame.netLen, srvId);
-          if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $1495_31)) return BLOCKED;
-          // raftkvs.tla:1496
-          const versions = iface.read(frame.versions);
-          if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $1496_38), 0, $1496_38b) ||
-            asBoolean(learns, $1496_58) ||
-            equals(fieldOf(versions, 'new', $1496_68), founders(iface), $1496_68b);
-          break;
-        }
-        default: {
-          // raftkvs.tla:1498
-          const preVotes = iface.readAt(frame.preVotes, srvId);
-          if (preVotes === undefined) return BLOCKED;
-          const leader_2 = iface.readAt(frame.leader, srvId);
-          if (leader_2 === undefined) return BLOCKED;
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $1498_31) && equals(leader_2, nil(iface), $1498_55) &&
-            equals(term, add(currentTerm, 1, $1498_85), $1498_78)))
-            return BLOCKED;
-          // raftkvs.tla:1499
-          const preVotes_2 = iface.readAt(frame.preVotes, srvId);
-          if (preVotes_2 === undefined) return BLOCKED;
-          const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
-          if (learnerVotes === undefined) return BLOCKED;
-          if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:1500
-          isPreVote = false;
-        }
-      }
-      // raftkvs.tla:1503
-      const currentTerm = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $1503_29);
-      // raftkvs.tla:1504
-      idx = 1;
-      // raftkvs.tla:1505
-      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1506
-      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:1508
-      if (!iface.writeAt(
-        frame.learnerVotes,
-        srvId,
-        notMemberOf(
-          srvId,
-          union(
-            fieldOf(config, 'voters', $1508_60),
-            setOnDemand(() => fieldOf(config, 'leaving', $1508_79), $1508_79),
-            $1508_60b,
-            true
-          ),
-          $1508_47
-        )
-          ? fieldOf(config, 'voters', $1508_99)
-          : asBoolean(learns, $1509_52) ? makeSet([srvId], $1509_64) : emptySet
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1510
-      if (asBoolean(isPreVote, $1510_25)) {
-        // raftkvs.tla:1511
-        if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:1512
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $1512_44))) return BLOCKED;
-      } else {
-        // raftkvs.tla:1515
-        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:1516
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:1517
-        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:1518
-        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-        // raftkvs.tla:1519
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $1519_50))) return BLOCKED;
-        // raftkvs.tla:1520
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $1520_48))) return BLOCKED;
-        // raftkvs.tla:1521
-        const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
-        if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $1521_50)), () => learnerVotes)) {
-          // raftkvs.tla:1521
-          if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
-        }
-        // raftkvs.tla:671
-        if (asBoolean(debug(iface), $671_13)) {
-          // raftkvs.tla:671
-          iface.print(makeTuple('election', srvId, term));
-        }
-      }
-    }
-    frame.idx = idx;
-    frame.term = term;
-    frame.isPreVote = isPreVote;
-    return label$AServerRequestVote_requestVoteLoop;
-  }
-}
-
-function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
-  const srvId = frame.srvId;
-  let idx = frame.idx;
-  const term = frame.term;
-  const isPreVote = frame.isPreVote;
-  // raftkvs.tla:1528
-  const members_2 = iface.readAt(frame.members, srvId);
-  if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, everybody(iface, members_2)), $1528_20)) {
-    // raftkvs.tla:676
-    if (asBoolean(exploreFail(iface), $676_13)) {
-      // raftkvs.tla:676
-      const netEnabled = iface.readAt(frame.netEnabled, srvId);
-      if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-    }
-    // raftkvs.tla:1530
-    const members_3 = iface.readAt(frame.members, srvId);
-    if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $1530_21) && memberOf(idx, everybody_2(iface, members_3), $1530_36)) {
-      // raftkvs.tla:1531
-      if (asBoolean(isPreVote, $1531_25)) {
-        // raftkvs.tla:691
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
-        // raftkvs.tla:692
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $692_18)) {
-          // raftkvs.tla:681
-          if (asBoolean(exploreFail(iface), $681_13)) {
-            // raftkvs.tla:682
-            switch (iface.choose(0, 2)) {
-              case 0: {
-                // raftkvs.tla:682
-                const cluster = iface.readAt(frame.cluster, srvId);
-                if (cluster === undefined) return BLOCKED;
-                if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                  return BLOCKED;
-                break;
-              }
-              default: {
-                // raftkvs.tla:682
-                const fd = iface.readAt(frame.fd, to());
-                if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $682_57)) return BLOCKED;
-              }
-            }
-          } else {
-            // raftkvs.tla:684
-            const cluster = iface.readAt(frame.cluster, srvId);
-            if (cluster === undefined) return BLOCKED;
-            if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-              return BLOCKED;
-          }
-        } else {
-          // raftkvs.tla:695
-          const known = iface.read(frame.versions);
-          if (known === undefined) return BLOCKED;
-          // raftkvs.tla:696
-          if (isNew(iface, known, to())) {
-            // raftkvs.tla:681
-            if (asBoolean(exploreFail(iface), $681_13)) {
-              // raftkvs.tla:682
-              switch (iface.choose(1, 2)) {
-                case 0: {
-                  // raftkvs.tla:682
-                  const cluster = iface.readAt(frame.cluster, srvId);
-                  if (cluster === undefined) return BLOCKED;
-                  const incarnation = iface.readAt(frame.incarnation, srvId);
-                  if (incarnation === undefined) return BLOCKED;
-                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                    return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:682
-                  const fd = iface.readAt(frame.fd, to());
-                  if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $682_57)) return BLOCKED;
-                }
-              }
-            } else {
-              // raftkvs.tla:684
-              const cluster = iface.readAt(frame.cluster, srvId);
-              if (cluster === undefined) return BLOCKED;
-              const incarnation = iface.readAt(frame.incarnation, srvId);
-              if (incarnation === undefined) return BLOCKED;
-              if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                return BLOCKED;
-            }
-          } else {
-            // raftkvs.tla:698
-            const members_4 = iface.readAt(frame.members, srvId);
-            if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
-              equals(fieldOf(members_4, 'index', $698_52), 0, $698_52b) &&
-              equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
-              // raftkvs.tla:681
-              if (asBoolean(exploreFail(iface), $681_13)) {
-                // raftkvs.tla:682
-                switch (iface.choose(2, 2)) {
-                  case 0: {
-                    // raftkvs.tla:682
-                    if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                    break;
-                  }
-                  default: {
-                    // raftkvs.tla:682
-                    const fd = iface.readAt(frame.fd, to());
-                    if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $682_57)) return BLOCKED;
-                  }
-                }
-              } else {
-                // raftkvs.tla:684
-                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-              }
-            }
-          }
-        }
-      } else {
-        // raftkvs.tla:1533
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $1533_32) && equals(currentTerm, term, $1533_60)) {
-          // raftkvs.tla:691
-          const log = iface.readAt(frame.log, srvId);
-          if (log === undefined) return BLOCKED;
-          const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
-          // raftkvs.tla:692
-          const isLearner = iface.readAt(frame.isLearner, srvId);
-          if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $692_18)) {
-            // raftkvs.tla:681
-            if (asBoolean(exploreFail(iface), $681_13)) {
-              // raftkvs.tla:682
-              switch (iface.choose(3, 2)) {
-                case 0: {
-                  // raftkvs.tla:682
-                  const cluster = iface.readAt(frame.cluster, srvId);
-                  if (cluster === undefined) return BLOCKED;
-                  if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                    return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:682
-                  const fd = iface.readAt(frame.fd, to());
-                  if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $682_57)) return BLOCKED;
-                }
-              }
-            } else {
-              // raftkvs.tla:684
-              const cluster = iface.readAt(frame.cluster, srvId);
-              if (cluster === undefined) return BLOCKED;
-              if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                return BLOCKED;
-            }
-          } else {
-            // raftkvs.tla:695
-            const known = iface.read(frame.versions);
-            if (known === undefined) return BLOCKED;
-            // raftkvs.tla:696
-            if (isNew(iface, known, to())) {
-              // raftkvs.tla:681
-              if (asBoolean(exploreFail(iface), $681_13)) {
-                // raftkvs.tla:682
-                switch (iface.choose(4, 2)) {
-                  case 0: {
-                    // raftkvs.tla:682
-                    const cluster = iface.readAt(frame.cluster, srvId);
-                    if (cluster === undefined) return BLOCKED;
-                    const incarnation = iface.readAt(frame.incarnation, srvId);
-                    if (incarnation === undefined) return BLOCKED;
-                    if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                      return BLOCKED;
-                    break;
-                  }
-                  default: {
-                    // raftkvs.tla:682
-                    const fd = iface.readAt(frame.fd, to());
-                    if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $682_57)) return BLOCKED;
-                  }
-                }
-              } else {
-                // raftkvs.tla:684
-                const cluster = iface.readAt(frame.cluster, srvId);
-                if (cluster === undefined) return BLOCKED;
-                const incarnation = iface.readAt(frame.incarnation, srvId);
-                if (incarnation === undefined) return BLOCKED;
-                if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                  return BLOCKED;
-              }
-            } else {
-              // raftkvs.tla:698
-              const members_4 = iface.readAt(frame.members, srvId);
-              if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $698_39), $698_32) &&
-                equals(fieldOf(members_4, 'index', $698_52), 0, $698_52b) &&
-                equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
-                // raftkvs.tla:681
-                if (asBoolean(exploreFail(iface), $681_13)) {
-                  // raftkvs.tla:682
-                  switch (iface.choose(5, 2)) {
-                    case 0: {
-                      // raftkvs.tla:682
-                      if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                      break;
-                    }
-                    default: {
-                      // raftkvs.tla:682
-                      const fd = iface.readAt(frame.fd, to());
-                      if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $682_57)) return BLOCKED;
-                    }
-                  }
-                } else {
-                  // raftkvs.tla:684
-                  if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-    // raftkvs.tla:1537
-    idx = add(idx, 1, $1537_24);
-    frame.idx = idx;
-    return label$AServerRequestVote_requestVoteLoop;
-  }
-  return label$AServerRequestVote_serverRequestVoteLoop;
-}
-
-// -------- archetype AServerAppendEntries --------
-
-class AServerAppendEntriesFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  net!: Resource;
-  netLen!: Resource;
-  netEnabled!: Resource;
-  fd!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  plog!: Resource;
-  commitIndex!: Resource;
-  nextIndex!: Resource;
-  matchIndex!: Resource;
-  votedFor!: Resource;
-  votesResponded!: Resource;
-  votesGranted!: Resource;
-  leader!: Resource;
-  sm!: Resource;
-  smDomain!: Resource;
-  leaderTimeout!: Resource;
-  appendEntriesCh!: Resource;
-  becomeLeaderCh!: Resource;
-  bulkTimeout!: Resource;
-  cluster!: Resource;
-  members!: Resource;
-  snapshot!: Resource;
-  transfers!: Resource;
-  spare!: Resource;
-  isAnswering!: Resource;
-  idx: Value = defaultInitValue;
-  isOwing: Value = defaultInitValue;
-  inBulk: Value = defaultInitValue;
-  heartbeat: Value = defaultInitValue;
-}
-
-function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:1558
-  frame.isOwing = false;
-  // raftkvs.tla:1559
-  frame.inBulk = false;
-  // raftkvs.tla:1560
-  frame.heartbeat = false;
-}
-
-function AServerAppendEntries_serverAppendEntriesLoop(
-  iface: ArchetypeInterface,
-  frame: AServerAppendEntriesFrame
-): number {
-  const srvId = frame.srvId;
-  let idx = frame.idx;
-  let isOwing = frame.isOwing;
-  let inBulk = frame.inBulk;
-  let heartbeat = frame.heartbeat;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1565
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1565_19)) return BLOCKED;
-  // raftkvs.tla:1566
-  if (asBoolean(isOwing, $1566_17)) {
-    // raftkvs.tla:1566
-    const bulkTimeout = iface.read(frame.bulkTimeout);
-    if (bulkTimeout === undefined) return BLOCKED;
-    inBulk = bulkTimeout;
-  }
-  // raftkvs.tla:1567
-  if (asBoolean(inBulk, $1567_17)) {
-    // raftkvs.tla:1567
-    isOwing = false;
-  } else {
-    // raftkvs.tla:1567
-    const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
-    if (appendEntriesCh === undefined) return BLOCKED;
-    heartbeat = appendEntriesCh;
-  }
-  // raftkvs.tla:1568
-  if (!asBoolean(heartbeat, $1568_18) && !asBoolean(inBulk, $1568_32)) {
-    // raftkvs.tla:1571
-    const arrived = iface.readAt(frame.netLen, srvId);
-    if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:1572
-    const log = iface.readAt(frame.log, srvId);
-    if (log === undefined) return BLOCKED;
-    const commitIndex = iface.readAt(frame.commitIndex, srvId);
-    if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $1572_27) ||
-      greaterOrEqual(
-        subtract(lastIndex(iface, log), commitIndex, $1572_42),
-        maxAppendEntries(iface),
-        $1572_42b
-      )))
-      return BLOCKED;
-  }
-  // raftkvs.tla:1575
-  idx = 1;
-  frame.idx = idx;
-  frame.isOwing = isOwing;
-  frame.inBulk = inBulk;
-  frame.heartbeat = heartbeat;
-  return label$AServerAppendEntries_appendEntriesLoop;
-}
-
-function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): number {
-  const srvId = frame.srvId;
-  let idx = frame.idx;
-  let isOwing = frame.isOwing;
-  let inBulk = frame.inBulk;
-  let heartbeat = frame.heartbeat;
-  // raftkvs.tla:1578
-  const matchIndex = iface.readAt(frame.matchIndex, srvId);
-  if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $1578_27), $1578_20)) {
-    // raftkvs.tla:676
-    if (asBoolean(exploreFail(iface), $676_13)) {
-      // raftkvs.tla:676
-      const netEnabled = iface.readAt(frame.netEnabled, srvId);
-      if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-    }
-    // raftkvs.tla:1580
-    const state = iface.readAt(frame.state, srvId);
-    if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $1580_21) || notEquals(state, leader(iface), $1580_36))) {
-      // raftkvs.tla:1582
-      const spare = iface.readAt(frame.spare, srvId);
-      if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $1582_28) && !asBoolean(heartbeat, $1582_53) && !asBoolean(inBulk, $1582_67)) {
-        // raftkvs.tla:1584
-        if (!asBoolean(isOwing, $1584_26)) {
-          // raftkvs.tla:1585
-          isOwing = true;
-          // raftkvs.tla:1586
-          if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-        }
-      } else {
-        // raftkvs.tla:1589
-        const config = iface.readAt(frame.members, srvId);
-        if (config === undefined) return BLOCKED;
-        const name = iface.readAt(frame.cluster, srvId);
-        if (name === undefined) return BLOCKED;
-        const term = iface.readAt(frame.currentTerm, srvId);
-        if (term === undefined) return BLOCKED;
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-        if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $1594_33));
-        const next = iface.readAt(frame.nextIndex, srvId);
-        if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $1596_32), 1, $1596_32b));
-        // raftkvs.tla:1599
-        if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $1599_63), $1599_55) &&
-            lessThan(match(), fieldOf(config, 'index', $1599_89), $1599_81))) {
-          // raftkvs.tla:1600
-          if (asBoolean(heartbeat, $1600_33) && asBoolean(sendPulses(iface), $1600_46)) {
-            // raftkvs.tla:681
-            if (asBoolean(exploreFail(iface), $681_13)) {
-              // raftkvs.tla:682
-              switch (iface.choose(0, 2)) {
-                case 0: {
-                  // raftkvs.tla:682
-                  if (!iface.writeAt(
-                    frame.net,
-                    idx,
-                    signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
-                  ))
-                    return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:682
-                  const fd = iface.readAt(frame.fd, idx);
-                  if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $682_57)) return BLOCKED;
-                }
-              }
-            } else {
-              // raftkvs.tla:684
-              if (!iface.writeAt(
-                frame.net,
-                idx,
-                signed(iface, readIndex(iface, term, 0, srvId, idx), name, unknown_(iface))
-              ))
-                return BLOCKED;
-            }
-          }
-          // raftkvs.tla:1603
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $1603_41), $1603_33)) {
-            // raftkvs.tla:1608
-            const entries = equals(match(), prev(), $1608_52) ? entriesAfter(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:1609
-            if (notEquals(entries, emptyTuple, $1609_41)) {
-              // raftkvs.tla:1610
-              if (!iface.writeAt(
-                frame.nextIndex,
-                srvId,
-                except(
-                  next,
-                  idx,
-                  () => add(add(prev(), len(entries, $1610_90), $1610_83), 1, $1610_83b),
-                  $1610_61
-                )
-              ))
-                return BLOCKED;
-            }
-            // raftkvs.tla:1612
-            if (asBoolean(heartbeat, $1612_41) || notEquals(entries, emptyTuple, $1612_54)) {
-              // raftkvs.tla:681
-              if (asBoolean(exploreFail(iface), $681_13)) {
-                // raftkvs.tla:682
-                switch (iface.choose(1, 2)) {
-                  case 0: {
-                    // raftkvs.tla:682
-                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                    if (commitIndex === undefined) return BLOCKED;
-                    if (!iface.writeAt(
-                      frame.net,
-                      idx,
-                      signed(
-                        iface,
-                        appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
-                        name,
-                        unknown_(iface)
-                      )
-                    ))
-                      return BLOCKED;
-                    break;
-                  }
-                  default: {
-                    // raftkvs.tla:682
-                    const fd = iface.readAt(frame.fd, idx);
-                    if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $682_57)) return BLOCKED;
-                  }
-                }
-              } else {
-                // raftkvs.tla:684
-                const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                if (commitIndex === undefined) return BLOCKED;
-                if (!iface.writeAt(
-                  frame.net,
-                  idx,
-                  signed(
-                    iface,
-                    appendEntries(iface, term, xlog, prev(), entries, commitIndex, srvId, idx),
-                    name,
-                    unknown_(iface)
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-          } else if (asBoolean(heartbeat, $1618_40)) {
-            // raftkvs.tla:1618
-            // raftkvs.tla:1620
-            const under = iface.readAt(frame.transfers, srvId);
-            if (under === undefined) return BLOCKED;
-            const snapshot = iface.readAt(frame.snapshot, srvId);
-            if (snapshot === undefined) return BLOCKED;
-            const sent = lazy(
-              () => inDomain(idx, under, $1622_55, $1622_47)
-                ? applyFunction(under, idx, $1622_73)
-                : newTransfer(iface, snapshot)
-            );
-            // raftkvs.tla:681
-            if (asBoolean(exploreFail(iface), $681_13)) {
-              // raftkvs.tla:682
-              switch (iface.choose(2, 2)) {
-                case 0: {
-                  // raftkvs.tla:682
-                  if (!iface.writeAt(
-                    frame.net,
-                    idx,
-                    signed(
-                      iface,
-                      installSnapshot(
-                        iface,
-                        term,
-                        fieldOf(sent(), 'snapshot', $1625_71),
-                        fieldOf(sent(), 'part', $1625_86),
-                        emptyTuple,
-                        srvId,
-                        idx
-                      ),
-                      name,
-                      unknown_(iface)
-                    )
-                  ))
-                    return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:682
-                  const fd = iface.readAt(frame.fd, idx);
-                  if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $682_57)) return BLOCKED;
-                }
-              }
-            } else {
-              // raftkvs.tla:684
-              if (!iface.writeAt(
-                frame.net,
-                idx,
-                signed(
-                  iface,
-                  installSnapshot(
-                    iface,
-                    term,
-                    fieldOf(sent(), 'snapshot', $1625_71),
-                    fieldOf(sent(), 'part', $1625_86),
-                    emptyTuple,
-                    srvId,
-                    idx
-                  ),
-                  name,
-                  unknown_(iface)
-                )
-              ))
-                return BLOCKED;
-            }
-          }
-        }
-      }
-    }
-    // raftkvs.tla:1632
-    idx = add(idx, 1, $1632_24);
-    frame.idx = idx;
-    frame.isOwing = isOwing;
-    return label$AServerAppendEntries_appendEntriesLoop;
-  }
-  // raftkvs.tla:1634
-  heartbeat = false;
-  // raftkvs.tla:1635
-  inBulk = false;
-  // raftkvs.tla:1637
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1637_17)) {
-    // raftkvs.tla:1638
-    const xlog = iface.readAt(frame.log, srvId);
-    if (xlog === undefined) return BLOCKED;
-    const matched = iface.readAt(frame.matchIndex, srvId);
-    if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:1639
-    if (lessThan(applyFunction(matched, srvId, $1639_25), lastIndex(iface, xlog), $1639_25b)) {
-      // raftkvs.tla:1641
-      const isAnswering = iface.readAt(frame.isAnswering, srvId);
-      if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $1641_32)) return BLOCKED;
-      // raftkvs.tla:1642
-      if (!iface.writeAt(
-        frame.plog,
-        srvId,
-        record$37(
-          /* cmd: */ logConcat(iface),
-          /* entries: */ entriesFrom(
-            iface,
-            xlog,
-            add(applyFunction(matched, srvId, $1643_71), 1, $1643_71b),
-            lastIndex(iface, xlog)
-          )
-        )
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1644
-      if (!iface.writeAt(
-        frame.matchIndex,
-        srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $1644_46)
-      ))
-        return BLOCKED;
-    }
-  }
-  frame.inBulk = inBulk;
-  frame.heartbeat = heartbeat;
-  return label$AServerAppendEntries_serverAppendEntriesLoop;
-}
-
-// -------- archetype AServerAdvanceCommitIndex --------
-
-class AServerAdvanceCommitIndexFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  net!: Resource;
-  netLen!: Resource;
-  netEnabled!: Resource;
-  fd!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  plog!: Resource;
-  commitIndex!: Resource;
-  nextIndex!: Resource;
-  matchIndex!: Resource;
-  votedFor!: Resource;
-  votesResponded!: Resource;
-  votesGranted!: Resource;
-  leader!: Resource;
-  sm!: Resource;
-  smDomain!: Resource;
-  leaderTimeout!: Resource;
-  appendEntriesCh!: Resource;
-  becomeLeaderCh!: Resource;
-  members!: Resource;
-  joining!: Resource;
-  spare!: Resource;
-  isAnswering!: Resource;
-  newCommitIndex: Value = defaultInitValue;
-}
-
-function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:1666
-  frame.newCommitIndex = 0;
-}
-
-function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
-  iface: ArchetypeInterface,
-  frame: AServerAdvanceCommitIndexFrame
-): number {
-  const srvId = frame.srvId;
-  let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1671
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $1671_19)) return BLOCKED;
-  // raftkvs.tla:1672
-  const committed = iface.readAt(frame.commitIndex, srvId);
-  if (committed === undefined) return BLOCKED;
-  {
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    const matchIndex = iface.readAt(frame.matchIndex, srvId);
-    if (matchIndex === undefined) return BLOCKED;
-    const joining = iface.readAt(frame.joining, srvId);
-    if (joining === undefined) return BLOCKED;
-    const matched = counted(iface, fieldOf(members_2, 'voters', $1674_35), matchIndex, joining);
-    // raftkvs.tla:1677
-    if (!greaterOrEqual(
-      multiply(
-        countWhere(
-          domain(matched, $1677_42),
-          (k) => greaterThan(applyFunction(matched, k, $1677_59), committed, $1677_59b),
-          $1677_35,
-          $1677_23
-        ),
-        2,
-        $1677_23b
-      ),
-      cardinality(domain(matched, $1677_103), $1677_91),
-      $1677_23c
-    ))
-      return BLOCKED;
-    // raftkvs.tla:1678
-    const xlog = iface.readAt(frame.log, srvId);
-    if (xlog === undefined) return BLOCKED;
-    const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:1679
-    if (!greaterThan(agreed, committed, $1679_27)) return BLOCKED;
-    // raftkvs.tla:1681
-    const currentTerm = iface.readAt(frame.currentTerm, srvId);
-    if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $1681_27)) return BLOCKED;
-    // raftkvs.tla:1682
-    newCommitIndex = agreed;
-    // raftkvs.tla:1683
-    if (asBoolean(thrifty(iface), $1683_25)) {
-      // raftkvs.tla:1684
-      if (!iface.writeAt(
-        frame.spare,
-        srvId,
-        setFilter(
-          domain(matched, $1684_48),
-          (k) => lessThan(applyFunction(matched, k, $1684_65), agreed, $1684_65b),
-          $1684_41
-        )
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1685
-      if (!iface.writeAt(
-        frame.isAnswering,
-        srvId,
-        lessOrEqual(subtract(agreed, committed, $1685_47), maxAppendEntries(iface), $1685_47b)
-      ))
-        return BLOCKED;
-    }
-  }
-  frame.newCommitIndex = newCommitIndex;
-  return label$AServerAdvanceCommitIndex_applyLoop;
-}
-
-function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
-  const srvId = frame.srvId;
-  const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:1693
-  const commitIndex = iface.readAt(frame.commitIndex, srvId);
-  if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $1693_20)) {
-    // raftkvs.tla:676
-    if (asBoolean(exploreFail(iface), $676_13)) {
-      // raftkvs.tla:676
-      const netEnabled = iface.readAt(frame.netEnabled, srvId);
-      if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-    }
-    // raftkvs.tla:1695
-    const xlog = iface.readAt(frame.log, srvId);
-    if (xlog === undefined) return BLOCKED;
-    {
-      const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
-      const from_ = iface.readAt(frame.commitIndex, srvId);
-      if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $1699_50)));
-      const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $1700_29) ? far() : add(from_, 1, $1700_71)
-      );
-      const sm = iface.readAt(frame.sm, srvId);
-      if (sm === undefined) return BLOCKED;
-      const smDomain = iface.readAt(frame.smDomain, srvId);
-      if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $1701_46), to(), sm, smDomain);
-      const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:1704
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $1704_34))) return BLOCKED;
-      // raftkvs.tla:1705
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $1705_40))) return BLOCKED;
-      // raftkvs.tla:1706
-      if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:1707
-      if (equals(fieldOf(entry(), 'term', $1707_25), ownTerm(), $1707_25b)) {
-        // raftkvs.tla:1708
-        const answer_2 = appliedResponse$lazy(
-          iface,
-          entry(),
-          lazy(() => applyFunction(applied, 1, $1708_63)),
-          lazy(() => applyFunction(applied, 2, $1708_75)),
-          () => srvId
-        );
-        // raftkvs.tla:1709
-        if (greaterThan(len(answer_2, $1709_33), 0, $1709_33b)) {
-          // raftkvs.tla:1710
-          if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $1710_37), 'type', $1710_37b),
-            openSession(iface),
-            $1710_37c
-          ) ||
-            equals(
-              fieldOf(fieldOf(entry(), 'cmd', $1710_69), 'type', $1710_69b),
-              changeServer(iface),
-              $1710_69c
-            )) {
-            // raftkvs.tla:1711
-            const members_2 = iface.readAt(frame.members, srvId);
-            if (members_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.net,
-              fieldOf(entry(), 'client', $1711_41),
-              withServers(iface, applyFunction(answer_2, 1, $1711_70), members_2)
-            ))
-              return BLOCKED;
-          } else {
-            // raftkvs.tla:1713
-            if (!iface.writeAt(
-              frame.net,
-              fieldOf(entry(), 'client', $1713_41),
-              applyFunction(answer_2, 1, $1713_58)
-            ))
-              return BLOCKED;
-          }
-        }
-      }
-    }
-    return label$AServerAdvanceCommitIndex_applyLoop;
-  }
-  // raftkvs.tla:1720
-  if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
-  // raftkvs.tla:1723
-  const state = iface.readAt(frame.state, srvId);
-  if (state === undefined) return BLOCKED;
-  const members_2 = iface.readAt(frame.members, srvId);
-  if (members_2 === undefined) return BLOCKED;
-  const members_3 = iface.readAt(frame.members, srvId);
-  if (members_3 === undefined) return BLOCKED;
-  const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
-  if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $1723_20) &&
-    isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $1725_20), commitIndex_2, $1725_20b)) {
-    // raftkvs.tla:714
-    const currentTerm = iface.readAt(frame.currentTerm, srvId);
-    if (currentTerm === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.net, srvId, vote(iface, add(currentTerm, 1, $714_28), false, srvId, srvId)))
-      return BLOCKED;
-  }
-  return label$AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop;
-}
-
-// -------- archetype AServerBecomeLeader --------
-
-class AServerBecomeLeaderFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  net!: Resource;
-  netLen!: Resource;
-  netEnabled!: Resource;
-  fd!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  plog!: Resource;
-  commitIndex!: Resource;
-  nextIndex!: Resource;
-  matchIndex!: Resource;
-  votedFor!: Resource;
-  votesResponded!: Resource;
-  votesGranted!: Resource;
-  leader!: Resource;
-  sm!: Resource;
-  smDomain!: Resource;
-  leaderTimeout!: Resource;
-  appendEntriesCh!: Resource;
-  becomeLeaderCh!: Resource;
-  quorumTimeout!: Resource;
-  isLearner!: Resource;
-  members!: Resource;
-  joining!: Resource;
-  heard!: Resource;
-  reachable!: Resource;
-  learnerVotes!: Resource;
-}
-
-function AServerBecomeLeader_serverBecomeLeaderLoop(
-  iface: ArchetypeInterface,
-  frame: AServerBecomeLeaderFrame
-): number {
-  const srvId = frame.srvId;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1749
-  const signal = iface.readAt(frame.becomeLeaderCh, srvId);
-  if (signal === undefined) return BLOCKED;
-  {
-    const config = iface.readAt(frame.members, srvId);
-    if (config === undefined) return BLOCKED;
-    const xlog = iface.readAt(frame.log, srvId);
-    if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:1751
-    const state = iface.readAt(frame.state, srvId);
-    if (state === undefined) return BLOCKED;
-    const votesGranted = iface.readAt(frame.votesGranted, srvId);
-    if (votesGranted === undefined) return BLOCKED;
-    const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
-    if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $1751_24) &&
-      equals(state, candidate(iface), $1752_24) &&
-      winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:1754
-      if (!iface.writeAt(
-        frame.nextIndex,
-        srvId,
-        makeFunction(
-          domain(fieldOf(config, 'servers', $1754_55), $1754_48),
-          () => add(lastIndex(iface, xlog), 1, $1754_74),
-          $1754_41
-        )
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1755
-      if (!iface.writeAt(
-        frame.matchIndex,
-        srvId,
-        makeFunction(
-          domain(fieldOf(config, 'servers', $1755_56), $1755_49),
-          (j) => equals(j, srvId, $1755_78) ? lastIndex(iface, xlog) : 0,
-          $1755_42
-        )
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1756
-      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:1757
-      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:1759
-      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:1760
-      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:1761
-      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:1762
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $1762_41))) return BLOCKED;
-      // raftkvs.tla:1763
-      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:1764
-      if (greaterThan(fieldOf(config, 'index', $1764_25), 0, $1764_25b)) {
-        // raftkvs.tla:1766
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.log,
-          srvId,
-          logAnd$lazy(iface, xlog, lazy(() => ownEntry(iface, currentTerm, noOperationCommand(iface))))
-        ))
-          return BLOCKED;
-      }
-      // raftkvs.tla:1768
-      if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:671
-      if (asBoolean(debug(iface), $671_13)) {
-        // raftkvs.tla:671
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        iface.print(makeTuple('leader', srvId, currentTerm));
-      }
-    }
-  }
-  return label$AServerBecomeLeader_serverBecomeLeaderLoop;
-}
-
-// -------- archetype AServerReconfigure --------
-
-class AServerReconfigureFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  netEnabled!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  commitIndex!: Resource;
-  nextIndex!: Resource;
-  matchIndex!: Resource;
-  appendEntriesCh!: Resource;
-  members!: Resource;
-  joining!: Resource;
-  changesCh!: Resource;
-  heard!: Resource;
-  reachable!: Resource;
-  sm!: Resource;
-  incarnation!: Resource;
-  versions!: Resource;
-}
-
-function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
-  const srvId = frame.srvId;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1788
-  const members_2 = iface.readAt(frame.members, srvId);
-  if (members_2 === undefined) return BLOCKED;
-  {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $1788_28));
-    // raftkvs.tla:1789
-    const state = iface.readAt(frame.state, srvId);
-    if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $1789_21)) {
-      // raftkvs.tla:1791
-      const changesCh = iface.readAt(frame.changesCh, srvId);
-      if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $1791_27), nil(iface), $1791_27b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $1792_28), 0, $1792_28b)) {
-      // raftkvs.tla:1792
-      // raftkvs.tla:1795
-      const known = iface.read(frame.versions);
-      if (known === undefined) return BLOCKED;
-      {
-        // raftkvs.tla:1796
-        if (!equals(fieldOf(known, 'old', $1796_31), emptySet, $1796_31b)) return BLOCKED;
-        // raftkvs.tla:1797
-        if (notEquals(fieldOf(known, 'new', $1797_29), founders(iface), $1797_29b)) {
-          // raftkvs.tla:1797
-          const log = iface.readAt(frame.log, srvId);
-          if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $1797_59)) return BLOCKED;
-        }
-      }
-      // raftkvs.tla:763
-      const xlog = iface.readAt(frame.log, srvId);
-      if (xlog === undefined) return BLOCKED;
-      {
-        const incarnation = iface.readAt(frame.incarnation, srvId);
-        if (incarnation === undefined) return BLOCKED;
-        const indexed = except(
-          except(config(), 'cluster', incarnation, $1799_35),
-          'index',
-          () => add(lastIndex(iface, xlog), 1, $763_69),
-          $763_44
-        );
-        // raftkvs.tla:764
-        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:765
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.log,
-          srvId,
-          logAnd$lazy(
-            iface,
-            xlog,
-            lazy(
-              () => record$1(
-                /* term: */ currentTerm,
-                /* client: */ nil(iface),
-                /* cmd: */ mergeFunctions(
-                  command(iface, members(iface)),
-                  record$36(/* members: */ indexed),
-                  $766_49
-                )
-              )
-            )
-          )
-        ))
-          return BLOCKED;
-        // raftkvs.tla:767
-        const matchIndex = iface.readAt(frame.matchIndex, srvId);
-        if (matchIndex === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.matchIndex,
-          srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
-        ))
-          return BLOCKED;
-        // raftkvs.tla:768
-        const nextIndex = iface.readAt(frame.nextIndex, srvId);
-        if (nextIndex === undefined) return BLOCKED;
-        if (!iface.writeAt(
-          frame.nextIndex,
-          srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
-        ))
-          return BLOCKED;
-      }
-      // raftkvs.tla:770
-      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-    } else {
-      // raftkvs.tla:1801
-      switch (iface.choose(0, 3)) {
-        case 0: {
-          // raftkvs.tla:1802
-          const request = iface.readAt(frame.changesCh, srvId);
-          if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $1802_65));
-          // raftkvs.tla:757
-          const commitIndex = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
-            return BLOCKED;
-          // raftkvs.tla:758
-          const log = iface.readAt(frame.log, srvId);
-          if (log === undefined) return BLOCKED;
-          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex_2 === undefined) return BLOCKED;
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1804
-          const learners = iface.readAt(frame.joining, srvId);
-          if (learners === undefined) return BLOCKED;
-          const reachable = iface.readAt(frame.reachable, srvId);
-          if (reachable === undefined) return BLOCKED;
-          const heard = iface.readAt(frame.heard, srvId);
-          if (heard === undefined) return BLOCKED;
-          const working = lazy(
-            () => setFilter(
-              unionWith(union(reachable, heard, $1806_50), srvId, $1806_50b),
-              (j) => !inDomain(j, learners, $1807_54, $1807_48) ||
-                equals(
-                  fieldOf(applyFunction(learners, j, $1807_73), 'name', $1807_73b),
-                  fieldOf(
-                    applyFunction(fieldOf(config(), 'incarnations', $1807_92), j, $1807_92b),
-                    'name',
-                    $1807_92c
-                  ),
-                  $1807_73c
-                ),
-              $1806_43
-            )
-          );
-          const refusal_2 = lazy(
-            () => refusal$lazy(
-              iface,
-              config,
-              fieldOf(cmd(), 'server', $1808_59),
-              lazy(() => fieldOf(cmd(), 'value', $1808_71)),
-              working
-            )
-          );
-          const sm = iface.readAt(frame.sm, srvId);
-          if (sm === undefined) return BLOCKED;
-          const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $1809_41) &&
-              isNewRequest(
-                iface,
-                cmd(),
-                fieldOf(request, 'msource', $1809_80),
-                fieldOf(sm, 'sessions', $1809_97)
-              )
-          );
-          // raftkvs.tla:763
-          const xlog = iface.readAt(frame.log, srvId);
-          if (xlog === undefined) return BLOCKED;
-          {
-            const indexed = except(
-              isDue()
-                ? withServer$lazy(
-                  iface,
-                  config(),
-                  lazy(() => fieldOf(cmd(), 'server', $1811_80)),
-                  fieldOf(cmd(), 'value', $1811_92)
-                )
-                : config(),
-              'index',
-              () => add(lastIndex(iface, xlog), 1, $763_69),
-              $763_44
-            );
-            // raftkvs.tla:764
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:765
-            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.log,
-              srvId,
-              logAnd$lazy(
-                iface,
-                xlog,
-                lazy(
-                  () => record$1(
-                    /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $1812_47),
-                    /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $1812_64),
-                      record$36(/* members: */ indexed),
-                      $766_49
-                    )
-                  )
-                )
-              )
-            ))
-              return BLOCKED;
-            // raftkvs.tla:767
-            const matchIndex = iface.readAt(frame.matchIndex, srvId);
-            if (matchIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.matchIndex,
-              srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
-            ))
-              return BLOCKED;
-            // raftkvs.tla:768
-            const nextIndex = iface.readAt(frame.nextIndex, srvId);
-            if (nextIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.nextIndex,
-              srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
-            ))
-              return BLOCKED;
-          }
-          // raftkvs.tla:770
-          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-          break;
-        }
-        case 1: {
-          // raftkvs.tla:1817
-          const joining = iface.readAt(frame.joining, srvId);
-          if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $1817_37));
-          const j_count = elementCount(j_set, $1817_37);
-          if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $1817_37);
-          const joining_2 = iface.readAt(frame.joining, srvId);
-          if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $1817_67), 'name', $1817_67b));
-          // raftkvs.tla:1818
-          if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:1819
-          if (equals(
-            fieldOf(
-              applyFunction(fieldOf(config(), 'incarnations', $1819_33), j, $1819_33b),
-              'name',
-              $1819_33c
-            ),
-            name(),
-            $1819_33d
-          )) {
-            // raftkvs.tla:1821
-            const joining_3 = iface.readAt(frame.joining, srvId);
-            if (joining_3 === undefined) return BLOCKED;
-            const log = iface.readAt(frame.log, srvId);
-            if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $1821_48), $1821_39) &&
-              equals(
-                fieldOf(applyFunction(joining_3, j, $1821_65), 'since', $1821_65b),
-                lastIndex(iface, log),
-                $1821_65c
-              )))
-              return BLOCKED;
-          }
-          // raftkvs.tla:757
-          const commitIndex = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
-            return BLOCKED;
-          // raftkvs.tla:758
-          const log = iface.readAt(frame.log, srvId);
-          if (log === undefined) return BLOCKED;
-          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex_2 === undefined) return BLOCKED;
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1824
-          const log_2 = iface.readAt(frame.log, srvId);
-          if (log_2 === undefined) return BLOCKED;
-          const accepted = lazy(
-            () => record$3(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $1824_72))
-          );
-          // raftkvs.tla:763
-          const xlog = iface.readAt(frame.log, srvId);
-          if (xlog === undefined) return BLOCKED;
-          {
-            const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $1825_47),
-              'index',
-              () => add(lastIndex(iface, xlog), 1, $763_69),
-              $763_44
-            );
-            // raftkvs.tla:764
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:765
-            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.log,
-              srvId,
-              logAnd$lazy(
-                iface,
-                xlog,
-                lazy(
-                  () => record$1(
-                    /* term: */ currentTerm_2,
-                    /* client: */ nil(iface),
-                    /* cmd: */ mergeFunctions(
-                      command(iface, members(iface)),
-                      record$36(/* members: */ indexed),
-                      $766_49
-                    )
-                  )
-                )
-              )
-            ))
-              return BLOCKED;
-            // raftkvs.tla:767
-            const matchIndex = iface.readAt(frame.matchIndex, srvId);
-            if (matchIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.matchIndex,
-              srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
-            ))
-              return BLOCKED;
-            // raftkvs.tla:768
-            const nextIndex = iface.readAt(frame.nextIndex, srvId);
-            if (nextIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.nextIndex,
-              srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
-            ))
-              return BLOCKED;
-          }
-          // raftkvs.tla:770
-          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-          break;
-        }
-        default: {
-          // raftkvs.tla:1831
-          const j_set = iface.choices.recall() ?? iface.choices.keep(
-            setFilter(
-              difference(
-                domain(fieldOf(config(), 'servers', $1831_51), $1831_44),
-                fieldOf(config(), 'voters', $1831_68),
-                $1831_44b
-              ),
-              (k) => isMember(iface, config(), k),
-              $1831_37
-            )
-          );
-          const j_count = elementCount(j_set, $1831_37);
-          if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $1831_37);
-          // raftkvs.tla:757
-          const commitIndex = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $757_15), 0, $757_15b) &&
-            lessOrEqual(fieldOf(config(), 'index', $757_35), commitIndex, $757_35b)))
-            return BLOCKED;
-          // raftkvs.tla:758
-          const log = iface.readAt(frame.log, srvId);
-          if (log === undefined) return BLOCKED;
-          const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex_2 === undefined) return BLOCKED;
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $758_15)) return BLOCKED;
-          // raftkvs.tla:1833
-          const joining = iface.readAt(frame.joining, srvId);
-          if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $1833_44, $1833_35)) return BLOCKED;
-          // raftkvs.tla:1834
-          const matchIndex = iface.readAt(frame.matchIndex, srvId);
-          if (matchIndex === undefined) return BLOCKED;
-          const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
-          if (commitIndex_3 === undefined) return BLOCKED;
-          if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $1834_35),
-            greater(
-              iface,
-              fieldOf(config(), 'index', $1834_67),
-              subtract(commitIndex_3, maxAppendEntries(iface), $1834_81)
-            ),
-            $1834_35b
-          ))
-            return BLOCKED;
-          // raftkvs.tla:1835
-          const heard = iface.readAt(frame.heard, srvId);
-          if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $1835_45))) return BLOCKED;
-          // raftkvs.tla:763
-          const xlog = iface.readAt(frame.log, srvId);
-          if (xlog === undefined) return BLOCKED;
-          {
-            const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $1836_69), $1836_43),
-              'index',
-              () => add(lastIndex(iface, xlog), 1, $763_69),
-              $763_44
-            );
-            // raftkvs.tla:764
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:765
-            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-            if (currentTerm_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.log,
-              srvId,
-              logAnd$lazy(
-                iface,
-                xlog,
-                lazy(
-                  () => record$1(
-                    /* term: */ currentTerm_2,
-                    /* client: */ nil(iface),
-                    /* cmd: */ mergeFunctions(
-                      command(iface, members(iface)),
-                      record$36(/* members: */ indexed),
-                      $766_49
-                    )
-                  )
-                )
-              )
-            ))
-              return BLOCKED;
-            // raftkvs.tla:767
-            const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
-            if (matchIndex_2 === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.matchIndex,
-              srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $767_64), $767_60), 0)
-            ))
-              return BLOCKED;
-            // raftkvs.tla:768
-            const nextIndex = iface.readAt(frame.nextIndex, srvId);
-            if (nextIndex === undefined) return BLOCKED;
-            if (!iface.writeAt(
-              frame.nextIndex,
-              srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $768_62), $768_58), 1)
-            ))
-              return BLOCKED;
-          }
-          // raftkvs.tla:770
-          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-        }
-      }
-    }
-  }
-  return label$AServerReconfigure_serverReconfigureLoop;
-}
-
-// -------- archetype AServerJoin --------
-
-class AServerJoinFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  net!: Resource;
-  netEnabled!: Resource;
-  fd!: Resource;
-  leaderTimeout!: Resource;
-  joinTimeout!: Resource;
-  foundingTimeout!: Resource;
-  log!: Resource;
-  commitIndex!: Resource;
-  votedFor!: Resource;
-  cluster!: Resource;
-  incarnation!: Resource;
-  isLearner!: Resource;
-  versions!: Resource;
-  members!: Resource;
-  origins!: Resource;
-  isVouchedFor!: Resource;
-  plog!: Resource;
-  snapshot!: Resource;
-  sm!: Resource;
-  smDomain!: Resource;
-  greeted: Value = defaultInitValue;
-}
-
-function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1853
-  frame.greeted = emptySet;
-}
-
-function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
-  const srvId = frame.srvId;
-  let greeted = frame.greeted;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1858
-  const config = iface.readAt(frame.members, srvId);
-  if (config === undefined) return BLOCKED;
-  {
-    // raftkvs.tla:1859
-    switch (iface.choose(0, 4)) {
-      case 0: {
-        // raftkvs.tla:1861
-        const cluster = iface.readAt(frame.cluster, srvId);
-        if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1861_27) &&
-          notEquals(fieldOf(config, 'cluster', $1861_55), unknown_(iface), $1861_55b)))
-          return BLOCKED;
-        // raftkvs.tla:1862
-        const commitIndex = iface.readAt(frame.commitIndex, srvId);
-        if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1862_49), $1862_27)) return BLOCKED;
-        // raftkvs.tla:1863
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1863_39))) return BLOCKED;
-        break;
-      }
-      case 1: {
-        // raftkvs.tla:1866
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1866_27) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1866_64), $1866_57, $1866_47)))
-          return BLOCKED;
-        // raftkvs.tla:1867
-        const incarnation = iface.readAt(frame.incarnation, srvId);
-        if (incarnation === undefined) return BLOCKED;
-        if (!equals(
-          fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1867_27), srvId, $1867_27b),
-            'name',
-            $1867_27c
-          ),
-          incarnation,
-          $1867_27d
-        ))
-          return BLOCKED;
-        // raftkvs.tla:1868
-        const commitIndex = iface.readAt(frame.commitIndex, srvId);
-        if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(
-          commitIndex,
-          fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1868_49), srvId, $1868_49b),
-            'index',
-            $1868_49c
-          ),
-          $1868_27
-        ))
-          return BLOCKED;
-        // raftkvs.tla:708
-        if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:709
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        break;
-      }
-      case 2: {
-        // raftkvs.tla:1872
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
-        if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1872_27) && asBoolean(isVouchedFor, $1872_47))) return BLOCKED;
-        // raftkvs.tla:1873
-        const known = iface.readAt(frame.origins, srvId);
-        if (known === undefined) return BLOCKED;
-        // raftkvs.tla:1874
-        if (equals(fieldOf(config, 'index', $1874_32), 0, $1874_32b) ||
-          hasQuorum$lazy(
-            iface,
-            config,
-            lazy(
-              () => unionWith(
-                setFilter(
-                  domain(known, $1875_57),
-                  (j) => notEquals(applyFunction(known, j, $1875_72), 'new', $1875_72b),
-                  $1875_50
-                ),
-                srvId,
-                $1875_50b
-              )
-            )
-          )) {
-          // raftkvs.tla:708
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:709
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else {
-          // raftkvs.tla:1878
-          switch (iface.choose(1, 2)) {
-            case 0: {
-              // raftkvs.tla:1879
-              if (!(isMember(iface, config, srvId) &&
-                forAll(
-                  domain(known, $1879_75),
-                  (j) => notEquals(applyFunction(known, j, $1879_90), 'data', $1879_90b),
-                  $1879_66
-                )))
-                return BLOCKED;
-              // raftkvs.tla:1880
-              const foundingTimeout = iface.read(frame.foundingTimeout);
-              if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1880_39)) return BLOCKED;
-              // raftkvs.tla:1088
-              const xlog = iface.readAt(frame.log, srvId);
-              if (xlog === undefined) return BLOCKED;
-              const start = lazy(
-                () => record$40(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
-              );
-              const commitIndex = iface.readAt(frame.commitIndex, srvId);
-              if (commitIndex === undefined) return BLOCKED;
-              const sm = iface.readAt(frame.sm, srvId);
-              if (sm === undefined) return BLOCKED;
-              const smDomain = iface.readAt(frame.smDomain, srvId);
-              if (smDomain === undefined) return BLOCKED;
-              const applied = lazy(
-                () => applyLog(
-                  iface,
-                  xlog,
-                  add(commitIndex, 1, $1091_38),
-                  fieldOf(start(), 'index', $1091_62),
-                  sm,
-                  smDomain
-                )
-              );
-              const incarnation = iface.readAt(frame.incarnation, srvId);
-              if (incarnation === undefined) return BLOCKED;
-              const alone = lazy(
-                () => except(
-                  except(
-                    except(config, 'cluster', incarnation, $1092_21),
-                    'voters',
-                    () => makeSet([srvId], $1092_79),
-                    $1092_21
-                  ),
-                  'leaving',
-                  emptySet,
-                  $1092_21
-                )
-              );
-              // raftkvs.tla:997
-              if (!iface.writeAt(
-                frame.plog,
-                srvId,
-                record$41(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(start(), 'index', $997_55))
-              ))
-                return BLOCKED;
-              // raftkvs.tla:998
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(start(), literal$10, $998_23)))
-                return BLOCKED;
-              // raftkvs.tla:999
-              if (!iface.writeAt(
-                frame.snapshot,
-                srvId,
-                mergeFunctions(
-                  start(),
-                  record$42(
-                    /* start: */ start(),
-                    /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $1094_35)
-                  ),
-                  $999_28
-                )
-              ))
-                return BLOCKED;
-              // raftkvs.tla:1000
-              if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:1001
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1094_35))) return BLOCKED;
-              // raftkvs.tla:1002
-              if (!iface.writeAt(
-                frame.smDomain,
-                srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $1094_35), 'data', $1002_35), $1002_28)
-              ))
-                return BLOCKED;
-              // raftkvs.tla:1003
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(start(), 'index', $1003_31)))
-                return BLOCKED;
-              // raftkvs.tla:1095
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1095_31))) return BLOCKED;
-              // raftkvs.tla:708
-              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:709
-              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              break;
-            }
-            default: {
-              // raftkvs.tla:1072
-              switch (iface.choose(2, 2)) {
-                case 0: {
-                  // raftkvs.tla:1073
-                  const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(
-                      difference(
-                        everybody(iface, config),
-                        unionWith(domain(known, $1883_60), srvId, $1883_60b),
-                        $1883_39
-                      ),
-                      greeted,
-                      $1073_25
-                    )
-                  );
-                  const j_count = elementCount(j_set, $1073_25);
-                  if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $1073_25);
-                  // raftkvs.tla:1074
-                  const versions = iface.read(frame.versions);
-                  if (versions === undefined) return BLOCKED;
-                  if (!isNew(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:691
-                  {
-                    const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
-                    // raftkvs.tla:692
-                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
-                    if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $692_18)) {
-                      // raftkvs.tla:681
-                      if (asBoolean(exploreFail(iface), $681_13)) {
-                        // raftkvs.tla:682
-                        switch (iface.choose(4, 2)) {
-                          case 0: {
-                            // raftkvs.tla:682
-                            const cluster = iface.readAt(frame.cluster, srvId);
-                            if (cluster === undefined) return BLOCKED;
-                            if (!iface.writeAt(
-                              frame.net,
-                              to(),
-                              signed(iface, plain(), cluster, unknown_(iface))
-                            ))
-                              return BLOCKED;
-                            break;
-                          }
-                          default: {
-                            // raftkvs.tla:682
-                            const fd = iface.readAt(frame.fd, to());
-                            if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $682_57)) return BLOCKED;
-                          }
-                        }
-                      } else {
-                        // raftkvs.tla:684
-                        const cluster = iface.readAt(frame.cluster, srvId);
-                        if (cluster === undefined) return BLOCKED;
-                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                          return BLOCKED;
-                      }
-                    } else {
-                      // raftkvs.tla:695
-                      const known_2 = iface.read(frame.versions);
-                      if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:696
-                      if (isNew(iface, known_2, to())) {
-                        // raftkvs.tla:681
-                        if (asBoolean(exploreFail(iface), $681_13)) {
-                          // raftkvs.tla:682
-                          switch (iface.choose(5, 2)) {
-                            case 0: {
-                              // raftkvs.tla:682
-                              const cluster = iface.readAt(frame.cluster, srvId);
-                              if (cluster === undefined) return BLOCKED;
-                              const incarnation = iface.readAt(frame.incarnation, srvId);
-                              if (incarnation === undefined) return BLOCKED;
-                              if (!iface.writeAt(
-                                frame.net,
-                                to(),
-                                signed(iface, plain(), cluster, incarnation)
-                              ))
-                                return BLOCKED;
-                              break;
-                            }
-                            default: {
-                              // raftkvs.tla:682
-                              const fd = iface.readAt(frame.fd, to());
-                              if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $682_57)) return BLOCKED;
-                            }
-                          }
-                        } else {
-                          // raftkvs.tla:684
-                          const cluster = iface.readAt(frame.cluster, srvId);
-                          if (cluster === undefined) return BLOCKED;
-                          const incarnation = iface.readAt(frame.incarnation, srvId);
-                          if (incarnation === undefined) return BLOCKED;
-                          if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                            return BLOCKED;
-                        }
-                      } else {
-                        // raftkvs.tla:698
-                        const members_2 = iface.readAt(frame.members, srvId);
-                        if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $698_39), $698_32) &&
-                          equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
-                          equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
-                          // raftkvs.tla:681
-                          if (asBoolean(exploreFail(iface), $681_13)) {
-                            // raftkvs.tla:682
-                            switch (iface.choose(6, 2)) {
-                              case 0: {
-                                // raftkvs.tla:682
-                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                                break;
-                              }
-                              default: {
-                                // raftkvs.tla:682
-                                const fd = iface.readAt(frame.fd, to());
-                                if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $682_57)) return BLOCKED;
-                              }
-                            }
-                          } else {
-                            // raftkvs.tla:684
-                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                          }
-                        }
-                      }
-                    }
-                  }
-                  // raftkvs.tla:1076
-                  greeted = unionWith(greeted, j, $1076_28);
-                  // raftkvs.tla:1077
-                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:1080
-                  const joinTimeout = iface.read(frame.joinTimeout);
-                  if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1080_19) && asBoolean(joinTimeout, $1080_35)))
-                    return BLOCKED;
-                  // raftkvs.tla:1081
-                  greeted = emptySet;
-                }
-              }
-            }
-          }
-        }
-        break;
-      }
-      default: {
-        // raftkvs.tla:1889
-        const isLearner = iface.readAt(frame.isLearner, srvId);
-        if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1889_27) && memberOf(srvId, founders(iface), $1889_47))) return BLOCKED;
-        // raftkvs.tla:1890
-        const log = iface.readAt(frame.log, srvId);
-        if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1890_27)) return BLOCKED;
-        // raftkvs.tla:1891
-        const origins = iface.readAt(frame.origins, srvId);
-        if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $1891_35);
-        // raftkvs.tla:1892
-        if (!forAll(
-          domain(known, $1892_40),
-          (j) => notEquals(applyFunction(known, j, $1892_55), 'data', $1892_55b),
-          $1892_31
-        ))
-          return BLOCKED;
-        // raftkvs.tla:1893
-        if (equals(contacts(iface), makeSet([srvId], $1893_40), $1893_29)) {
-          // raftkvs.tla:1895
-          const foundingTimeout = iface.read(frame.foundingTimeout);
-          if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $1895_35)) return BLOCKED;
-          // raftkvs.tla:708
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:709
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $1897_55), $1897_36)) {
-          // raftkvs.tla:1897
-          // raftkvs.tla:708
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:709
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1899
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-        } else {
-          // raftkvs.tla:1901
-          switch (iface.choose(7, 2)) {
-            case 0: {
-              // raftkvs.tla:1902
-              if (!mayFound(
-                iface,
-                setFilter(
-                  domain(known, $1902_55),
-                  (j) => equals(applyFunction(known, j, $1902_70), 'new', $1902_70b),
-                  $1902_48
-                )
-              ))
-                return BLOCKED;
-              // raftkvs.tla:1903
-              const foundingTimeout = iface.read(frame.foundingTimeout);
-              if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1903_39)) return BLOCKED;
-              // raftkvs.tla:708
-              if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:709
-              if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1905
-              if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              break;
-            }
-            default: {
-              // raftkvs.tla:1072
-              switch (iface.choose(8, 2)) {
-                case 0: {
-                  // raftkvs.tla:1073
-                  const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(
-                      difference(contacts(iface), domain(known, $1907_50), $1907_39),
-                      greeted,
-                      $1073_25
-                    )
-                  );
-                  const j_count = elementCount(j_set, $1073_25);
-                  if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $1073_25);
-                  // raftkvs.tla:1074
-                  const versions = iface.read(frame.versions);
-                  if (versions === undefined) return BLOCKED;
-                  if (!isNew(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:691
-                  {
-                    const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $691_37));
-                    // raftkvs.tla:692
-                    const isLearner_2 = iface.readAt(frame.isLearner, srvId);
-                    if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $692_18)) {
-                      // raftkvs.tla:681
-                      if (asBoolean(exploreFail(iface), $681_13)) {
-                        // raftkvs.tla:682
-                        switch (iface.choose(10, 2)) {
-                          case 0: {
-                            // raftkvs.tla:682
-                            const cluster = iface.readAt(frame.cluster, srvId);
-                            if (cluster === undefined) return BLOCKED;
-                            if (!iface.writeAt(
-                              frame.net,
-                              to(),
-                              signed(iface, plain(), cluster, unknown_(iface))
-                            ))
-                              return BLOCKED;
-                            break;
-                          }
-                          default: {
-                            // raftkvs.tla:682
-                            const fd = iface.readAt(frame.fd, to());
-                            if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $682_57)) return BLOCKED;
-                          }
-                        }
-                      } else {
-                        // raftkvs.tla:684
-                        const cluster = iface.readAt(frame.cluster, srvId);
-                        if (cluster === undefined) return BLOCKED;
-                        if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, unknown_(iface))))
-                          return BLOCKED;
-                      }
-                    } else {
-                      // raftkvs.tla:695
-                      const known_2 = iface.read(frame.versions);
-                      if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:696
-                      if (isNew(iface, known_2, to())) {
-                        // raftkvs.tla:681
-                        if (asBoolean(exploreFail(iface), $681_13)) {
-                          // raftkvs.tla:682
-                          switch (iface.choose(11, 2)) {
-                            case 0: {
-                              // raftkvs.tla:682
-                              const cluster = iface.readAt(frame.cluster, srvId);
-                              if (cluster === undefined) return BLOCKED;
-                              const incarnation = iface.readAt(frame.incarnation, srvId);
-                              if (incarnation === undefined) return BLOCKED;
-                              if (!iface.writeAt(
-                                frame.net,
-                                to(),
-                                signed(iface, plain(), cluster, incarnation)
-                              ))
-                                return BLOCKED;
-                              break;
-                            }
-                            default: {
-                              // raftkvs.tla:682
-                              const fd = iface.readAt(frame.fd, to());
-                              if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $682_57)) return BLOCKED;
-                            }
-                          }
-                        } else {
-                          // raftkvs.tla:684
-                          const cluster = iface.readAt(frame.cluster, srvId);
-                          if (cluster === undefined) return BLOCKED;
-                          const incarnation = iface.readAt(frame.incarnation, srvId);
-                          if (incarnation === undefined) return BLOCKED;
-                          if (!iface.writeAt(frame.net, to(), signed(iface, plain(), cluster, incarnation)))
-                            return BLOCKED;
-                        }
-                      } else {
-                        // raftkvs.tla:698
-                        const members_2 = iface.readAt(frame.members, srvId);
-                        if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $698_39), $698_32) &&
-                          equals(fieldOf(members_2, 'index', $698_52), 0, $698_52b) &&
-                          equals(fieldOf(plain(), 'mtype', $698_80), appendEntriesResponse(iface), $698_80b)) {
-                          // raftkvs.tla:681
-                          if (asBoolean(exploreFail(iface), $681_13)) {
-                            // raftkvs.tla:682
-                            switch (iface.choose(12, 2)) {
-                              case 0: {
-                                // raftkvs.tla:682
-                                if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                                break;
-                              }
-                              default: {
-                                // raftkvs.tla:682
-                                const fd = iface.readAt(frame.fd, to());
-                                if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $682_57)) return BLOCKED;
-                              }
-                            }
-                          } else {
-                            // raftkvs.tla:684
-                            if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
-                          }
-                        }
-                      }
-                    }
-                  }
-                  // raftkvs.tla:1076
-                  greeted = unionWith(greeted, j, $1076_28);
-                  // raftkvs.tla:1077
-                  if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                  break;
-                }
-                default: {
-                  // raftkvs.tla:1080
-                  const joinTimeout = iface.read(frame.joinTimeout);
-                  if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1080_19) && asBoolean(joinTimeout, $1080_35)))
-                    return BLOCKED;
-                  // raftkvs.tla:1081
-                  greeted = emptySet;
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-  }
-  frame.greeted = greeted;
-  return label$AServerJoin_serverJoinLoop;
-}
-
-// -------- archetype AServerTakeSnapshot --------
-
-class AServerTakeSnapshotFrame extends Frame {
-  srvId: Value = defaultInitValue;
-  netEnabled!: Resource;
-  state!: Resource;
-  currentTerm!: Resource;
-  log!: Resource;
-  plog!: Resource;
-  commitIndex!: Resource;
-  matchIndex!: Resource;
-  sm!: Resource;
-  appendEntriesCh!: Resource;
-  members!: Resource;
-  snapshot!: Resource;
-  compaction!: Resource;
-}
-
-function AServerTakeSnapshot_serverTakeSnapshotLoop(
-  iface: ArchetypeInterface,
-  frame: AServerTakeSnapshotFrame
-): number {
-  const srvId = frame.srvId;
-  // raftkvs.tla:676
-  if (asBoolean(exploreFail(iface), $676_13)) {
-    // raftkvs.tla:676
-    const netEnabled = iface.readAt(frame.netEnabled, srvId);
-    if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $676_34)) return BLOCKED;
-  }
-  // raftkvs.tla:1926
-  const upTo = iface.readAt(frame.compaction, srvId);
-  if (upTo === undefined) return BLOCKED;
-  {
-    const config = iface.readAt(frame.members, srvId);
-    if (config === undefined) return BLOCKED;
-    // raftkvs.tla:1928
-    if (!greaterThan(fieldOf(config, 'index', $1928_23), 0, $1928_23b)) return BLOCKED;
-    // raftkvs.tla:1929
-    const committed = iface.readAt(frame.commitIndex, srvId);
-    if (committed === undefined) return BLOCKED;
-    const state = iface.readAt(frame.state, srvId);
-    if (state === undefined) return BLOCKED;
-    const matchIndex = iface.readAt(frame.matchIndex, srvId);
-    if (matchIndex === undefined) return BLOCKED;
-    const written = lazy(
-      () => equals(state, leader(iface), $1932_34) ? applyFunction(matchIndex, srvId, $1932_61) : committed
-    );
-    const start = lazy(() => lesser(iface, upTo, committed));
-    const xlog = iface.readAt(frame.log, srvId);
-    if (xlog === undefined) return BLOCKED;
-    const before = iface.readAt(frame.snapshot, srvId);
-    if (before === undefined) return BLOCKED;
-    const now = iface.readAt(frame.sm, srvId);
-    if (now === undefined) return BLOCKED;
-    // raftkvs.tla:1939
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $1939_35), $1939_27) &&
-      greaterOrEqual(written(), committed, $1939_49) &&
-      lessOrEqual(fieldOf(config, 'index', $1939_73), committed, $1939_73b)))
-      return BLOCKED;
-    // raftkvs.tla:1940
-    if (!iface.writeAt(
-      frame.snapshot,
-      srvId,
-      record$7(
-        /* index: */ committed,
-        /* term: */ termAt(iface, xlog, committed),
-        /* start: */ record$40(/* index: */ start(), /* term: */ termAt(iface, xlog, start())),
-        /* members: */ config,
-        /* sm: */ now
-      )
-    ))
-      return BLOCKED;
-    // raftkvs.tla:1945
-    if (!iface.writeAt(
-      frame.plog,
-      srvId,
-      record$39(
-        /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $1945_70), $1945_62)
-      )
-    ))
-      return BLOCKED;
-    // raftkvs.tla:1946
-    const state_2 = iface.readAt(frame.state, srvId);
-    if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $1946_25) &&
-      greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $1946_69), $1946_62), $1946_50),
-        maxSessions(iface),
-        $1946_50b
-      )) {
-      // raftkvs.tla:1948
-      const currentTerm = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(
-        frame.log,
-        srvId,
-        logAnd$lazy(
-          iface,
-          logBehind(iface, xlog, start()),
-          lazy(
-            () => ownEntry(
-              iface,
-              currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $1949_94), now)
-            )
-          )
-        )
-      ))
-        return BLOCKED;
-      // raftkvs.tla:1950
-      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-    } else {
-      // raftkvs.tla:1952
-      if (!iface.writeAt(frame.log, srvId, logBehind(iface, xlog, start()))) return BLOCKED;
-    }
-  }
-  return label$AServerTakeSnapshot_serverTakeSnapshotLoop;
 }
 
 // -------- archetype AServerCrasher --------
@@ -6861,390 +7892,40 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1962
+  // raftkvs.tla:1103
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1964
+  // raftkvs.tla:1104
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
 
-// -------- archetype AClient --------
-
-class AClientFrame extends Frame {
-  net!: Resource;
-  netLen!: Resource;
-  fd!: Resource;
-  reqCh!: Resource;
-  respCh!: Resource;
-  timeout!: Resource;
-  servers!: Resource;
-  isAbandoned!: Resource;
-  leader: Value = defaultInitValue;
-  req: Value = defaultInitValue;
-  resp: Value = defaultInitValue;
-  reqIdx: Value = defaultInitValue;
-  isInDoubt: Value = defaultInitValue;
-  session: Value = defaultInitValue;
-}
-
-function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:1973
-  frame.leader = nil(iface);
-  // raftkvs.tla:1976
-  frame.reqIdx = 0;
-  // raftkvs.tla:1977
-  frame.isInDoubt = false;
-  // raftkvs.tla:1978
-  frame.session = nil(iface);
-}
-
-function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
-  let req = frame.req;
-  let reqIdx = frame.reqIdx;
-  // raftkvs.tla:1982
-  const reqCh = iface.read(frame.reqCh);
-  if (reqCh === undefined) return BLOCKED;
-  req = reqCh;
-  // raftkvs.tla:1983
-  reqIdx = add(reqIdx, 1, $1983_23);
-  frame.req = req;
-  frame.reqIdx = reqIdx;
-  return label$AClient_sendRequest;
-}
-
-function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): number {
-  let leader_2 = frame.leader;
-  let req = frame.req;
-  const reqIdx = frame.reqIdx;
-  let isInDoubt = frame.isInDoubt;
-  let session = frame.session;
-  // raftkvs.tla:1986
-  const isAbandoned = iface.read(frame.isAbandoned);
-  if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $1986_17)) {
-    // raftkvs.tla:1102
-    if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
-      return BLOCKED;
-    // raftkvs.tla:1103
-    req = nil(iface);
-    // raftkvs.tla:1104
-    isInDoubt = false;
-    // raftkvs.tla:1988
-    frame.req = req;
-    frame.isInDoubt = isInDoubt;
-    return label$AClient_clientLoop;
-  } else {
-    // raftkvs.tla:1990
-    const known = iface.read(frame.servers);
-    if (known === undefined) return BLOCKED;
-    // raftkvs.tla:1991
-    if (equals(leader_2, nil(iface), $1991_25)) {
-      // raftkvs.tla:1992
-      const i_set = iface.choices.recall() ?? iface.choices.keep(
-        setFilter(
-          domain(known, $1992_44),
-          (j) => fieldOf(applyFunction(known, j, $1992_59), 'isMember', $1992_59b),
-          $1992_37
-        )
-      );
-      const i_count = elementCount(i_set, $1992_37);
-      if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $1992_37);
-      // raftkvs.tla:1994
-      switch (iface.choose(1, 2)) {
-        case 0: {
-          // raftkvs.tla:1994
-          const fd = iface.readAt(frame.fd, i);
-          if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $1994_45)) return BLOCKED;
-          break;
-        }
-        default: {
-          // raftkvs.tla:1994
-          const timeout = iface.read(frame.timeout);
-          if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $1994_65)) return BLOCKED;
-        }
-      }
-      // raftkvs.tla:1995
-      leader_2 = i;
-    }
-    // raftkvs.tla:1998
-    if (equals(session, nil(iface), $1998_25) && inDomain(leader_2, known, $1998_53, $1998_42) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $1998_69), 'isOld', $1998_69b), $1998_69b)) {
-      // raftkvs.tla:1998
-      session = fieldOf(req, 'session', $1998_103);
-    }
-    // raftkvs.tla:1999
-    if (inDomain(leader_2, known, $1999_36, $1999_25) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $1999_53), 'isOld', $1999_53b), $1999_53b) ||
-        notEquals(session, nil(iface), $1999_76) && isOfFirstVersion(iface, req))) {
-      // raftkvs.tla:681
-      if (asBoolean(exploreFail(iface), $681_13)) {
-        // raftkvs.tla:682
-        switch (iface.choose(2, 2)) {
-          case 0: {
-            // raftkvs.tla:682
-            if (!iface.writeAt(
-              frame.net,
-              leader_2,
-              clientRequest(
-                iface,
-                equals(session, nil(iface), $2001_47) ? openSessionCommand(iface, req) : req,
-                session,
-                equals(session, nil(iface), $2002_47) ? fieldOf(req, 'nonce', $2002_66) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $2003_44), 'cluster', $2003_44b),
-                iface.self,
-                leader_2
-              )
-            ))
-              return BLOCKED;
-            break;
-          }
-          default: {
-            // raftkvs.tla:682
-            const fd = iface.readAt(frame.fd, leader_2);
-            if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $682_57)) return BLOCKED;
-          }
-        }
-      } else {
-        // raftkvs.tla:684
-        if (!iface.writeAt(
-          frame.net,
-          leader_2,
-          clientRequest(
-            iface,
-            equals(session, nil(iface), $2001_47) ? openSessionCommand(iface, req) : req,
-            session,
-            equals(session, nil(iface), $2002_47) ? fieldOf(req, 'nonce', $2002_66) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $2003_44), 'cluster', $2003_44b),
-            iface.self,
-            leader_2
-          )
-        ))
-          return BLOCKED;
-      }
-      // raftkvs.tla:2004
-      if (!iface.write(frame.timeout, true)) return BLOCKED;
-      frame.leader = leader_2;
-      frame.session = session;
-      return label$AClient_receiveResponse;
-    } else {
-      // raftkvs.tla:2007
-      const timeout = iface.read(frame.timeout);
-      if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $2007_31)) return BLOCKED;
-      // raftkvs.tla:2008
-      if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:2009
-      leader_2 = nil(iface);
-      // raftkvs.tla:2010
-      frame.leader = leader_2;
-      frame.session = session;
-      return label$AClient_sendRequest;
-    }
-  }
-}
-
-function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame): number {
-  let leader_2 = frame.leader;
-  let req = frame.req;
-  let resp = frame.resp;
-  const reqIdx = frame.reqIdx;
-  let isInDoubt = frame.isInDoubt;
-  let session = frame.session;
-  // raftkvs.tla:2016
-  switch (iface.choose(0, 2)) {
-    case 0: {
-      // raftkvs.tla:2017
-      const net = iface.readAt(frame.net, iface.self);
-      if (net === undefined) return BLOCKED;
-      resp = net;
-      // raftkvs.tla:2018
-      const message = resp;
-      const result = fieldOf(message, 'mresponse', $2018_48);
-      // raftkvs.tla:2019
-      resp = nil(iface);
-      // raftkvs.tla:2020
-      if (notEquals(fieldOf(result, 'session', $2020_25), session, $2020_25b) ||
-        notEquals(
-          fieldOf(result, 'idx', $2020_53),
-          equals(session, nil(iface), $2020_70) ? fieldOf(req, 'nonce', $2020_89) : reqIdx,
-          $2020_53b
-        )) {
-        // raftkvs.tla:2022
-        frame.resp = resp;
-        return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $2023_33), $2023_33) &&
-        equals(fieldOf(result, 'value', $2023_53), storeFull(iface), $2023_53b)) {
-        // raftkvs.tla:2023
-        // raftkvs.tla:1102
-        if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
-          return BLOCKED;
-        // raftkvs.tla:1103
-        req = nil(iface);
-        // raftkvs.tla:1104
-        isInDoubt = false;
-        frame.req = req;
-        frame.resp = resp;
-        frame.isInDoubt = isInDoubt;
-        return label$AClient_clientLoop;
-      } else {
-        // raftkvs.tla:2026
-        leader_2 = fieldOf(message, 'mleaderHint', $2026_35);
-        // raftkvs.tla:2027
-        if (!asBoolean(fieldOf(message, 'msuccess', $2027_30), $2027_30) &&
-          (notEquals(leader_2, nil(iface), $2027_51) || equals(session, nil(iface), $2027_67))) {
-          // raftkvs.tla:2028
-          frame.leader = leader_2;
-          frame.resp = resp;
-          return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $2029_36)) {
-          // raftkvs.tla:2029
-          // raftkvs.tla:2030
-          session = equals(fieldOf(result, 'opened', $2030_43), nil(iface), $2030_43b)
-            ? fieldOf(req, 'session', $2030_68)
-            : fieldOf(result, 'opened', $2030_85);
-          // raftkvs.tla:2031
-          frame.leader = leader_2;
-          frame.resp = resp;
-          frame.session = session;
-          return label$AClient_sendRequest;
-        } else {
-          // raftkvs.tla:2032
-          if (asBoolean(fieldOf(message, 'msuccess', $2032_36), $2032_36)) {
-            // raftkvs.tla:1102
-            if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-            // raftkvs.tla:1103
-            req = nil(iface);
-            // raftkvs.tla:1104
-            isInDoubt = false;
-          } else {
-            // raftkvs.tla:1102
-            if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
-              return BLOCKED;
-            // raftkvs.tla:1103
-            req = nil(iface);
-            // raftkvs.tla:1104
-            isInDoubt = false;
-            // raftkvs.tla:2036
-            session = nil(iface);
-          }
-          frame.leader = leader_2;
-          frame.req = req;
-          frame.resp = resp;
-          frame.isInDoubt = isInDoubt;
-          frame.session = session;
-          return label$AClient_clientLoop;
-        }
-      }
-    }
-    default: {
-      // raftkvs.tla:2041
-      const timeout = iface.read(frame.timeout);
-      if (timeout === undefined) return BLOCKED;
-      const isAbandoned = iface.read(frame.isAbandoned);
-      if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $2041_22) && !asBoolean(isAbandoned, $2041_34)) {
-        // raftkvs.tla:2042
-        const fd = iface.readAt(frame.fd, leader_2);
-        if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $2042_27)) return BLOCKED;
-        // raftkvs.tla:2043
-        const netLen = iface.readAt(frame.netLen, iface.self);
-        if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $2043_27)) return BLOCKED;
-      }
-      // raftkvs.tla:2046
-      isInDoubt = notEquals(session, nil(iface), $2046_30);
-      // raftkvs.tla:2047
-      leader_2 = nil(iface);
-      // raftkvs.tla:2048
-      frame.leader = leader_2;
-      frame.isInDoubt = isInDoubt;
-      return label$AClient_sendRequest;
-    }
-  }
-}
-
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop },
   { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop },
   { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop },
+  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop },
   { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop },
   { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop },
   { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop },
   { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop },
-  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash },
   { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop },
   { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest },
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash },
 ];
 
 export const procTable: MPCalProcTable = [];
-
-export const AServer: MPCalArchetype = {
-  name: 'AServer',
-  label: 'AServer.serverLoop',
-  requiredRefParams: [
-    'AServer.net',
-    'AServer.netLen',
-    'AServer.netEnabled',
-    'AServer.fd',
-    'AServer.state',
-    'AServer.currentTerm',
-    'AServer.log',
-    'AServer.plog',
-    'AServer.commitIndex',
-    'AServer.nextIndex',
-    'AServer.matchIndex',
-    'AServer.votedFor',
-    'AServer.votesResponded',
-    'AServer.votesGranted',
-    'AServer.leader',
-    'AServer.sm',
-    'AServer.smDomain',
-    'AServer.leaderTimeout',
-    'AServer.appendEntriesCh',
-    'AServer.becomeLeaderCh',
-    'AServer.leaseTimeout',
-    'AServer.foundingTimeout',
-    'AServer.changesCh',
-    'AServer.cluster',
-    'AServer.incarnation',
-    'AServer.isLearner',
-    'AServer.versions',
-    'AServer.members',
-    'AServer.joining',
-    'AServer.origins',
-    'AServer.heard',
-    'AServer.snapshot',
-    'AServer.transfers',
-    'AServer.preVotes',
-    'AServer.learnerVotes',
-    'AServer.isFull'
-  ],
-  requiredValParams: ['AServer.srvId'],
-  module: mpcalModule,
-  jumpTable,
-  procTable,
-  locals: ['idx', 'm', 'reply', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
-  newFrame: () => new AServerFrame(),
-  preAmble: AServer_preAmble,
-};
 
 export const AServerRequestVote: MPCalArchetype = {
   name: 'AServerRequestVote',
@@ -7290,6 +7971,47 @@ export const AServerRequestVote: MPCalArchetype = {
   locals: ['idx', 'term', 'isPreVote'],
   newFrame: () => new AServerRequestVoteFrame(),
   preAmble: AServerRequestVote_preAmble,
+};
+
+export const AServerBecomeLeader: MPCalArchetype = {
+  name: 'AServerBecomeLeader',
+  label: 'AServerBecomeLeader.serverBecomeLeaderLoop',
+  requiredRefParams: [
+    'AServerBecomeLeader.net',
+    'AServerBecomeLeader.netLen',
+    'AServerBecomeLeader.netEnabled',
+    'AServerBecomeLeader.fd',
+    'AServerBecomeLeader.state',
+    'AServerBecomeLeader.currentTerm',
+    'AServerBecomeLeader.log',
+    'AServerBecomeLeader.plog',
+    'AServerBecomeLeader.commitIndex',
+    'AServerBecomeLeader.nextIndex',
+    'AServerBecomeLeader.matchIndex',
+    'AServerBecomeLeader.votedFor',
+    'AServerBecomeLeader.votesResponded',
+    'AServerBecomeLeader.votesGranted',
+    'AServerBecomeLeader.leader',
+    'AServerBecomeLeader.sm',
+    'AServerBecomeLeader.smDomain',
+    'AServerBecomeLeader.leaderTimeout',
+    'AServerBecomeLeader.appendEntriesCh',
+    'AServerBecomeLeader.becomeLeaderCh',
+    'AServerBecomeLeader.quorumTimeout',
+    'AServerBecomeLeader.isLearner',
+    'AServerBecomeLeader.members',
+    'AServerBecomeLeader.joining',
+    'AServerBecomeLeader.heard',
+    'AServerBecomeLeader.reachable',
+    'AServerBecomeLeader.learnerVotes'
+  ],
+  requiredValParams: ['AServerBecomeLeader.srvId'],
+  module: mpcalModule,
+  jumpTable,
+  procTable,
+  locals: [],
+  newFrame: () => new AServerBecomeLeaderFrame(),
+  preAmble: () => undefined,
 };
 
 export const AServerAppendEntries: MPCalArchetype = {
@@ -7371,44 +8093,51 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
   preAmble: AServerAdvanceCommitIndex_preAmble,
 };
 
-export const AServerBecomeLeader: MPCalArchetype = {
-  name: 'AServerBecomeLeader',
-  label: 'AServerBecomeLeader.serverBecomeLeaderLoop',
+export const AClient: MPCalArchetype = {
+  name: 'AClient',
+  label: 'AClient.clientLoop',
   requiredRefParams: [
-    'AServerBecomeLeader.net',
-    'AServerBecomeLeader.netLen',
-    'AServerBecomeLeader.netEnabled',
-    'AServerBecomeLeader.fd',
-    'AServerBecomeLeader.state',
-    'AServerBecomeLeader.currentTerm',
-    'AServerBecomeLeader.log',
-    'AServerBecomeLeader.plog',
-    'AServerBecomeLeader.commitIndex',
-    'AServerBecomeLeader.nextIndex',
-    'AServerBecomeLeader.matchIndex',
-    'AServerBecomeLeader.votedFor',
-    'AServerBecomeLeader.votesResponded',
-    'AServerBecomeLeader.votesGranted',
-    'AServerBecomeLeader.leader',
-    'AServerBecomeLeader.sm',
-    'AServerBecomeLeader.smDomain',
-    'AServerBecomeLeader.leaderTimeout',
-    'AServerBecomeLeader.appendEntriesCh',
-    'AServerBecomeLeader.becomeLeaderCh',
-    'AServerBecomeLeader.quorumTimeout',
-    'AServerBecomeLeader.isLearner',
-    'AServerBecomeLeader.members',
-    'AServerBecomeLeader.joining',
-    'AServerBecomeLeader.heard',
-    'AServerBecomeLeader.reachable',
-    'AServerBecomeLeader.learnerVotes'
+    'AClient.net',
+    'AClient.netLen',
+    'AClient.fd',
+    'AClient.reqCh',
+    'AClient.respCh',
+    'AClient.timeout',
+    'AClient.servers',
+    'AClient.isAbandoned'
   ],
-  requiredValParams: ['AServerBecomeLeader.srvId'],
+  requiredValParams: [],
+  module: mpcalModule,
+  jumpTable,
+  procTable,
+  locals: ['leader', 'req', 'resp', 'reqIdx', 'isInDoubt', 'session'],
+  newFrame: () => new AClientFrame(),
+  preAmble: AClient_preAmble,
+};
+
+export const AServerTakeSnapshot: MPCalArchetype = {
+  name: 'AServerTakeSnapshot',
+  label: 'AServerTakeSnapshot.serverTakeSnapshotLoop',
+  requiredRefParams: [
+    'AServerTakeSnapshot.netEnabled',
+    'AServerTakeSnapshot.state',
+    'AServerTakeSnapshot.currentTerm',
+    'AServerTakeSnapshot.log',
+    'AServerTakeSnapshot.plog',
+    'AServerTakeSnapshot.commitIndex',
+    'AServerTakeSnapshot.matchIndex',
+    'AServerTakeSnapshot.sm',
+    'AServerTakeSnapshot.appendEntriesCh',
+    'AServerTakeSnapshot.members',
+    'AServerTakeSnapshot.snapshot',
+    'AServerTakeSnapshot.compaction'
+  ],
+  requiredValParams: ['AServerTakeSnapshot.srvId'],
   module: mpcalModule,
   jumpTable,
   procTable,
   locals: [],
-  newFrame: () => new AServerBecomeLeaderFrame(),
+  newFrame: () => new AServerTakeSnapshotFrame(),
   preAmble: () => undefined,
 };
 
@@ -7476,30 +8205,54 @@ export const AServerJoin: MPCalArchetype = {
   preAmble: AServerJoin_preAmble,
 };
 
-export const AServerTakeSnapshot: MPCalArchetype = {
-  name: 'AServerTakeSnapshot',
-  label: 'AServerTakeSnapshot.serverTakeSnapshotLoop',
+export const AServer: MPCalArchetype = {
+  name: 'AServer',
+  label: 'AServer.serverLoop',
   requiredRefParams: [
-    'AServerTakeSnapshot.netEnabled',
-    'AServerTakeSnapshot.state',
-    'AServerTakeSnapshot.currentTerm',
-    'AServerTakeSnapshot.log',
-    'AServerTakeSnapshot.plog',
-    'AServerTakeSnapshot.commitIndex',
-    'AServerTakeSnapshot.matchIndex',
-    'AServerTakeSnapshot.sm',
-    'AServerTakeSnapshot.appendEntriesCh',
-    'AServerTakeSnapshot.members',
-    'AServerTakeSnapshot.snapshot',
-    'AServerTakeSnapshot.compaction'
+    'AServer.net',
+    'AServer.netLen',
+    'AServer.netEnabled',
+    'AServer.fd',
+    'AServer.state',
+    'AServer.currentTerm',
+    'AServer.log',
+    'AServer.plog',
+    'AServer.commitIndex',
+    'AServer.nextIndex',
+    'AServer.matchIndex',
+    'AServer.votedFor',
+    'AServer.votesResponded',
+    'AServer.votesGranted',
+    'AServer.leader',
+    'AServer.sm',
+    'AServer.smDomain',
+    'AServer.leaderTimeout',
+    'AServer.appendEntriesCh',
+    'AServer.becomeLeaderCh',
+    'AServer.leaseTimeout',
+    'AServer.foundingTimeout',
+    'AServer.changesCh',
+    'AServer.cluster',
+    'AServer.incarnation',
+    'AServer.isLearner',
+    'AServer.versions',
+    'AServer.members',
+    'AServer.joining',
+    'AServer.origins',
+    'AServer.heard',
+    'AServer.snapshot',
+    'AServer.transfers',
+    'AServer.preVotes',
+    'AServer.learnerVotes',
+    'AServer.isFull'
   ],
-  requiredValParams: ['AServerTakeSnapshot.srvId'],
+  requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
   jumpTable,
   procTable,
-  locals: [],
-  newFrame: () => new AServerTakeSnapshotFrame(),
-  preAmble: () => undefined,
+  locals: ['idx', 'm', 'reply', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
+  newFrame: () => new AServerFrame(),
+  preAmble: AServer_preAmble,
 };
 
 export const AServerCrasher: MPCalArchetype = {
@@ -7515,49 +8268,27 @@ export const AServerCrasher: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
-export const AClient: MPCalArchetype = {
-  name: 'AClient',
-  label: 'AClient.clientLoop',
-  requiredRefParams: [
-    'AClient.net',
-    'AClient.netLen',
-    'AClient.fd',
-    'AClient.reqCh',
-    'AClient.respCh',
-    'AClient.timeout',
-    'AClient.servers',
-    'AClient.isAbandoned'
-  ],
-  requiredValParams: [],
-  module: mpcalModule,
-  jumpTable,
-  procTable,
-  locals: ['leader', 'req', 'resp', 'reqIdx', 'isInDoubt', 'session'],
-  newFrame: () => new AClientFrame(),
-  preAmble: AClient_preAmble,
-};
-
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
   readonly NumServers: Value;
   readonly NumClients?: Value;
+  readonly NumGuests?: Value;
+  readonly AddedServers: Value;
   readonly MaxAppendEntries: Value;
   readonly MaxApply: Value;
   readonly MaxSessions: Value;
-  readonly AddedServers: Value;
   readonly SendPulses: Value;
   readonly Thrifty: Value;
+  readonly ExploreFail: Value;
   readonly Debug: Value;
   readonly LeaderTimeoutReset: Value;
   readonly LogConcat: Value;
   readonly LogPop: Value;
   readonly LogDrop: Value;
   readonly LogReset: Value;
-  readonly ExploreFail: Value;
   readonly PerfectDetector?: Value;
-  readonly NumGuests?: Value;
   readonly NumRequests?: Value;
   readonly RequestTypes?: Value;
   readonly RequestKeys?: Value;
@@ -7571,55 +8302,6 @@ export interface Constants {
   readonly SnapshotPart: (x1: Value, x2: Value) => Value;
   readonly Listing: (x1: Value, x2: Value, x3: Value) => Value;
   readonly WithoutKey: (x1: Value, x2: Value) => Value;
-}
-
-export interface AServerBindings {
-  readonly self: Value;
-  readonly constants: Constants;
-  readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
-    readonly leaseTimeout: Resource;
-    readonly foundingTimeout: Resource;
-    readonly changesCh: Resource;
-    readonly cluster: Resource;
-    readonly incarnation: Resource;
-    readonly isLearner: Resource;
-    readonly versions: Resource;
-    readonly members: Resource;
-    readonly joining: Resource;
-    readonly origins: Resource;
-    readonly heard: Resource;
-    readonly snapshot: Resource;
-    readonly transfers: Resource;
-    readonly preVotes: Resource;
-    readonly learnerVotes: Resource;
-    readonly isFull: Resource;
-  };
-}
-
-/** Creates a context that runs AServer. */
-export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServer, bindings, configs);
 }
 
 export interface AServerRequestVoteBindings {
@@ -7665,6 +8347,46 @@ export interface AServerRequestVoteBindings {
 /** Creates a context that runs AServerRequestVote. */
 export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
   return new$context(AServerRequestVote, bindings, configs);
+}
+
+export interface AServerBecomeLeaderBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly netEnabled: Resource;
+    readonly fd: Resource;
+    readonly state: Resource;
+    readonly currentTerm: Resource;
+    readonly log: Resource;
+    readonly plog: Resource;
+    readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
+    readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
+    readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
+    readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly quorumTimeout: Resource;
+    readonly isLearner: Resource;
+    readonly members: Resource;
+    readonly joining: Resource;
+    readonly heard: Resource;
+    readonly reachable: Resource;
+    readonly learnerVotes: Resource;
+  };
+}
+
+/** Creates a context that runs AServerBecomeLeader. */
+export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerBecomeLeader, bindings, configs);
 }
 
 export interface AServerAppendEntriesBindings {
@@ -7744,44 +8466,49 @@ export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndex
   return new$context(AServerAdvanceCommitIndex, bindings, configs);
 }
 
-export interface AServerBecomeLeaderBindings {
+export interface AClientBindings {
+  readonly self: Value;
+  readonly constants: Constants;
+  readonly params: {
+    readonly net: Resource;
+    readonly netLen: Resource;
+    readonly fd: Resource;
+    readonly reqCh: Resource;
+    readonly respCh: Resource;
+    readonly timeout: Resource;
+    readonly servers: Resource;
+    readonly isAbandoned: Resource;
+  };
+}
+
+/** Creates a context that runs AClient. */
+export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AClient, bindings, configs);
+}
+
+export interface AServerTakeSnapshotBindings {
   readonly self: Value;
   readonly constants: Constants;
   readonly params: {
     readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
     readonly netEnabled: Resource;
-    readonly fd: Resource;
     readonly state: Resource;
     readonly currentTerm: Resource;
     readonly log: Resource;
     readonly plog: Resource;
     readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
     readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
     readonly sm: Resource;
-    readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
-    readonly quorumTimeout: Resource;
-    readonly isLearner: Resource;
     readonly members: Resource;
-    readonly joining: Resource;
-    readonly heard: Resource;
-    readonly reachable: Resource;
-    readonly learnerVotes: Resource;
+    readonly snapshot: Resource;
+    readonly compaction: Resource;
   };
 }
 
-/** Creates a context that runs AServerBecomeLeader. */
-export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerBecomeLeader, bindings, configs);
+/** Creates a context that runs AServerTakeSnapshot. */
+export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServerTakeSnapshot, bindings, configs);
 }
 
 export interface AServerReconfigureBindings {
@@ -7846,29 +8573,53 @@ export function newAServerJoin(bindings: AServerJoinBindings, ...configs: MPCalC
   return new$context(AServerJoin, bindings, configs);
 }
 
-export interface AServerTakeSnapshotBindings {
+export interface AServerBindings {
   readonly self: Value;
   readonly constants: Constants;
   readonly params: {
     readonly srvId: Value;
+    readonly net: Resource;
+    readonly netLen: Resource;
     readonly netEnabled: Resource;
+    readonly fd: Resource;
     readonly state: Resource;
     readonly currentTerm: Resource;
     readonly log: Resource;
     readonly plog: Resource;
     readonly commitIndex: Resource;
+    readonly nextIndex: Resource;
     readonly matchIndex: Resource;
+    readonly votedFor: Resource;
+    readonly votesResponded: Resource;
+    readonly votesGranted: Resource;
+    readonly leader: Resource;
     readonly sm: Resource;
+    readonly smDomain: Resource;
+    readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Resource;
+    readonly becomeLeaderCh: Resource;
+    readonly leaseTimeout: Resource;
+    readonly foundingTimeout: Resource;
+    readonly changesCh: Resource;
+    readonly cluster: Resource;
+    readonly incarnation: Resource;
+    readonly isLearner: Resource;
+    readonly versions: Resource;
     readonly members: Resource;
+    readonly joining: Resource;
+    readonly origins: Resource;
+    readonly heard: Resource;
     readonly snapshot: Resource;
-    readonly compaction: Resource;
+    readonly transfers: Resource;
+    readonly preVotes: Resource;
+    readonly learnerVotes: Resource;
+    readonly isFull: Resource;
   };
 }
 
-/** Creates a context that runs AServerTakeSnapshot. */
-export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerTakeSnapshot, bindings, configs);
+/** Creates a context that runs AServer. */
+export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+  return new$context(AServer, bindings, configs);
 }
 
 export interface AServerCrasherBindings {
@@ -7884,26 +8635,6 @@ export interface AServerCrasherBindings {
 /** Creates a context that runs AServerCrasher. */
 export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
   return new$context(AServerCrasher, bindings, configs);
-}
-
-export interface AClientBindings {
-  readonly self: Value;
-  readonly constants: Constants;
-  readonly params: {
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly fd: Resource;
-    readonly reqCh: Resource;
-    readonly respCh: Resource;
-    readonly timeout: Resource;
-    readonly servers: Resource;
-    readonly isAbandoned: Resource;
-  };
-}
-
-/** Creates a context that runs AClient. */
-export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AClient, bindings, configs);
 }
 
 function new$context(
@@ -7927,1363 +8658,1409 @@ function new$context(
   );
 }
 
-const $72_32 = site('raftkvs.tla', 72, 32, '1..NumServers');
-const $73_32 = site('raftkvs.tla', 73, 32, '(1 * NumServers + 1)..(2 * NumServers)');
-const $73_33 = site('raftkvs.tla', 73, 33, '1 * NumServers');
-const $73_33b = site('raftkvs.tla', 73, 33, '1 * NumServers + 1');
-const $73_55 = site('raftkvs.tla', 73, 55, '2 * NumServers');
-const $74_32 = site('raftkvs.tla', 74, 32, '(2 * NumServers + 1)..(3 * NumServers)');
-const $74_33 = site('raftkvs.tla', 74, 33, '2 * NumServers');
-const $74_33b = site('raftkvs.tla', 74, 33, '2 * NumServers + 1');
-const $74_55 = site('raftkvs.tla', 74, 55, '3 * NumServers');
-const $75_32 = site('raftkvs.tla', 75, 32, '(3 * NumServers + 1)..(4 * NumServers)');
-const $75_33 = site('raftkvs.tla', 75, 33, '3 * NumServers');
-const $75_33b = site('raftkvs.tla', 75, 33, '3 * NumServers + 1');
-const $75_55 = site('raftkvs.tla', 75, 55, '4 * NumServers');
-const $76_32 = site('raftkvs.tla', 76, 32, '(4 * NumServers + 1)..(5 * NumServers)');
-const $76_33 = site('raftkvs.tla', 76, 33, '4 * NumServers');
-const $76_33b = site('raftkvs.tla', 76, 33, '4 * NumServers + 1');
-const $76_55 = site('raftkvs.tla', 76, 55, '5 * NumServers');
-const $77_35 = site('raftkvs.tla', 77, 35, 'ExploreFail');
-const $77_52 = site('raftkvs.tla', 77, 52, '(5 * NumServers + 1)..(6 * NumServers)');
-const $77_53 = site('raftkvs.tla', 77, 53, '5 * NumServers');
-const $77_53b = site('raftkvs.tla', 77, 53, '5 * NumServers + 1');
-const $77_75 = site('raftkvs.tla', 77, 75, '6 * NumServers');
-const $78_32 = site('raftkvs.tla', 78, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
-const $78_33 = site('raftkvs.tla', 78, 33, '6 * NumServers');
-const $78_33b = site('raftkvs.tla', 78, 33, '6 * NumServers + 1');
-const $78_55 = site('raftkvs.tla', 78, 55, '6 * NumServers');
-const $78_55b = site('raftkvs.tla', 78, 55, '6 * NumServers + NumClients');
-const $79_32 = site('raftkvs.tla', 79, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
-const $79_33 = site('raftkvs.tla', 79, 33, '6 * NumServers');
-const $79_33b = site('raftkvs.tla', 79, 33, '6 * NumServers + NumClients');
-const $79_33c = site('raftkvs.tla', 79, 33, '6 * NumServers + NumClients + 1');
-const $79_68 = site('raftkvs.tla', 79, 68, '6 * NumServers');
-const $79_68b = site('raftkvs.tla', 79, 68, '6 * NumServers + NumClients');
-const $79_68c = site('raftkvs.tla', 79, 68, '6 * NumServers + NumClients + NumGuests');
-const $80_32 = site('raftkvs.tla', 80, 32, '(-NumServers)..(-1)');
-const $80_33 = site('raftkvs.tla', 80, 33, '-NumServers');
-const $81_32 = site('raftkvs.tla', 81, 32, '(-2 * NumServers)..(-NumServers - 1)');
-const $81_33 = site('raftkvs.tla', 81, 33, '-2 * NumServers');
-const $81_34 = site('raftkvs.tla', 81, 34, '2 * NumServers');
-const $81_52 = site('raftkvs.tla', 81, 52, '-NumServers');
-const $81_52b = site('raftkvs.tla', 81, 52, '-NumServers - 1');
-const $82_32 = site('raftkvs.tla', 82, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
-const $82_33 = site('raftkvs.tla', 82, 33, '-3 * NumServers');
-const $82_34 = site('raftkvs.tla', 82, 34, '3 * NumServers');
-const $82_52 = site('raftkvs.tla', 82, 52, '-2 * NumServers');
-const $82_52b = site('raftkvs.tla', 82, 52, '-2 * NumServers - 1');
-const $82_53 = site('raftkvs.tla', 82, 53, '2 * NumServers');
-const $88_13 = site('raftkvs.tla', 88, 13, 'Founders \\cup AddedServers');
-const $91_16 = site('raftkvs.tla', 91, 16, '6 * NumServers');
-const $94_12 = site('raftkvs.tla', 94, 12, 'ServerSet \\cup ClientSet');
-const $94_12b = site('raftkvs.tla', 94, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
-const $125_20 = site('raftkvs.tla', 125, 20, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $126_20 = site('raftkvs.tla', 126, 20, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
-const $127_20 = site('raftkvs.tla', 127, 20, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
-const $143_26 = site('raftkvs.tla', 143, 26, 'cmd.type');
-const $143_26b = site('raftkvs.tla', 143, 26, 'cmd.type = Get');
-const $143_44 = site('raftkvs.tla', 143, 44, 'cmd.type');
-const $143_44b = site('raftkvs.tla', 143, 44, 'cmd.type = List');
-const $144_26 = site('raftkvs.tla', 144, 26, 'cmd.type');
-const $144_26b = site('raftkvs.tla', 144, 26, 'cmd.type = Get');
-const $144_44 = site('raftkvs.tla', 144, 44, 'cmd.type');
-const $144_44b = site('raftkvs.tla', 144, 44, 'cmd.type = Put');
-const $148_11 = site('raftkvs.tla', 148, 11, '{Key1, Key2}');
-const $155_21 = site('raftkvs.tla', 155, 21, 'a < b');
-const $156_21 = site('raftkvs.tla', 156, 21, 'a > b');
-const $160_8 = site('raftkvs.tla', 160, 8, 's = {}');
-const $161_20 = site('raftkvs.tla', 161, 20, 'CHOOSE e \\in s : TRUE');
-const $161_52 = site('raftkvs.tla', 161, 52, 's \\ {e2}');
-const $165_8 = site('raftkvs.tla', 165, 8, 's = {}');
-const $166_20 = site('raftkvs.tla', 166, 20, 'CHOOSE e \\in s : TRUE');
-const $166_52 = site('raftkvs.tla', 166, 52, 's \\ {e2}');
-const $169_20 = site('raftkvs.tla', 169, 20, 'CHOOSE e \\in s : TRUE');
-const $169_52 = site('raftkvs.tla', 169, 52, 's \\ {e}');
-const $170_20 = site('raftkvs.tla', 170, 20, 'CHOOSE e \\in s : TRUE');
-const $170_52 = site('raftkvs.tla', 170, 52, 's \\ {e}');
-const $172_20 = site('raftkvs.tla', 172, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
-const $172_27 = site('raftkvs.tla', 172, 27, 'DOMAIN f');
-const $172_27b = site('raftkvs.tla', 172, 27, 'DOMAIN f \\ {key}');
-const $172_48 = site('raftkvs.tla', 172, 48, 'f[k]');
-const $175_25 = site('raftkvs.tla', 175, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
-const $175_32 = site('raftkvs.tla', 175, 32, '1..Greater(n, Len(s))');
-const $175_46 = site('raftkvs.tla', 175, 46, 'Len(s)');
-const $175_61 = site('raftkvs.tla', 175, 61, 'k <= Len(s)');
-const $175_66 = site('raftkvs.tla', 175, 66, 'Len(s)');
-const $175_78 = site('raftkvs.tla', 175, 78, 's[k]');
-const $178_16 = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
-const $178_16b = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
-const $178_16c = site('raftkvs.tla', 178, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
-const $178_28 = site('raftkvs.tla', 178, 28, '{k \\in DOMAIN s : s[k]}');
-const $178_35 = site('raftkvs.tla', 178, 35, 'DOMAIN s');
-const $178_46 = site('raftkvs.tla', 178, 46, 's[k]');
-const $178_59 = site('raftkvs.tla', 178, 59, 'Cardinality(DOMAIN s)');
-const $178_71 = site('raftkvs.tla', 178, 71, 'DOMAIN s');
-const $188_20 = site('raftkvs.tla', 188, 20, 'xlog.index');
-const $188_20b = site('raftkvs.tla', 188, 20, 'xlog.index + Len(xlog.entries)');
-const $188_33 = site('raftkvs.tla', 188, 33, 'Len(xlog.entries)');
-const $188_37 = site('raftkvs.tla', 188, 37, 'xlog.entries');
-const $190_25 = site('raftkvs.tla', 190, 25, 'xlog.entries');
-const $190_25b = site('raftkvs.tla', 190, 25, 'xlog.entries[index - xlog.index]');
-const $190_38 = site('raftkvs.tla', 190, 38, 'index - xlog.index');
-const $190_46 = site('raftkvs.tla', 190, 46, 'xlog.index');
-const $192_27 = site('raftkvs.tla', 192, 27, 'index = xlog.index');
-const $192_35 = site('raftkvs.tla', 192, 35, 'xlog.index');
-const $192_51 = site('raftkvs.tla', 192, 51, 'xlog.term');
-const $192_66 = site('raftkvs.tla', 192, 66, 'xlog.entries');
-const $192_66b = site('raftkvs.tla', 192, 66, 'xlog.entries[index - xlog.index]');
-const $192_66c = site('raftkvs.tla', 192, 66, 'xlog.entries[index - xlog.index].term');
-const $192_79 = site('raftkvs.tla', 192, 79, 'index - xlog.index');
-const $192_87 = site('raftkvs.tla', 192, 87, 'xlog.index');
-const $197_35 = site('raftkvs.tla', 197, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
-const $197_42 = site('raftkvs.tla', 197, 42, 'xlog.entries');
-const $197_56 = site('raftkvs.tla', 197, 56, 'first - xlog.index');
-const $197_64 = site('raftkvs.tla', 197, 64, 'xlog.index');
-const $197_76 = site('raftkvs.tla', 197, 76, 'last - xlog.index');
-const $197_83 = site('raftkvs.tla', 197, 83, 'xlog.index');
-const $201_5 = site('raftkvs.tla', 201, 5, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
-const $201_30 = site('raftkvs.tla', 201, 30, 'SubSeq(@, 1, last - xlog.index)');
-const $201_30b = site('raftkvs.tla', 201, 30, 'SubSeq(@, 1, last - xlog.index) \\o entries');
-const $201_43 = site('raftkvs.tla', 201, 43, 'last - xlog.index');
-const $201_50 = site('raftkvs.tla', 201, 50, 'xlog.index');
-const $204_24 = site('raftkvs.tla', 204, 24, '[xlog EXCEPT !.entries = Append(@, entry)]');
-const $204_49 = site('raftkvs.tla', 204, 49, 'Append(@, entry)');
-const $211_83 = site('raftkvs.tla', 211, 83, 'index + 1');
-const $215_35 = site('raftkvs.tla', 215, 35, 'prev + 1');
-const $215_69 = site('raftkvs.tla', 215, 69, 'prev + MaxAppendEntries');
-const $217_11 = site('raftkvs.tla', 217, 11, 'fit = Len(next)');
-const $217_17 = site('raftkvs.tla', 217, 17, 'Len(next)');
-const $217_42 = site('raftkvs.tla', 217, 42, 'SubSeq(next, 1, fit)');
-const $222_5 = site('raftkvs.tla', 222, 5, 'index <= LastIndex(xlog)');
-const $222_34 = site('raftkvs.tla', 222, 34, 'index < xlog.index');
-const $222_42 = site('raftkvs.tla', 222, 42, 'xlog.index');
-const $222_56 = site('raftkvs.tla', 222, 56, 'TermAt(xlog, index) = term');
-const $226_5 = site('raftkvs.tla', 226, 5, '\\E k \\in (committed + 1)..LastIndex(xlog) : EntryAt(xlog, k) = [term ...');
-const $226_14 = site('raftkvs.tla', 226, 14, '(committed + 1)..LastIndex(xlog)');
-const $226_15 = site('raftkvs.tla', 226, 15, 'committed + 1');
-const $227_9 = site('raftkvs.tla', 227, 9, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
-const $227_55 = site('raftkvs.tla', 227, 55, 'request.msource');
-const $227_80 = site('raftkvs.tla', 227, 80, 'request.mcmd');
-const $233_8 = site('raftkvs.tla', 233, 8, 'request.mlastLogTerm');
-const $233_8b = site('raftkvs.tla', 233, 8, 'request.mlastLogTerm > LastTerm(xlog)');
-const $234_8 = site('raftkvs.tla', 234, 8, 'request.mlastLogTerm');
-const $234_8b = site('raftkvs.tla', 234, 8, 'request.mlastLogTerm = LastTerm(xlog)');
-const $234_49 = site('raftkvs.tla', 234, 49, 'request.mlastLogIndex');
-const $234_49b = site('raftkvs.tla', 234, 49, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $240_8 = site('raftkvs.tla', 240, 8, 'known = Len(entries)');
-const $240_16 = site('raftkvs.tla', 240, 16, 'Len(entries)');
-const $240_34 = site('raftkvs.tla', 240, 34, 'prev + known');
-const $241_13 = site('raftkvs.tla', 241, 13, 'prev + known');
-const $241_13b = site('raftkvs.tla', 241, 13, 'prev + known = LastIndex(xlog)');
-const $241_49 = site('raftkvs.tla', 241, 49, 'prev + known');
-const $242_13 = site('raftkvs.tla', 242, 13, 'prev + known');
-const $242_13b = site('raftkvs.tla', 242, 13, 'prev + known >= xlog.index');
-const $242_29 = site('raftkvs.tla', 242, 29, 'xlog.index');
-const $242_43 = site('raftkvs.tla', 242, 43, 'EntryAt(xlog, prev + known + 1).term');
-const $242_43b = site('raftkvs.tla', 242, 43, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $242_57 = site('raftkvs.tla', 242, 57, 'prev + known');
-const $242_57b = site('raftkvs.tla', 242, 57, 'prev + known + 1');
-const $242_82 = site('raftkvs.tla', 242, 82, 'entries[known + 1]');
-const $242_82b = site('raftkvs.tla', 242, 82, 'entries[known + 1].term');
-const $242_90 = site('raftkvs.tla', 242, 90, 'known + 1');
-const $243_10 = site('raftkvs.tla', 243, 10, 'prev + known');
-const $244_42 = site('raftkvs.tla', 244, 42, 'known + 1');
-const $249_8 = site('raftkvs.tla', 249, 8, 'index <= low');
-const $250_13 = site('raftkvs.tla', 250, 13, 'TermAt(xlog, index) # term');
-const $251_32 = site('raftkvs.tla', 251, 32, 'index - 1');
-const $257_8 = site('raftkvs.tla', 257, 8, 'prev > LastIndex(xlog)');
-const $266_8 = site('raftkvs.tla', 266, 8, 'index = 0');
-const $267_22 = site('raftkvs.tla', 267, 22, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
-const $267_29 = site('raftkvs.tla', 267, 29, 'DOMAIN matchIndex');
-const $267_51 = site('raftkvs.tla', 267, 51, 'matchIndex[k]');
-const $267_51b = site('raftkvs.tla', 267, 51, 'matchIndex[k] >= index');
-const $268_22 = site('raftkvs.tla', 268, 22, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $268_23 = site('raftkvs.tla', 268, 23, 'matchIndex[k]');
-const $268_45 = site('raftkvs.tla', 268, 45, 'DOMAIN matchIndex');
-const $269_63 = site('raftkvs.tla', 269, 63, '{0} \\cup {e \\in ends : e < index}');
-const $269_72 = site('raftkvs.tla', 269, 72, '{e \\in ends : e < index}');
-const $269_86 = site('raftkvs.tla', 269, 86, 'e < index');
-const $296_23 = site('raftkvs.tla', 296, 23, '[i \\in Founders |-> Unknown]');
-const $297_23 = site('raftkvs.tla', 297, 23, '[i \\in Founders |-> NoIncarnation]');
-const $301_26 = site('raftkvs.tla', 301, 26, 'entry.cmd');
-const $301_26b = site('raftkvs.tla', 301, 26, 'entry.cmd.type');
-const $301_26c = site('raftkvs.tla', 301, 26, 'entry.cmd.type = Members');
-const $301_54 = site('raftkvs.tla', 301, 54, 'entry.cmd');
-const $301_54b = site('raftkvs.tla', 301, 54, 'entry.cmd.type');
-const $301_54c = site('raftkvs.tla', 301, 54, 'entry.cmd.type = ChangeServer');
-const $303_24 = site('raftkvs.tla', 303, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
-const $303_33 = site('raftkvs.tla', 303, 33, '1..Len(entries)');
-const $303_36 = site('raftkvs.tla', 303, 36, 'Len(entries)');
-const $303_66 = site('raftkvs.tla', 303, 66, 'entries[k]');
-const $308_18 = site('raftkvs.tla', 308, 18, 'SelectSeq(xlog.entries, IsMembersEntry)');
-const $308_28 = site('raftkvs.tla', 308, 28, 'xlog.entries');
-const $309_11 = site('raftkvs.tla', 309, 11, 'found = <<>>');
-const $309_40 = site('raftkvs.tla', 309, 40, 'found[Len(found)]');
-const $309_40b = site('raftkvs.tla', 309, 40, 'found[Len(found)].cmd');
-const $309_40c = site('raftkvs.tla', 309, 40, 'found[Len(found)].cmd.members');
-const $309_46 = site('raftkvs.tla', 309, 46, 'Len(found)');
-const $311_31 = site('raftkvs.tla', 311, 31, 'server \\in DOMAIN members.servers');
-const $311_42 = site('raftkvs.tla', 311, 42, 'DOMAIN members.servers');
-const $311_49 = site('raftkvs.tla', 311, 49, 'members.servers');
-const $311_68 = site('raftkvs.tla', 311, 68, 'members.servers');
-const $311_68b = site('raftkvs.tla', 311, 68, 'members.servers[server]');
-const $311_68c = site('raftkvs.tla', 311, 68, 'members.servers[server] # Removed');
-const $312_31 = site('raftkvs.tla', 312, 31, 'server \\in DOMAIN members.servers');
-const $312_42 = site('raftkvs.tla', 312, 42, 'DOMAIN members.servers');
-const $312_49 = site('raftkvs.tla', 312, 49, 'members.servers');
-const $312_68 = site('raftkvs.tla', 312, 68, 'members.servers');
-const $312_68b = site('raftkvs.tla', 312, 68, 'members.servers[server]');
-const $312_68c = site('raftkvs.tla', 312, 68, 'members.servers[server] = Removed');
-const $315_26 = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s})');
-const $315_26b = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
-const $315_26c = site('raftkvs.tla', 315, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
-const $315_38 = site('raftkvs.tla', 315, 38, '{k \\in members.voters : k \\in s}');
-const $315_45 = site('raftkvs.tla', 315, 45, 'members.voters');
-const $315_62 = site('raftkvs.tla', 315, 62, 'k \\in s');
-const $315_78 = site('raftkvs.tla', 315, 78, 'Cardinality(members.voters)');
-const $315_90 = site('raftkvs.tla', 315, 90, 'members.voters');
-const $318_23 = site('raftkvs.tla', 318, 23, 'members.voters');
-const $318_23b = site('raftkvs.tla', 318, 23, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $318_43 = site('raftkvs.tla', 318, 43, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $322_24 = site('raftkvs.tla', 322, 24, 'granted \\ learners');
-const $322_47 = site('raftkvs.tla', 322, 47, 'Everybody(members) \\subseteq granted');
-const $326_18 = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders)');
-const $326_18b = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders) * 2');
-const $326_18c = site('raftkvs.tla', 326, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
-const $326_30 = site('raftkvs.tla', 326, 30, 'new \\cap Founders');
-const $326_55 = site('raftkvs.tla', 326, 55, 'Cardinality(Contacts)');
-const $330_8 = site('raftkvs.tla', 330, 8, 'Len(matched)');
-const $330_8b = site('raftkvs.tla', 330, 8, 'Len(matched) = Cardinality(voters)');
-const $330_23 = site('raftkvs.tla', 330, 23, 'Cardinality(voters)');
-const $330_46 = site('raftkvs.tla', 330, 46, 'joining = <<>>');
-const $331_10 = site('raftkvs.tla', 331, 10, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $331_31 = site('raftkvs.tla', 331, 31, 'k \\in DOMAIN joining');
-const $331_37 = site('raftkvs.tla', 331, 37, 'DOMAIN joining');
-const $331_61 = site('raftkvs.tla', 331, 61, '{matched[j] : j \\in voters}');
-const $331_62 = site('raftkvs.tla', 331, 62, 'matched[j]');
-const $331_95 = site('raftkvs.tla', 331, 95, 'matched[k]');
-const $335_8 = site('raftkvs.tla', 335, 8, 'address = Removed');
-const $336_10 = site('raftkvs.tla', 336, 10, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $336_66 = site('raftkvs.tla', 336, 66, '@ \\ {server}');
-const $336_92 = site('raftkvs.tla', 336, 92, '{server}');
-const $337_10 = site('raftkvs.tla', 337, 10, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $337_43 = site('raftkvs.tla', 337, 43, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $342_8 = site('raftkvs.tla', 342, 8, 'server \\notin 1..MaxServerId');
-const $342_22 = site('raftkvs.tla', 342, 22, '1..MaxServerId');
-const $343_13 = site('raftkvs.tla', 343, 13, 'address # Removed');
-const $349_28 = site('raftkvs.tla', 349, 28, 'server \\in versions.new');
-const $349_39 = site('raftkvs.tla', 349, 39, 'versions.new');
-const $349_55 = site('raftkvs.tla', 349, 55, 'server \\notin Founders');
-const $365_8 = site('raftkvs.tla', 365, 8, 'client \\in DOMAIN sessions');
-const $365_19 = site('raftkvs.tla', 365, 19, 'DOMAIN sessions');
-const $366_22 = site('raftkvs.tla', 366, 22, 'sessions[client]');
-const $367_16 = site('raftkvs.tla', 367, 16, 'cmd.session');
-const $367_16b = site('raftkvs.tla', 367, 16, 'cmd.session = last.session');
-const $367_30 = site('raftkvs.tla', 367, 30, 'last.session');
-const $367_46 = site('raftkvs.tla', 367, 46, 'cmd.idx');
-const $367_46b = site('raftkvs.tla', 367, 46, 'cmd.idx > last.idx');
-const $367_56 = site('raftkvs.tla', 367, 56, 'last.idx');
-const $368_16 = site('raftkvs.tla', 368, 16, 'cmd.session');
-const $368_16b = site('raftkvs.tla', 368, 16, 'cmd.session > last.session');
-const $368_30 = site('raftkvs.tla', 368, 30, 'last.session');
-const $368_46 = site('raftkvs.tla', 368, 46, 'cmd.session');
-const $368_46b = site('raftkvs.tla', 368, 46, 'cmd.session >= 0');
-const $369_10 = site('raftkvs.tla', 369, 10, 'cmd.session');
-const $369_10b = site('raftkvs.tla', 369, 10, 'cmd.session >= 0');
-const $373_20 = site('raftkvs.tla', 373, 20, 'client \\in DOMAIN xsm.sessions');
-const $373_31 = site('raftkvs.tla', 373, 31, 'DOMAIN xsm.sessions');
-const $373_38 = site('raftkvs.tla', 373, 38, 'xsm.sessions');
-const $374_23 = site('raftkvs.tla', 374, 23, 'cmd.value');
-const $374_23b = site('raftkvs.tla', 374, 23, 'cmd.value = "guest"');
-const $374_48 = site('raftkvs.tla', 374, 48, '-(xsm.opened + 1)');
-const $374_50 = site('raftkvs.tla', 374, 50, 'xsm.opened');
-const $374_50b = site('raftkvs.tla', 374, 50, 'xsm.opened + 1');
-const $375_41 = site('raftkvs.tla', 375, 41, 'xsm.sessions');
-const $375_41b = site('raftkvs.tla', 375, 41, 'xsm.sessions[client]');
-const $375_41c = site('raftkvs.tla', 375, 41, 'xsm.sessions[client].session');
-const $375_41d = site('raftkvs.tla', 375, 41, 'xsm.sessions[client].session + 1');
-const $376_75 = site('raftkvs.tla', 376, 75, 'cmd.idx');
-const $377_22 = site('raftkvs.tla', 377, 22, 'xsm.sessions');
-const $377_22b = site('raftkvs.tla', 377, 22, 'xsm.sessions[client]');
-const $377_22c = site('raftkvs.tla', 377, 22, 'xsm.sessions[client].nonce');
-const $377_22d = site('raftkvs.tla', 377, 22, 'xsm.sessions[client].nonce = cmd.idx');
-const $377_51 = site('raftkvs.tla', 377, 51, 'cmd.idx');
-const $378_13 = site('raftkvs.tla', 378, 13, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $378_38 = site('raftkvs.tla', 378, 38, '(client :> session) @@ @');
-const $378_75 = site('raftkvs.tla', 378, 75, '@ + 1');
-const $381_17 = site('raftkvs.tla', 381, 17, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
-const $381_24 = site('raftkvs.tla', 381, 24, 'DOMAIN xsm.sessions');
-const $381_31 = site('raftkvs.tla', 381, 31, 'xsm.sessions');
-const $381_46 = site('raftkvs.tla', 381, 46, 'c \\in DOMAIN unused');
-const $381_52 = site('raftkvs.tla', 381, 52, 'DOMAIN unused');
-const $381_69 = site('raftkvs.tla', 381, 69, 'xsm.sessions');
-const $381_69b = site('raftkvs.tla', 381, 69, 'xsm.sessions[c]');
-const $381_69c = site('raftkvs.tla', 381, 69, 'xsm.sessions[c].idx');
-const $381_69d = site('raftkvs.tla', 381, 69, 'xsm.sessions[c].idx # unused[c]');
-const $381_91 = site('raftkvs.tla', 381, 91, 'unused[c]');
-const $382_8 = site('raftkvs.tla', 382, 8, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $382_33 = site('raftkvs.tla', 382, 33, '[c \\in kept |-> xsm.sessions[c]]');
-const $382_49 = site('raftkvs.tla', 382, 49, 'xsm.sessions');
-const $382_49b = site('raftkvs.tla', 382, 49, 'xsm.sessions[c]');
-const $386_19 = site('raftkvs.tla', 386, 19, 'xentry.client');
-const $387_22 = site('raftkvs.tla', 387, 22, 'client \\in DOMAIN xsm.sessions');
-const $387_33 = site('raftkvs.tla', 387, 33, 'DOMAIN xsm.sessions');
-const $387_40 = site('raftkvs.tla', 387, 40, 'xsm.sessions');
-const $387_58 = site('raftkvs.tla', 387, 58, 'xsm.sessions');
-const $387_58b = site('raftkvs.tla', 387, 58, 'xsm.sessions[client]');
-const $387_58c = site('raftkvs.tla', 387, 58, 'xsm.sessions[client].nonce');
-const $389_22 = site('raftkvs.tla', 389, 22, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
-const $389_46 = site('raftkvs.tla', 389, 46, 'xentry.cmd');
-const $389_46b = site('raftkvs.tla', 389, 46, 'xentry.cmd.session');
-const $389_74 = site('raftkvs.tla', 389, 74, 'xentry.cmd');
-const $389_74b = site('raftkvs.tla', 389, 74, 'xentry.cmd.idx');
-const $390_66 = site('raftkvs.tla', 390, 66, 'xsm.sessions');
-const $391_22 = site('raftkvs.tla', 391, 22, 'xsm.opened');
-const $393_28 = site('raftkvs.tla', 393, 28, 'cmd.expected');
-const $393_28b = site('raftkvs.tla', 393, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $393_47 = site('raftkvs.tla', 393, 47, 'cmd.key');
-const $393_47b = site('raftkvs.tla', 393, 47, 'cmd.key \\in DOMAIN data');
-const $393_59 = site('raftkvs.tla', 393, 59, 'DOMAIN data');
-const $393_78 = site('raftkvs.tla', 393, 78, 'data[cmd.key]');
-const $393_83 = site('raftkvs.tla', 393, 83, 'cmd.key');
-const $397_8 = site('raftkvs.tla', 397, 8, 'cmd.type');
-const $397_8b = site('raftkvs.tla', 397, 8, 'cmd.type = Put');
-const $397_26 = site('raftkvs.tla', 397, 26, 'cmd.type');
-const $397_26b = site('raftkvs.tla', 397, 26, 'cmd.type = CompareAndSet');
-const $398_8 = site('raftkvs.tla', 398, 8, 'cmd.key');
-const $398_8b = site('raftkvs.tla', 398, 8, 'cmd.key \\in DOMAIN xsm.data');
-const $398_20 = site('raftkvs.tla', 398, 20, 'DOMAIN xsm.data');
-const $398_27 = site('raftkvs.tla', 398, 27, 'xsm.data');
-const $398_39 = site('raftkvs.tla', 398, 39, 'Len(cmd.value)');
-const $398_39b = site('raftkvs.tla', 398, 39, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
-const $398_43 = site('raftkvs.tla', 398, 43, 'cmd.value');
-const $398_56 = site('raftkvs.tla', 398, 56, 'Len(xsm.data[cmd.key])');
-const $398_60 = site('raftkvs.tla', 398, 60, 'xsm.data');
-const $398_60b = site('raftkvs.tla', 398, 60, 'xsm.data[cmd.key]');
-const $398_69 = site('raftkvs.tla', 398, 69, 'cmd.key');
-const $399_34 = site('raftkvs.tla', 399, 34, 'xsm.sessions');
-const $399_51 = site('raftkvs.tla', 399, 51, 'client \\notin DOMAIN xsm.sessions');
-const $399_65 = site('raftkvs.tla', 399, 65, 'DOMAIN xsm.sessions');
-const $399_72 = site('raftkvs.tla', 399, 72, 'xsm.sessions');
-const $403_16 = site('raftkvs.tla', 403, 16, 'xentry.cmd');
-const $404_11 = site('raftkvs.tla', 404, 11, 'xentry.client');
-const $404_11b = site('raftkvs.tla', 404, 11, 'xentry.client = Nil');
-const $405_18 = site('raftkvs.tla', 405, 18, 'cmd.type');
-const $405_18b = site('raftkvs.tla', 405, 18, 'cmd.type = EndSessions');
-const $405_62 = site('raftkvs.tla', 405, 62, 'cmd.unused');
-const $406_16 = site('raftkvs.tla', 406, 16, 'cmd.type');
-const $406_16b = site('raftkvs.tla', 406, 16, 'cmd.type = OpenSession');
-const $407_32 = site('raftkvs.tla', 407, 32, 'xentry.client');
-const $408_35 = site('raftkvs.tla', 408, 35, 'xentry.client');
-const $408_50 = site('raftkvs.tla', 408, 50, 'xsm.sessions');
-const $410_16 = site('raftkvs.tla', 410, 16, 'cmd.type');
-const $410_16b = site('raftkvs.tla', 410, 16, 'cmd.type = Put');
-const $410_35 = site('raftkvs.tla', 410, 35, 'cmd.type');
-const $410_35b = site('raftkvs.tla', 410, 35, 'cmd.type = CompareAndSet');
-const $410_81 = site('raftkvs.tla', 410, 81, 'xsm.data');
-const $411_41 = site('raftkvs.tla', 411, 41, '(cmd.key :> cmd.value) @@ xsm.data');
-const $411_42 = site('raftkvs.tla', 411, 42, 'cmd.key');
-const $411_53 = site('raftkvs.tla', 411, 53, 'cmd.value');
-const $411_67 = site('raftkvs.tla', 411, 67, 'xsm.data');
-const $412_18 = site('raftkvs.tla', 412, 18, 'cmd.key');
-const $412_18b = site('raftkvs.tla', 412, 18, 'cmd.key \\in DOMAIN xsm.data');
-const $412_30 = site('raftkvs.tla', 412, 30, 'DOMAIN xsm.data');
-const $412_37 = site('raftkvs.tla', 412, 37, 'xsm.data');
-const $412_66 = site('raftkvs.tla', 412, 66, 'xsmDomain \\cup {cmd.key}');
-const $412_82 = site('raftkvs.tla', 412, 82, 'cmd.key');
-const $413_16 = site('raftkvs.tla', 413, 16, 'cmd.type');
-const $413_16b = site('raftkvs.tla', 413, 16, 'cmd.type = Delete');
-const $413_37 = site('raftkvs.tla', 413, 37, 'cmd.key');
-const $413_37b = site('raftkvs.tla', 413, 37, 'cmd.key \\in xsmDomain');
-const $414_52 = site('raftkvs.tla', 414, 52, 'xsm.data');
-const $414_62 = site('raftkvs.tla', 414, 62, 'cmd.key');
-const $414_79 = site('raftkvs.tla', 414, 79, 'xsmDomain \\ {cmd.key}');
-const $414_92 = site('raftkvs.tla', 414, 92, 'cmd.key');
-const $415_41 = site('raftkvs.tla', 415, 41, 'xsm.data');
-const $415_51 = site('raftkvs.tla', 415, 51, 'cmd.type');
-const $415_51b = site('raftkvs.tla', 415, 51, 'cmd.type = ChangeServer');
-const $415_78 = site('raftkvs.tla', 415, 78, 'cmd.refusal');
-const $415_78b = site('raftkvs.tla', 415, 78, 'cmd.refusal = NoValue');
-const $419_8 = site('raftkvs.tla', 419, 8, 'start > end');
-const $421_28 = site('raftkvs.tla', 421, 28, 'start + 1');
-const $421_44 = site('raftkvs.tla', 421, 44, 'applied[1]');
-const $421_56 = site('raftkvs.tla', 421, 56, 'applied[2]');
-const $424_36 = site('raftkvs.tla', 424, 36, 'key \\in xsmDomain');
-const $424_59 = site('raftkvs.tla', 424, 59, 'xsm.data');
-const $424_59b = site('raftkvs.tla', 424, 59, 'xsm.data[key]');
-const $442_19 = site('raftkvs.tla', 442, 19, '[i \\in ServerSet |-> EmptyLog]');
-const $451_28 = site('raftkvs.tla', 451, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
-const $451_70 = site('raftkvs.tla', 451, 70, 'req.session');
-const $451_70b = site('raftkvs.tla', 451, 70, 'req.session = Nil');
-const $455_19 = site('raftkvs.tla', 455, 19, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
-const $455_26 = site('raftkvs.tla', 455, 26, 'DOMAIN before.sessions');
-const $455_26b = site('raftkvs.tla', 455, 26, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $455_33 = site('raftkvs.tla', 455, 33, 'before.sessions');
-const $455_54 = site('raftkvs.tla', 455, 54, 'DOMAIN now.sessions');
-const $455_61 = site('raftkvs.tla', 455, 61, 'now.sessions');
-const $456_23 = site('raftkvs.tla', 456, 23, 'now.sessions');
-const $456_23b = site('raftkvs.tla', 456, 23, 'now.sessions[c]');
-const $456_23c = site('raftkvs.tla', 456, 23, 'now.sessions[c].session');
-const $456_23d = site('raftkvs.tla', 456, 23, 'now.sessions[c].session < 0');
-const $456_54 = site('raftkvs.tla', 456, 54, 'now.sessions');
-const $456_54b = site('raftkvs.tla', 456, 54, 'now.sessions[c]');
-const $456_54c = site('raftkvs.tla', 456, 54, 'now.sessions[c] = before.sessions[c]');
-const $456_72 = site('raftkvs.tla', 456, 72, 'before.sessions');
-const $456_72b = site('raftkvs.tla', 456, 72, 'before.sessions[c]');
-const $457_8 = site('raftkvs.tla', 457, 8, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $457_44 = site('raftkvs.tla', 457, 44, '[c \\in unused |-> now.sessions[c].idx]');
-const $457_62 = site('raftkvs.tla', 457, 62, 'now.sessions');
-const $457_62b = site('raftkvs.tla', 457, 62, 'now.sessions[c]');
-const $457_62c = site('raftkvs.tla', 457, 62, 'now.sessions[c].idx');
-const $466_8 = site('raftkvs.tla', 466, 8, 'cluster = Unknown');
-const $466_29 = site('raftkvs.tla', 466, 29, 'learner = Unknown');
-const $467_10 = site('raftkvs.tla', 467, 10, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
-const $469_26 = site('raftkvs.tla', 469, 26, '"mlearner" \\in DOMAIN message');
-const $469_41 = site('raftkvs.tla', 469, 41, 'DOMAIN message');
-const $469_61 = site('raftkvs.tla', 469, 61, 'message.mlearner');
-const $471_26 = site('raftkvs.tla', 471, 26, '"mcluster" \\in DOMAIN message');
-const $471_41 = site('raftkvs.tla', 471, 41, 'DOMAIN message');
-const $471_61 = site('raftkvs.tla', 471, 61, 'message.mcluster');
-const $474_5 = site('raftkvs.tla', 474, 5, '"mcluster" \\in DOMAIN message');
-const $474_20 = site('raftkvs.tla', 474, 20, 'DOMAIN message');
-const $474_38 = site('raftkvs.tla', 474, 38, 'message.mcluster');
-const $474_38b = site('raftkvs.tla', 474, 38, 'message.mcluster # cluster');
-const $474_68 = site('raftkvs.tla', 474, 68, 'Unknown \\notin {message.mcluster, cluster}');
-const $474_83 = site('raftkvs.tla', 474, 83, '{message.mcluster, cluster}');
-const $474_84 = site('raftkvs.tla', 474, 84, 'message.mcluster');
-const $513_17 = site('raftkvs.tla', 513, 17, 'snapshot.index');
-const $513_48 = site('raftkvs.tla', 513, 48, 'snapshot.term');
-const $513_76 = site('raftkvs.tla', 513, 76, 'snapshot.members');
-const $514_18 = site('raftkvs.tla', 514, 18, 'snapshot.sm');
-const $514_18b = site('raftkvs.tla', 514, 18, 'snapshot.sm.opened');
-const $519_68 = site('raftkvs.tla', 519, 68, 'request.mindex');
-const $520_33 = site('raftkvs.tla', 520, 33, 'request.mpart');
-const $520_60 = site('raftkvs.tla', 520, 60, 'request.mdest');
-const $520_85 = site('raftkvs.tla', 520, 85, 'request.msource');
-const $542_63 = site('raftkvs.tla', 542, 63, 'req.type');
-const $542_81 = site('raftkvs.tla', 542, 81, 'req.key');
-const $542_100 = site('raftkvs.tla', 542, 100, 'req.value');
-const $543_24 = site('raftkvs.tla', 543, 24, 'req.type');
-const $543_24b = site('raftkvs.tla', 543, 24, 'req.type = Put');
-const $544_24 = site('raftkvs.tla', 544, 24, 'req.type');
-const $544_24b = site('raftkvs.tla', 544, 24, 'req.type = Get');
-const $546_61 = site('raftkvs.tla', 546, 61, 'common @@ Without(req, "nonce")');
-const $547_11 = site('raftkvs.tla', 547, 11, 'cluster = Unknown');
-const $551_10 = site('raftkvs.tla', 551, 10, 'type = Put');
-const $551_45 = site('raftkvs.tla', 551, 45, 'type = Get');
-const $555_28 = site('raftkvs.tla', 555, 28, 'cmd.type');
-const $557_33 = site('raftkvs.tla', 557, 33, 'cmd.session');
-const $557_54 = site('raftkvs.tla', 557, 54, 'cmd.idx');
-const $558_29 = site('raftkvs.tla', 558, 29, 'cmd.key');
-const $564_19 = site('raftkvs.tla', 564, 19, 'response.mresponse');
-const $565_51 = site('raftkvs.tla', 565, 51, 'result.session');
-const $565_75 = site('raftkvs.tla', 565, 75, 'result.idx');
-const $566_29 = site('raftkvs.tla', 566, 29, 'req.type');
-const $566_47 = site('raftkvs.tla', 566, 47, 'req.key');
-const $566_63 = site('raftkvs.tla', 566, 63, 'result.ok');
-const $567_33 = site('raftkvs.tla', 567, 33, 'req.type');
-const $567_33b = site('raftkvs.tla', 567, 33, 'req.type = Put');
-const $567_53 = site('raftkvs.tla', 567, 53, 'req.value');
-const $567_68 = site('raftkvs.tla', 567, 68, 'result.value');
-const $568_11 = site('raftkvs.tla', 568, 11, 'req.type');
-const $568_11b = site('raftkvs.tla', 568, 11, 'req.type = List');
-const $568_32 = site('raftkvs.tla', 568, 32, 'common @@ [found |-> result.found]');
-const $568_53 = site('raftkvs.tla', 568, 53, 'result.found');
-const $578_22 = site('raftkvs.tla', 578, 22, '"failure" \\in DOMAIN answer');
-const $578_36 = site('raftkvs.tla', 578, 36, 'DOMAIN answer');
-const $582_21 = site('raftkvs.tla', 582, 21, 'cmd.type');
-const $582_21b = site('raftkvs.tla', 582, 21, 'cmd.type = Get');
-const $582_39 = site('raftkvs.tla', 582, 39, 'cmd.key');
-const $582_39b = site('raftkvs.tla', 582, 39, 'cmd.key \\in DOMAIN xsm.data');
-const $582_51 = site('raftkvs.tla', 582, 51, 'DOMAIN xsm.data');
-const $582_58 = site('raftkvs.tla', 582, 58, 'xsm.data');
-const $583_61 = site('raftkvs.tla', 583, 61, 'xsm.data');
-const $583_61b = site('raftkvs.tla', 583, 61, 'xsm.data[cmd.key]');
-const $583_70 = site('raftkvs.tla', 583, 70, 'cmd.key');
-const $585_11 = site('raftkvs.tla', 585, 11, 'cmd.type');
-const $585_11b = site('raftkvs.tla', 585, 11, 'cmd.type = List');
-const $586_13 = site('raftkvs.tla', 586, 13, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
-const $586_44 = site('raftkvs.tla', 586, 44, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $586_73 = site('raftkvs.tla', 586, 73, 'xsm.data');
-const $591_8 = site('raftkvs.tla', 591, 8, 'DOMAIN members.servers');
-const $591_8b = site('raftkvs.tla', 591, 8, 'DOMAIN members.servers = Founders');
-const $591_15 = site('raftkvs.tla', 591, 15, 'members.servers');
-const $591_61 = site('raftkvs.tla', 591, 61, 'response @@ [mservers |-> members.servers]');
-const $591_87 = site('raftkvs.tla', 591, 87, 'members.servers');
-const $594_69 = site('raftkvs.tla', 594, 69, 'members.voters');
-const $594_89 = site('raftkvs.tla', 594, 89, '{known}');
-const $594_89b = site('raftkvs.tla', 594, 89, '{known} \\ {Nil}');
-const $598_36 = site('raftkvs.tla', 598, 36, 'request.mcmd');
-const $598_79 = site('raftkvs.tla', 598, 79, 'request.mdest');
-const $598_94 = site('raftkvs.tla', 598, 94, 'request.msource');
-const $599_11 = site('raftkvs.tla', 599, 11, 'hint \\in Founders');
-const $603_5 = site('raftkvs.tla', 603, 5, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
-const $603_90 = site('raftkvs.tla', 603, 90, '@ @@ [opened |-> session]');
-const $607_19 = site('raftkvs.tla', 607, 19, 'entry.cmd');
-const $608_19 = site('raftkvs.tla', 608, 19, 'entry.client');
-const $610_11 = site('raftkvs.tla', 610, 11, 'client = Nil');
-const $612_16 = site('raftkvs.tla', 612, 16, 'client \\notin DOMAIN xsm.sessions');
-const $612_30 = site('raftkvs.tla', 612, 30, 'DOMAIN xsm.sessions');
-const $612_37 = site('raftkvs.tla', 612, 37, 'xsm.sessions');
-const $613_26 = site('raftkvs.tla', 613, 26, 'xsm.sessions');
-const $613_26b = site('raftkvs.tla', 613, 26, 'xsm.sessions[client]');
-const $615_29 = site('raftkvs.tla', 615, 29, 'cmd.type');
-const $615_29b = site('raftkvs.tla', 615, 29, 'cmd.type = ChangeServer');
-const $615_58 = site('raftkvs.tla', 615, 58, 'cmd.refusal');
-const $616_34 = site('raftkvs.tla', 616, 34, 'last.nonce');
-const $616_34b = site('raftkvs.tla', 616, 34, 'last.nonce = Nil');
-const $616_54 = site('raftkvs.tla', 616, 54, 'cmd.session');
-const $616_54b = site('raftkvs.tla', 616, 54, 'cmd.session > xsm.opened');
-const $616_68 = site('raftkvs.tla', 616, 68, 'xsm.opened');
-const $616_84 = site('raftkvs.tla', 616, 84, 'cmd.value');
-const $617_19 = site('raftkvs.tla', 617, 19, 'cmd.type');
-const $617_19b = site('raftkvs.tla', 617, 19, 'cmd.type = OpenSession');
-const $617_69 = site('raftkvs.tla', 617, 69, 'last.session');
-const $618_24 = site('raftkvs.tla', 618, 24, 'last.session');
-const $618_24b = site('raftkvs.tla', 618, 24, 'last.session # cmd.session');
-const $618_39 = site('raftkvs.tla', 618, 39, 'cmd.session');
-const $618_60 = site('raftkvs.tla', 618, 60, 'xsm.opened');
-const $618_60b = site('raftkvs.tla', 618, 60, 'xsm.opened > 0');
-const $619_24 = site('raftkvs.tla', 619, 24, 'last.idx');
-const $619_24b = site('raftkvs.tla', 619, 24, 'last.idx = cmd.idx');
-const $619_35 = site('raftkvs.tla', 619, 35, 'cmd.idx');
-const $619_83 = site('raftkvs.tla', 619, 83, 'last.ok');
-const $641_26 = site('raftkvs.tla', 641, 26, 'Len(entries)');
-const $645_8 = site('raftkvs.tla', 645, 8, 'after = <<>>');
-const $646_20 = site('raftkvs.tla', 646, 20, 'xsm.data');
-const $647_39 = site('raftkvs.tla', 647, 39, 'xsm.sessions');
-const $651_17 = site('raftkvs.tla', 651, 17, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $651_54 = site('raftkvs.tla', 651, 54, 'k \\in xsmDomain');
-const $651_74 = site('raftkvs.tla', 651, 74, 'k = Key1');
-const $651_86 = site('raftkvs.tla', 651, 86, 'cmd.from');
-const $651_86b = site('raftkvs.tla', 651, 86, 'cmd.from # Key2');
-const $652_8 = site('raftkvs.tla', 652, 8, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $652_15 = site('raftkvs.tla', 652, 15, '1..Lesser(cmd.limit, Len(keys))');
-const $652_25 = site('raftkvs.tla', 652, 25, 'cmd.limit');
-const $652_36 = site('raftkvs.tla', 652, 36, 'Len(keys)');
-const $652_53 = site('raftkvs.tla', 652, 53, 'keys[k]');
-const $652_62 = site('raftkvs.tla', 652, 62, 'data[keys[k]]');
-const $652_67 = site('raftkvs.tla', 652, 67, 'keys[k]');
-const $659_34 = site('raftkvs.tla', 659, 34, 'type \\in {Put, CompareAndSet}');
-const $659_43 = site('raftkvs.tla', 659, 43, '{Put, CompareAndSet}');
-const $659_69 = site('raftkvs.tla', 659, 69, 'Value1 \\o ToString(n)');
-const $660_13 = site('raftkvs.tla', 660, 13, 'type = CompareAndSet');
-const $660_37 = site('raftkvs.tla', 660, 37, 'request @@ [expected |-> <<>>]');
-const $661_13 = site('raftkvs.tla', 661, 13, 'type = List');
-const $661_28 = site('raftkvs.tla', 661, 28, '[request EXCEPT !.key = NoValue]');
-const $661_28b = site('raftkvs.tla', 661, 28, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $662_13 = site('raftkvs.tla', 662, 13, 'type = ChangeServer');
-const $662_39 = site('raftkvs.tla', 662, 39, 'n = 1');
-const $662_48 = site('raftkvs.tla', 662, 48, 'NumServers \\notin Founders');
-const $663_41 = site('raftkvs.tla', 663, 41, '[value |-> "address", server |-> NumServers] @@ request');
-const $664_41 = site('raftkvs.tla', 664, 41, '[value |-> Removed, server |-> 1] @@ request');
-const $671_13 = site('raftkvs.tla', 671, 13, 'Debug');
-const $676_13 = site('raftkvs.tla', 676, 13, 'ExploreFail');
-const $676_34 = site('raftkvs.tla', 676, 34, 'netEnabled[i]');
-const $681_13 = site('raftkvs.tla', 681, 13, 'ExploreFail');
-const $682_57 = site('raftkvs.tla', 682, 57, 'fd[dest]');
-const $691_37 = site('raftkvs.tla', 691, 37, 'plain.mdest');
-const $692_18 = site('raftkvs.tla', 692, 18, 'isLearner[srvId]');
-const $698_32 = site('raftkvs.tla', 698, 32, 'to \\in known.old');
-const $698_39 = site('raftkvs.tla', 698, 39, 'known.old');
-const $698_52 = site('raftkvs.tla', 698, 52, 'members[srvId].index');
-const $698_52b = site('raftkvs.tla', 698, 52, 'members[srvId].index = 0');
-const $698_80 = site('raftkvs.tla', 698, 80, 'plain.mtype');
-const $698_80b = site('raftkvs.tla', 698, 80, 'plain.mtype = AppendEntriesResponse');
-const $714_28 = site('raftkvs.tla', 714, 28, 'currentTerm[srvId] + 1');
-const $719_13 = site('raftkvs.tla', 719, 13, 'term > currentTerm[srvId]');
-const $720_17 = site('raftkvs.tla', 720, 17, 'state[srvId] = Leader');
-const $724_52 = site('raftkvs.tla', 724, 52, 'matchIndex[srvId][srvId]');
-const $725_25 = site('raftkvs.tla', 725, 25, 'written < LastIndex(xlog)');
-const $727_71 = site('raftkvs.tla', 727, 71, 'written + 1');
-const $731_28 = site('raftkvs.tla', 731, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $731_28b = site('raftkvs.tla', 731, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $731_41 = site('raftkvs.tla', 731, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $731_42 = site('raftkvs.tla', 731, 42, 'reads[k]');
-const $731_59 = site('raftkvs.tla', 731, 59, '1..Len(reads)');
-const $731_62 = site('raftkvs.tla', 731, 62, 'Len(reads)');
-const $732_41 = site('raftkvs.tla', 732, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $732_42 = site('raftkvs.tla', 732, 42, 'asked[k]');
-const $732_59 = site('raftkvs.tla', 732, 59, '1..Len(asked)');
-const $732_62 = site('raftkvs.tla', 732, 62, 'Len(asked)');
-const $747_16 = site('raftkvs.tla', 747, 16, 'state[srvId] # Leader');
-const $748_13 = site('raftkvs.tla', 748, 13, 'state[srvId] = Candidate');
-const $749_13 = site('raftkvs.tla', 749, 13, 'leader[srvId] # source');
-const $757_15 = site('raftkvs.tla', 757, 15, 'config.index');
-const $757_15b = site('raftkvs.tla', 757, 15, 'config.index > 0');
-const $757_35 = site('raftkvs.tla', 757, 35, 'config.index');
-const $757_35b = site('raftkvs.tla', 757, 35, 'config.index <= commitIndex[srvId]');
-const $758_15 = site('raftkvs.tla', 758, 15, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $763_44 = site('raftkvs.tla', 763, 44, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $763_69 = site('raftkvs.tla', 763, 69, 'LastIndex(xlog) + 1');
-const $766_49 = site('raftkvs.tla', 766, 49, 'command @@ [members |-> indexed]');
-const $767_60 = site('raftkvs.tla', 767, 60, 'Len(indexed.servers)');
-const $767_64 = site('raftkvs.tla', 767, 64, 'indexed.servers');
-const $768_58 = site('raftkvs.tla', 768, 58, 'Len(indexed.servers)');
-const $768_62 = site('raftkvs.tla', 768, 62, 'indexed.servers');
-const $776_13 = site('raftkvs.tla', 776, 13, 'state[srvId] # Leader');
-const $778_17 = site('raftkvs.tla', 778, 17, 'Cardinality(waiting)');
-const $778_17b = site('raftkvs.tla', 778, 17, 'Cardinality(waiting) <= MaxSessions');
-const $778_67 = site('raftkvs.tla', 778, 67, 'waiting \\cup {m}');
-const $779_20 = site('raftkvs.tla', 779, 20, '"mcluster" \\in DOMAIN m');
-const $779_35 = site('raftkvs.tla', 779, 35, 'DOMAIN m');
-const $779_47 = site('raftkvs.tla', 779, 47, 'm.mcluster');
-const $779_47b = site('raftkvs.tla', 779, 47, 'm.mcluster # config.cluster');
-const $779_60 = site('raftkvs.tla', 779, 60, 'config.cluster');
-const $782_20 = site('raftkvs.tla', 782, 20, 'm.mtype');
-const $782_20b = site('raftkvs.tla', 782, 20, 'm.mtype = ClientCommandRequest');
-const $782_54 = site('raftkvs.tla', 782, 54, 'config.index');
-const $782_54b = site('raftkvs.tla', 782, 54, 'config.index = 0');
-const $786_21 = site('raftkvs.tla', 786, 21, 'm.mcmd');
-const $786_21b = site('raftkvs.tla', 786, 21, 'm.mcmd.type');
-const $786_21c = site('raftkvs.tla', 786, 21, 'm.mcmd.type = OpenSession');
-const $786_50 = site('raftkvs.tla', 786, 50, 'm.mcmd');
-const $786_50b = site('raftkvs.tla', 786, 50, 'm.mcmd.value');
-const $786_50c = site('raftkvs.tla', 786, 50, 'm.mcmd.value # "guest"');
-const $786_76 = site('raftkvs.tla', 786, 76, 'known.new');
-const $786_76b = site('raftkvs.tla', 786, 76, 'known.new # Founders');
-const $787_25 = site('raftkvs.tla', 787, 25, 'm.msource');
-const $787_54 = site('raftkvs.tla', 787, 54, 'm.mcmd');
-const $787_74 = site('raftkvs.tla', 787, 74, 'm.msource');
-const $790_20 = site('raftkvs.tla', 790, 20, 'm.mcmd');
-const $790_20b = site('raftkvs.tla', 790, 20, 'm.mcmd.type');
-const $790_20c = site('raftkvs.tla', 790, 20, 'm.mcmd.type = ChangeServer');
-const $794_28 = site('raftkvs.tla', 794, 28, 'm.mcmd');
-const $794_39 = site('raftkvs.tla', 794, 39, 'TermAt(xlog, committed) = term');
-const $797_30 = site('raftkvs.tla', 797, 30, 'Append(reads, m)');
-const $798_28 = site('raftkvs.tla', 798, 28, 'isFull[srvId]');
-const $798_55 = site('raftkvs.tla', 798, 55, 'm.mcmd');
-const $798_63 = site('raftkvs.tla', 798, 63, 'm.msource');
-const $800_25 = site('raftkvs.tla', 800, 25, 'ClusterOf(m) # Unknown');
-const $800_51 = site('raftkvs.tla', 800, 51, 'm.mcmd');
-const $800_51b = site('raftkvs.tla', 800, 51, 'm.mcmd.session');
-const $800_51c = site('raftkvs.tla', 800, 51, 'm.mcmd.session <= sm[srvId].opened');
-const $800_69 = site('raftkvs.tla', 800, 69, 'sm[srvId].opened');
-const $801_29 = site('raftkvs.tla', 801, 29, 'm.msource');
-const $801_58 = site('raftkvs.tla', 801, 58, 'm.mcmd');
-const $801_103 = site('raftkvs.tla', 801, 103, 'm.msource');
-const $803_28 = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value)');
-const $803_28b = site('raftkvs.tla', 803, 28, 'Len(m.mcmd.value) < LongValue');
-const $803_32 = site('raftkvs.tla', 803, 32, 'm.mcmd');
-const $803_32b = site('raftkvs.tla', 803, 32, 'm.mcmd.value');
-const $806_60 = site('raftkvs.tla', 806, 60, 'm.msource');
-const $806_79 = site('raftkvs.tla', 806, 79, 'm.mcmd');
-const $808_39 = site('raftkvs.tla', 808, 39, 'Cardinality(config.voters)');
-const $808_39b = site('raftkvs.tla', 808, 39, 'Cardinality(config.voters) = 1');
-const $808_51 = site('raftkvs.tla', 808, 51, 'config.voters');
-const $811_29 = site('raftkvs.tla', 811, 29, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $811_38 = site('raftkvs.tla', 811, 38, '1..Len(matched)');
-const $811_41 = site('raftkvs.tla', 811, 41, 'Len(matched)');
-const $811_56 = site('raftkvs.tla', 811, 56, 'matched[j]');
-const $811_56b = site('raftkvs.tla', 811, 56, 'matched[j] = LastIndex(xlog)');
-const $811_89 = site('raftkvs.tla', 811, 89, 'j # srvId');
-const $822_41 = site('raftkvs.tla', 822, 41, 'm.mprevLogIndex');
-const $822_68 = site('raftkvs.tla', 822, 68, 'm.mentries');
-const $823_36 = site('raftkvs.tla', 823, 36, 'm.mprevLogTerm');
-const $827_28 = site('raftkvs.tla', 827, 28, 'prev + Len(entries)');
-const $827_35 = site('raftkvs.tla', 827, 35, 'Len(entries)');
-const $829_40 = site('raftkvs.tla', 829, 40, 'm.mcommitIndex');
-const $831_25 = site('raftkvs.tla', 831, 25, 'agreed < last');
-const $833_35 = site('raftkvs.tla', 833, 35, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $833_51 = site('raftkvs.tla', 833, 51, 'agreed - prev');
-const $833_51b = site('raftkvs.tla', 833, 51, 'agreed - prev + 1');
-const $833_70 = site('raftkvs.tla', 833, 70, 'Len(entries)');
-const $836_33 = site('raftkvs.tla', 836, 33, 'agreed < LastIndex(xlog)');
-const $837_73 = site('raftkvs.tla', 837, 73, 'LastIndex(xlog) - agreed');
-const $841_33 = site('raftkvs.tla', 841, 33, 'members[srvId].index');
-const $841_33b = site('raftkvs.tla', 841, 33, 'members[srvId].index > agreed');
-const $842_71 = site('raftkvs.tla', 842, 71, 'snapshot[srvId].members');
-const $847_25 = site('raftkvs.tla', 847, 25, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
-const $847_51 = site('raftkvs.tla', 847, 51, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
-const $847_75 = site('raftkvs.tla', 847, 75, 'Len(entries)');
-const $847_75b = site('raftkvs.tla', 847, 75, 'Len(entries) = 0');
-const $848_32 = site('raftkvs.tla', 848, 32, 'committed + 1');
-const $850_25 = site('raftkvs.tla', 850, 25, 'isLearner[srvId]');
-const $853_32 = site('raftkvs.tla', 853, 32, 'versions.old');
-const $853_32b = site('raftkvs.tla', 853, 32, 'versions.old # {}');
-const $853_53 = site('raftkvs.tla', 853, 53, 'members[srvId].index');
-const $853_53b = site('raftkvs.tla', 853, 53, 'members[srvId].index = 0');
-const $854_32 = site('raftkvs.tla', 854, 32, 'last >= m.mcommitIndex');
-const $854_40 = site('raftkvs.tla', 854, 40, 'm.mcommitIndex');
-const $855_32 = site('raftkvs.tla', 855, 32, 'last = 0');
-const $855_44 = site('raftkvs.tla', 855, 44, 'LastTerm(log[srvId]) = m.mterm');
-const $855_67 = site('raftkvs.tla', 855, 67, 'm.mterm');
-const $859_52 = site('raftkvs.tla', 859, 52, 'm.mterm');
-const $859_86 = site('raftkvs.tla', 859, 86, 'm.msource');
-const $862_48 = site('raftkvs.tla', 862, 48, 'm.mterm');
-const $863_61 = site('raftkvs.tla', 863, 61, 'm.msource');
-const $872_17 = site('raftkvs.tla', 872, 17, 'name # Unknown');
-const $873_21 = site('raftkvs.tla', 873, 21, 'j \\in DOMAIN learners');
-const $873_27 = site('raftkvs.tla', 873, 27, 'DOMAIN learners');
-const $873_46 = site('raftkvs.tla', 873, 46, 'learners[j]');
-const $873_46b = site('raftkvs.tla', 873, 46, 'learners[j].name');
-const $873_46c = site('raftkvs.tla', 873, 46, 'learners[j].name # name');
-const $874_39 = site('raftkvs.tla', 874, 39, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $875_42 = site('raftkvs.tla', 875, 42, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $877_24 = site('raftkvs.tla', 877, 24, 'j \\in DOMAIN learners');
-const $877_30 = site('raftkvs.tla', 877, 30, 'DOMAIN learners');
-const $877_49 = site('raftkvs.tla', 877, 49, 'm.msuccess');
-const $877_63 = site('raftkvs.tla', 877, 63, 'm.mmatchIndex');
-const $877_63b = site('raftkvs.tla', 877, 63, 'm.mmatchIndex > learners[j].since');
-const $877_79 = site('raftkvs.tla', 877, 79, 'learners[j]');
-const $877_79b = site('raftkvs.tla', 877, 79, 'learners[j].since');
-const $884_21 = site('raftkvs.tla', 884, 21, 'm.msource');
-const $885_19 = site('raftkvs.tla', 885, 19, 'm.msource');
-const $886_17 = site('raftkvs.tla', 886, 17, 'm.msuccess');
-const $888_25 = site('raftkvs.tla', 888, 25, 'j \\in DOMAIN under');
-const $888_31 = site('raftkvs.tla', 888, 31, 'DOMAIN under');
-const $888_47 = site('raftkvs.tla', 888, 47, 'm.mmatchIndex');
-const $888_47b = site('raftkvs.tla', 888, 47, 'm.mmatchIndex >= Lesser(under[j].snapshot.index, xlog.index)');
-const $888_71 = site('raftkvs.tla', 888, 71, 'under[j]');
-const $888_71b = site('raftkvs.tla', 888, 71, 'under[j].snapshot');
-const $888_71c = site('raftkvs.tla', 888, 71, 'under[j].snapshot.index');
-const $888_96 = site('raftkvs.tla', 888, 96, 'xlog.index');
-const $893_21 = site('raftkvs.tla', 893, 21, 'm.mmatchIndex');
-const $893_21b = site('raftkvs.tla', 893, 21, 'm.mmatchIndex > matched[j]');
-const $893_37 = site('raftkvs.tla', 893, 37, 'matched[j]');
-const $894_42 = site('raftkvs.tla', 894, 42, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $894_65 = site('raftkvs.tla', 894, 65, 'm.mmatchIndex');
-const $895_25 = site('raftkvs.tla', 895, 25, 'm.mmatchIndex');
-const $895_25b = site('raftkvs.tla', 895, 25, 'm.mmatchIndex >= nexts[j] - 1');
-const $895_42 = site('raftkvs.tla', 895, 42, 'nexts[j]');
-const $895_42b = site('raftkvs.tla', 895, 42, 'nexts[j] - 1');
-const $897_29 = site('raftkvs.tla', 897, 29, 'm.mmatchIndex');
-const $897_29b = site('raftkvs.tla', 897, 29, 'm.mmatchIndex >= nexts[j]');
-const $897_46 = site('raftkvs.tla', 897, 46, 'nexts[j]');
-const $898_49 = site('raftkvs.tla', 898, 49, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $898_70 = site('raftkvs.tla', 898, 70, 'm.mmatchIndex');
-const $898_70b = site('raftkvs.tla', 898, 70, 'm.mmatchIndex + 1');
-const $900_29 = site('raftkvs.tla', 900, 29, 'LastIndex(xlog) > m.mmatchIndex');
-const $900_47 = site('raftkvs.tla', 900, 47, 'm.mmatchIndex');
-const $902_28 = site('raftkvs.tla', 902, 28, 'asked # <<>>');
-const $902_44 = site('raftkvs.tla', 902, 44, 'j \\notin confirmed');
-const $904_42 = site('raftkvs.tla', 904, 42, 'm.mterm');
-const $906_24 = site('raftkvs.tla', 906, 24, 'm.mprevLogIndex');
-const $906_24b = site('raftkvs.tla', 906, 24, 'm.mprevLogIndex > 0');
-const $910_32 = site('raftkvs.tla', 910, 32, 'm.mprevLogIndex');
-const $910_32b = site('raftkvs.tla', 910, 32, 'm.mprevLogIndex > matched[j]');
-const $910_50 = site('raftkvs.tla', 910, 50, 'matched[j]');
-const $910_66 = site('raftkvs.tla', 910, 66, 'matched[j]');
-const $911_36 = site('raftkvs.tla', 911, 36, 'm.mmatchIndex');
-const $912_34 = site('raftkvs.tla', 912, 34, 'prev < xlog.index');
-const $912_41 = site('raftkvs.tla', 912, 41, 'xlog.index');
-const $914_25 = site('raftkvs.tla', 914, 25, 'known < matched[j]');
-const $914_33 = site('raftkvs.tla', 914, 33, 'matched[j]');
-const $914_68 = site('raftkvs.tla', 914, 68, '[matched EXCEPT ![j] = known]');
-const $915_41 = site('raftkvs.tla', 915, 41, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $915_62 = site('raftkvs.tla', 915, 62, 'prev + Len(entries)');
-const $915_62b = site('raftkvs.tla', 915, 62, 'prev + Len(entries) + 1');
-const $915_69 = site('raftkvs.tla', 915, 69, 'Len(entries)');
-const $916_25 = site('raftkvs.tla', 916, 25, 'prev >= xlog.index');
-const $916_33 = site('raftkvs.tla', 916, 33, 'xlog.index');
-const $917_50 = site('raftkvs.tla', 917, 50, 'm.mterm');
-const $918_32 = site('raftkvs.tla', 918, 32, 'j \\notin DOMAIN transfers[srvId]');
-const $918_41 = site('raftkvs.tla', 918, 41, 'DOMAIN transfers[srvId]');
-const $919_52 = site('raftkvs.tla', 919, 52, 'm.mterm');
-const $928_13 = site('raftkvs.tla', 928, 13, 'm.msource');
-const $928_13b = site('raftkvs.tla', 928, 13, 'm.msource \\notin DOMAIN origins[srvId]');
-const $928_30 = site('raftkvs.tla', 928, 30, 'DOMAIN origins[srvId]');
-const $928_56 = site('raftkvs.tla', 928, 56, 'origin = "data"');
-const $928_75 = site('raftkvs.tla', 928, 75, 'origins[srvId][m.msource]');
-const $928_75b = site('raftkvs.tla', 928, 75, 'origins[srvId][m.msource] # "data"');
-const $928_90 = site('raftkvs.tla', 928, 90, 'm.msource');
-const $929_31 = site('raftkvs.tla', 929, 31, '(m.msource :> origin) @@ origins[srvId]');
-const $929_32 = site('raftkvs.tla', 929, 32, 'm.msource');
-const $936_13 = site('raftkvs.tla', 936, 13, 'isLearner[srvId]');
-const $936_33 = site('raftkvs.tla', 936, 33, 'ClusterOf(m) # Unknown');
-const $941_24 = site('raftkvs.tla', 941, 24, 'm.mterm');
-const $941_24b = site('raftkvs.tla', 941, 24, 'm.mterm = currentTerm[srvId]');
-const $942_24 = site('raftkvs.tla', 942, 24, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $942_44 = site('raftkvs.tla', 942, 44, '{Nil, m.msource}');
-const $942_50 = site('raftkvs.tla', 942, 50, 'm.msource');
-const $946_36 = site('raftkvs.tla', 946, 36, 'm.msource');
-const $949_63 = site('raftkvs.tla', 949, 63, 'm.msource');
-const $951_13 = site('raftkvs.tla', 951, 13, 'isLearner[srvId]');
-const $953_17 = site('raftkvs.tla', 953, 17, 'm.msource');
-const $953_17b = site('raftkvs.tla', 953, 17, 'm.msource \\in versions.old');
-const $953_31 = site('raftkvs.tla', 953, 31, 'versions.old');
-const $953_61 = site('raftkvs.tla', 953, 61, 'm.mlastLogIndex');
-const $953_61b = site('raftkvs.tla', 953, 61, 'm.mlastLogIndex = 0');
-const $958_13 = site('raftkvs.tla', 958, 13, 'LearnerOf(m) # Unknown');
-const $958_62 = site('raftkvs.tla', 958, 62, 'learnerVotes[srvId] \\cup {m.msource}');
-const $958_88 = site('raftkvs.tla', 958, 88, 'm.msource');
-const $962_13 = site('raftkvs.tla', 962, 13, 'm.mterm');
-const $962_13b = site('raftkvs.tla', 962, 13, 'm.mterm = currentTerm[srvId]');
-const $962_45 = site('raftkvs.tla', 962, 45, 'state[srvId] = Candidate');
-const $963_38 = site('raftkvs.tla', 963, 38, 'votesResponded[srvId] \\cup {m.msource}');
-const $963_66 = site('raftkvs.tla', 963, 66, 'm.msource');
-const $964_17 = site('raftkvs.tla', 964, 17, 'm.mvoteGranted');
-const $966_33 = site('raftkvs.tla', 966, 33, 'votesGranted[srvId] \\cup {m.msource}');
-const $966_59 = site('raftkvs.tla', 966, 59, 'm.msource');
-const $979_22 = site('raftkvs.tla', 979, 22, 'state[srvId] # Leader');
-const $979_48 = site('raftkvs.tla', 979, 48, 'leader[srvId] = Nil');
-const $979_71 = site('raftkvs.tla', 979, 71, 'leaseTimeout');
-const $980_31 = site('raftkvs.tla', 980, 31, 'm.mterm');
-const $980_31b = site('raftkvs.tla', 980, 31, 'm.mterm > currentTerm[srvId]');
-const $983_26 = site('raftkvs.tla', 983, 26, 'm.msource');
-const $983_26b = site('raftkvs.tla', 983, 26, 'm.msource < srvId');
-const $984_58 = site('raftkvs.tla', 984, 58, 'm.mterm');
-const $984_81 = site('raftkvs.tla', 984, 81, 'm.msource');
-const $989_13 = site('raftkvs.tla', 989, 13, 'm.mvoteGranted');
-const $989_31 = site('raftkvs.tla', 989, 31, 'm.masked');
-const $989_31b = site('raftkvs.tla', 989, 31, 'm.masked = currentTerm[srvId] + 1');
-const $989_42 = site('raftkvs.tla', 989, 42, 'currentTerm[srvId] + 1');
-const $989_68 = site('raftkvs.tla', 989, 68, 'preVotes[srvId] # {}');
-const $991_32 = site('raftkvs.tla', 991, 32, 'preVotes[srvId] \\cup {m.msource}');
-const $991_54 = site('raftkvs.tla', 991, 54, 'm.msource');
-const $997_55 = site('raftkvs.tla', 997, 55, 'last.index');
-const $998_23 = site('raftkvs.tla', 998, 23, 'last @@ [entries |-> <<>>]');
-const $999_28 = site('raftkvs.tla', 999, 28, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $1002_28 = site('raftkvs.tla', 1002, 28, 'DOMAIN xsm.data');
-const $1002_35 = site('raftkvs.tla', 1002, 35, 'xsm.data');
-const $1003_31 = site('raftkvs.tla', 1003, 31, 'last.index');
-const $1009_22 = site('raftkvs.tla', 1009, 22, 'incoming.index');
-const $1009_22b = site('raftkvs.tla', 1009, 22, 'incoming.index = m.mindex');
-const $1009_39 = site('raftkvs.tla', 1009, 39, 'm.mindex');
-const $1009_51 = site('raftkvs.tla', 1009, 51, 'incoming.term');
-const $1009_51b = site('raftkvs.tla', 1009, 51, 'incoming.term = m.mterm');
-const $1009_67 = site('raftkvs.tla', 1009, 67, 'm.mterm');
-const $1010_34 = site('raftkvs.tla', 1010, 34, 'm.mindex');
-const $1010_44 = site('raftkvs.tla', 1010, 44, 'm.mterm');
-const $1011_40 = site('raftkvs.tla', 1011, 40, 'm.mterm');
-const $1011_55 = site('raftkvs.tla', 1011, 55, 'm.mindex');
-const $1011_65 = site('raftkvs.tla', 1011, 65, 'm.mindex');
-const $1011_82 = site('raftkvs.tla', 1011, 82, 'm.msource');
-const $1013_36 = site('raftkvs.tla', 1013, 36, 'm.mindex');
-const $1013_46 = site('raftkvs.tla', 1013, 46, 'm.mindexTerm');
-const $1015_24 = site('raftkvs.tla', 1015, 24, 'm.mcontent');
-const $1015_24b = site('raftkvs.tla', 1015, 24, 'm.mcontent = <<>>');
-const $1015_45 = site('raftkvs.tla', 1015, 45, 'm.mpart');
-const $1015_45b = site('raftkvs.tla', 1015, 45, 'm.mpart # had.part + 1');
-const $1015_55 = site('raftkvs.tla', 1015, 55, 'had.part');
-const $1015_55b = site('raftkvs.tla', 1015, 55, 'had.part + 1');
-const $1016_50 = site('raftkvs.tla', 1016, 50, 'm.mterm');
-const $1016_62 = site('raftkvs.tla', 1016, 62, 'had.part');
-const $1019_31 = site('raftkvs.tla', 1019, 31, 'm.mcontent');
-const $1019_31b = site('raftkvs.tla', 1019, 31, 'm.mcontent[1]');
-const $1020_37 = site('raftkvs.tla', 1020, 37, 'had.data');
-const $1020_37b = site('raftkvs.tla', 1020, 37, 'had.data @@ content.data');
-const $1020_49 = site('raftkvs.tla', 1020, 49, 'content.data');
-const $1020_76 = site('raftkvs.tla', 1020, 76, 'had.sessions');
-const $1020_76b = site('raftkvs.tla', 1020, 76, 'had.sessions @@ content.sessions');
-const $1020_92 = site('raftkvs.tla', 1020, 92, 'content.sessions');
-const $1021_39 = site('raftkvs.tla', 1021, 39, 'm.mopened');
-const $1022_40 = site('raftkvs.tla', 1022, 40, 'm.mindex');
-const $1022_59 = site('raftkvs.tla', 1022, 59, 'm.mindexTerm');
-const $1024_26 = site('raftkvs.tla', 1024, 26, 'content.isLast');
-const $1025_37 = site('raftkvs.tla', 1025, 37, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $1025_58 = site('raftkvs.tla', 1025, 58, 'm.mpart');
-const $1025_76 = site('raftkvs.tla', 1025, 76, 'new.data');
-const $1025_99 = site('raftkvs.tla', 1025, 99, 'new.sessions');
-const $1026_58 = site('raftkvs.tla', 1026, 58, 'm.mterm');
-const $1026_70 = site('raftkvs.tla', 1026, 70, 'm.mpart');
-const $1028_40 = site('raftkvs.tla', 1028, 40, 'm.mmembers');
-const $1041_17 = site('raftkvs.tla', 1041, 17, 'm.msource');
-const $1044_22 = site('raftkvs.tla', 1044, 22, 'j \\in DOMAIN under');
-const $1044_28 = site('raftkvs.tla', 1044, 28, 'DOMAIN under');
-const $1044_46 = site('raftkvs.tla', 1044, 46, 'under[j]');
-const $1046_17 = site('raftkvs.tla', 1046, 17, 'nextIndex[srvId][j]');
-const $1046_17b = site('raftkvs.tla', 1046, 17, 'nextIndex[srvId][j] <= log[srvId].index');
-const $1046_40 = site('raftkvs.tla', 1046, 40, 'log[srvId].index');
-const $1046_60 = site('raftkvs.tla', 1046, 60, 'm.mindex');
-const $1046_60b = site('raftkvs.tla', 1046, 60, 'm.mindex = was.snapshot.index');
-const $1046_71 = site('raftkvs.tla', 1046, 71, 'was.snapshot');
-const $1046_71b = site('raftkvs.tla', 1046, 71, 'was.snapshot.index');
-const $1046_93 = site('raftkvs.tla', 1046, 93, 'm.masked');
-const $1046_93b = site('raftkvs.tla', 1046, 93, 'm.masked = was.part');
-const $1046_104 = site('raftkvs.tla', 1046, 104, 'was.part');
-const $1049_34 = site('raftkvs.tla', 1049, 34, 'm.mpart');
-const $1049_34b = site('raftkvs.tla', 1049, 34, 'm.mpart >= was.part');
-const $1049_45 = site('raftkvs.tla', 1049, 45, 'was.part');
-const $1049_58 = site('raftkvs.tla', 1049, 58, 'was.isLast');
-const $1050_39 = site('raftkvs.tla', 1050, 39, 'm.mpart');
-const $1050_39b = site('raftkvs.tla', 1050, 39, 'm.mpart = was.part - 1');
-const $1050_49 = site('raftkvs.tla', 1050, 49, 'was.part');
-const $1050_49b = site('raftkvs.tla', 1050, 49, 'was.part - 1');
-const $1050_65 = site('raftkvs.tla', 1050, 65, 'm.mpart');
-const $1050_65b = site('raftkvs.tla', 1050, 65, 'm.mpart > 0');
-const $1051_36 = site('raftkvs.tla', 1051, 36, '[was EXCEPT !.part = m.mpart, !.to = was.from]');
-const $1051_57 = site('raftkvs.tla', 1051, 57, 'm.mpart');
-const $1051_73 = site('raftkvs.tla', 1051, 73, 'was.from');
-const $1053_44 = site('raftkvs.tla', 1053, 44, 'arrived.snapshot');
-const $1053_44b = site('raftkvs.tla', 1053, 44, 'arrived.snapshot.sm');
-const $1053_65 = site('raftkvs.tla', 1053, 65, 'arrived.to');
-const $1054_28 = site('raftkvs.tla', 1054, 28, '[arrived EXCEPT !.part = @ + 1, !.from = arrived.to, !.to = content.l...');
-const $1054_53 = site('raftkvs.tla', 1054, 53, '@ + 1');
-const $1054_69 = site('raftkvs.tla', 1054, 69, 'arrived.to');
-const $1055_51 = site('raftkvs.tla', 1055, 51, 'content.last');
-const $1055_76 = site('raftkvs.tla', 1055, 76, 'content.isLast');
-const $1057_41 = site('raftkvs.tla', 1057, 41, '(j :> sent) @@ under');
-const $1058_48 = site('raftkvs.tla', 1058, 48, 'm.mterm');
-const $1058_57 = site('raftkvs.tla', 1058, 57, 'sent.snapshot');
-const $1058_72 = site('raftkvs.tla', 1058, 72, 'sent.part');
-const $1065_13 = site('raftkvs.tla', 1065, 13, 'isLearner[srvId]');
-const $1065_33 = site('raftkvs.tla', 1065, 33, 'm.mincarnation');
-const $1065_33b = site('raftkvs.tla', 1065, 33, 'm.mincarnation = incarnation[srvId]');
-const $1066_28 = site('raftkvs.tla', 1066, 28, 'm.misEmpty');
-const $1066_59 = site('raftkvs.tla', 1066, 59, 'LearnerOf(m) = Unknown');
-const $1073_25 = site('raftkvs.tla', 1073, 25, 'silent \\ greeted');
-const $1076_28 = site('raftkvs.tla', 1076, 28, 'greeted \\cup {j}');
-const $1080_19 = site('raftkvs.tla', 1080, 19, 'greeted # {}');
-const $1080_35 = site('raftkvs.tla', 1080, 35, 'joinTimeout');
-const $1091_38 = site('raftkvs.tla', 1091, 38, 'commitIndex[srvId] + 1');
-const $1091_62 = site('raftkvs.tla', 1091, 62, 'start.index');
-const $1092_21 = site('raftkvs.tla', 1092, 21, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $1092_79 = site('raftkvs.tla', 1092, 79, '{srvId}');
-const $1094_35 = site('raftkvs.tla', 1094, 35, 'applied[1]');
-const $1095_31 = site('raftkvs.tla', 1095, 31, 'alone.cluster');
-const $1318_21 = site('raftkvs.tla', 1318, 21, 'm.mtype');
-const $1318_21b = site('raftkvs.tla', 1318, 21, 'm.mtype \\in ClientRequests');
-const $1324_25 = site('raftkvs.tla', 1324, 25, 'm.mtype');
-const $1324_25b = site('raftkvs.tla', 1324, 25, 'm.mtype # PreVoteRequest');
-const $1324_64 = site('raftkvs.tla', 1324, 64, 'm.mterm');
-const $1326_25 = site('raftkvs.tla', 1326, 25, 'm.mtype');
-const $1326_25b = site('raftkvs.tla', 1326, 25, 'm.mtype \\in LeaderResponses');
-const $1327_32 = site('raftkvs.tla', 1327, 32, 'm.mterm');
-const $1327_32b = site('raftkvs.tla', 1327, 32, 'm.mterm = currentTerm[srvId]');
-const $1328_32 = site('raftkvs.tla', 1328, 32, 'state[srvId] = Leader');
-const $1329_32 = site('raftkvs.tla', 1329, 32, 'm.msource');
-const $1329_32b = site('raftkvs.tla', 1329, 32, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1329_46 = site('raftkvs.tla', 1329, 46, 'DOMAIN matchIndex[srvId]');
-const $1330_33 = site('raftkvs.tla', 1330, 33, 'm.mtype');
-const $1330_33b = site('raftkvs.tla', 1330, 33, 'm.mtype = AppendEntriesResponse');
-const $1331_37 = site('raftkvs.tla', 1331, 37, 'm.mmatchIndex');
-const $1331_37b = site('raftkvs.tla', 1331, 37, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1332_40 = site('raftkvs.tla', 1332, 40, 'm.mtype');
-const $1332_40b = site('raftkvs.tla', 1332, 40, 'm.mtype = InstallSnapshotResponse');
-const $1334_40 = site('raftkvs.tla', 1334, 40, 'm.mround');
-const $1334_40b = site('raftkvs.tla', 1334, 40, 'm.mround = 0');
-const $1335_49 = site('raftkvs.tla', 1335, 49, 'heard[srvId] \\cup {m.msource}');
-const $1335_68 = site('raftkvs.tla', 1335, 68, 'm.msource');
-const $1336_40 = site('raftkvs.tla', 1336, 40, 'm.mround');
-const $1336_40b = site('raftkvs.tla', 1336, 40, 'm.mround = round');
-const $1336_60 = site('raftkvs.tla', 1336, 60, 'LearnerOf(m) = Unknown');
-const $1337_46 = site('raftkvs.tla', 1337, 46, 'confirmed \\cup {m.msource}');
-const $1337_62 = site('raftkvs.tla', 1337, 62, 'm.msource');
-const $1340_32 = site('raftkvs.tla', 1340, 32, 'm.mtype');
-const $1340_32b = site('raftkvs.tla', 1340, 32, 'm.mtype \\in LeaderRequests');
-const $1341_29 = site('raftkvs.tla', 1341, 29, 'm.mterm');
-const $1341_29b = site('raftkvs.tla', 1341, 29, 'm.mterm < currentTerm[srvId]');
-const $1343_100 = site('raftkvs.tla', 1343, 100, 'm.msource');
-const $1345_39 = site('raftkvs.tla', 1345, 39, 'm.msource');
-const $1346_33 = site('raftkvs.tla', 1346, 33, 'm.mtype');
-const $1346_33b = site('raftkvs.tla', 1346, 33, 'm.mtype = AppendEntriesRequest');
-const $1348_40 = site('raftkvs.tla', 1348, 40, 'm.mtype');
-const $1348_40b = site('raftkvs.tla', 1348, 40, 'm.mtype = ReadIndexRequest');
-const $1349_60 = site('raftkvs.tla', 1349, 60, 'm.mterm');
-const $1349_69 = site('raftkvs.tla', 1349, 69, 'm.mround');
-const $1349_86 = site('raftkvs.tla', 1349, 86, 'm.msource');
-const $1354_32 = site('raftkvs.tla', 1354, 32, 'm.mtype');
-const $1354_32b = site('raftkvs.tla', 1354, 32, 'm.mtype = RequestVoteRequest');
-const $1356_32 = site('raftkvs.tla', 1356, 32, 'm.mtype');
-const $1356_32b = site('raftkvs.tla', 1356, 32, 'm.mtype = RequestVoteResponse');
-const $1358_32 = site('raftkvs.tla', 1358, 32, 'm.mtype');
-const $1358_32b = site('raftkvs.tla', 1358, 32, 'm.mtype = PreVoteRequest');
-const $1360_32 = site('raftkvs.tla', 1360, 32, 'm.mtype');
-const $1360_32b = site('raftkvs.tla', 1360, 32, 'm.mtype = PreVoteResponse');
-const $1362_32 = site('raftkvs.tla', 1362, 32, 'm.mtype');
-const $1362_32b = site('raftkvs.tla', 1362, 32, 'm.mtype = JoinRequest');
-const $1363_81 = site('raftkvs.tla', 1363, 81, 'LastIndex(log[srvId]) = 0');
-const $1364_54 = site('raftkvs.tla', 1364, 54, 'm.msource');
-const $1369_25 = site('raftkvs.tla', 1369, 25, 'Len(reply)');
-const $1369_25b = site('raftkvs.tla', 1369, 25, 'Len(reply) > 0');
-const $1370_30 = site('raftkvs.tla', 1370, 30, 'reply[1]');
-const $1380_23 = site('raftkvs.tla', 1380, 23, 'waiting # {}');
-const $1381_57 = site('raftkvs.tla', 1381, 57, 'Hints(srvId, leader[srvId], config)');
-const $1382_25 = site('raftkvs.tla', 1382, 25, 'hint # srvId');
-const $1382_48 = site('raftkvs.tla', 1382, 48, 'fd[hint]');
-const $1383_37 = site('raftkvs.tla', 1383, 37, 'CHOOSE r \\in waiting : TRUE');
-const $1384_36 = site('raftkvs.tla', 1384, 36, 'waiting \\ {request}');
-const $1385_29 = site('raftkvs.tla', 1385, 29, 'request.msource');
-const $1392_23 = site('raftkvs.tla', 1392, 23, 'reads # <<>>');
-const $1392_39 = site('raftkvs.tla', 1392, 39, 'asked = <<>>');
-const $1394_27 = site('raftkvs.tla', 1394, 27, 'arrived = 0');
-const $1394_42 = site('raftkvs.tla', 1394, 42, 'Len(reads)');
-const $1394_42b = site('raftkvs.tla', 1394, 42, 'Len(reads) >= MaxAppendEntries');
-const $1398_26 = site('raftkvs.tla', 1398, 26, 'round + 1');
-const $1399_30 = site('raftkvs.tla', 1399, 30, '{srvId}');
-const $1403_24 = site('raftkvs.tla', 1403, 24, 'next <= Len(matchIndex[srvId])');
-const $1403_32 = site('raftkvs.tla', 1403, 32, 'Len(matchIndex[srvId])');
-const $1405_25 = site('raftkvs.tla', 1405, 25, 'next # srvId');
-const $1405_41 = site('raftkvs.tla', 1405, 41, 'next \\in members[srvId].voters');
-const $1405_50 = site('raftkvs.tla', 1405, 50, 'members[srvId].voters');
-const $1409_29 = site('raftkvs.tla', 1409, 29, 'next + 1');
-const $1413_23 = site('raftkvs.tla', 1413, 23, 'asked # <<>>');
-const $1417_24 = site('raftkvs.tla', 1417, 24, 'asked # <<>>');
-const $1419_37 = site('raftkvs.tla', 1419, 37, 'Head(asked)');
-const $1420_29 = site('raftkvs.tla', 1420, 29, 'request.msource');
-const $1420_62 = site('raftkvs.tla', 1420, 62, 'request.mcmd');
-const $1421_69 = site('raftkvs.tla', 1421, 69, 'request.msource');
-const $1423_30 = site('raftkvs.tla', 1423, 30, 'Tail(asked)');
-const $1429_23 = site('raftkvs.tla', 1429, 23, 'idx > 1');
-const $1430_62 = site('raftkvs.tla', 1430, 62, 'idx - 1');
-const $1430_71 = site('raftkvs.tla', 1430, 71, 'from + MaxApply');
-const $1431_25 = site('raftkvs.tla', 1431, 25, 'from < to');
-const $1432_62 = site('raftkvs.tla', 1432, 62, 'from + 1');
-const $1433_42 = site('raftkvs.tla', 1433, 42, 'applied[1]');
-const $1434_48 = site('raftkvs.tla', 1434, 48, 'applied[2]');
-const $1438_25 = site('raftkvs.tla', 1438, 25, 'to = idx - 1');
-const $1438_30 = site('raftkvs.tla', 1438, 30, 'idx - 1');
-const $1469_17 = site('raftkvs.tla', 1469, 17, 'state[srvId] = Leader');
-const $1472_23 = site('raftkvs.tla', 1472, 23, 'SendPulses');
-const $1472_37 = site('raftkvs.tla', 1472, 37, 'quorumTimeout');
-const $1473_23 = site('raftkvs.tla', 1473, 23, 'netLen[srvId] = 0');
-const $1474_48 = site('raftkvs.tla', 1474, 48, 'heard[srvId] \\cup {srvId}');
-const $1484_35 = site('raftkvs.tla', 1484, 35, 'srvId \\in config.leaving');
-const $1484_45 = site('raftkvs.tla', 1484, 45, 'config.leaving');
-const $1484_63 = site('raftkvs.tla', 1484, 63, 'commitIndex[srvId] < config.index');
-const $1484_84 = site('raftkvs.tla', 1484, 84, 'config.index');
-const $1486_29 = site('raftkvs.tla', 1486, 29, 'learns');
-const $1487_35 = site('raftkvs.tla', 1487, 35, 'LastIndex(log[srvId]) > 0');
-const $1489_33 = site('raftkvs.tla', 1489, 33, 'Contacts \\cup config.voters');
-const $1489_33b = site('raftkvs.tla', 1489, 33, 'Contacts \\cup config.voters = {srvId}');
-const $1489_47 = site('raftkvs.tla', 1489, 47, 'config.voters');
-const $1489_63 = site('raftkvs.tla', 1489, 63, '{srvId}');
-const $1490_39 = site('raftkvs.tla', 1490, 39, 'foundingTimeout');
-const $1490_58 = site('raftkvs.tla', 1490, 58, 'origins[srvId] = <<>>');
-const $1493_31 = site('raftkvs.tla', 1493, 31, 'leaderTimeout');
-const $1495_31 = site('raftkvs.tla', 1495, 31, 'netLen[srvId] = 0');
-const $1496_38 = site('raftkvs.tla', 1496, 38, 'config.index');
-const $1496_38b = site('raftkvs.tla', 1496, 38, 'config.index > 0');
-const $1496_58 = site('raftkvs.tla', 1496, 58, 'learns');
-const $1496_68 = site('raftkvs.tla', 1496, 68, 'versions.new');
-const $1496_68b = site('raftkvs.tla', 1496, 68, 'versions.new = Founders');
-const $1498_31 = site('raftkvs.tla', 1498, 31, 'preVotes[srvId] # {}');
-const $1498_55 = site('raftkvs.tla', 1498, 55, 'leader[srvId] = Nil');
-const $1498_78 = site('raftkvs.tla', 1498, 78, 'term = currentTerm[srvId] + 1');
-const $1498_85 = site('raftkvs.tla', 1498, 85, 'currentTerm[srvId] + 1');
-const $1503_29 = site('raftkvs.tla', 1503, 29, 'currentTerm[srvId] + 1');
-const $1508_47 = site('raftkvs.tla', 1508, 47, 'srvId \\notin config.voters \\cup config.leaving');
-const $1508_60 = site('raftkvs.tla', 1508, 60, 'config.voters');
-const $1508_60b = site('raftkvs.tla', 1508, 60, 'config.voters \\cup config.leaving');
-const $1508_79 = site('raftkvs.tla', 1508, 79, 'config.leaving');
-const $1508_99 = site('raftkvs.tla', 1508, 99, 'config.voters');
-const $1509_52 = site('raftkvs.tla', 1509, 52, 'learns');
-const $1509_64 = site('raftkvs.tla', 1509, 64, '{srvId}');
-const $1510_25 = site('raftkvs.tla', 1510, 25, 'isPreVote');
-const $1512_44 = site('raftkvs.tla', 1512, 44, '{srvId}');
-const $1519_50 = site('raftkvs.tla', 1519, 50, '{srvId}');
-const $1520_48 = site('raftkvs.tla', 1520, 48, '{srvId}');
-const $1521_50 = site('raftkvs.tla', 1521, 50, '{srvId}');
-const $1528_20 = site('raftkvs.tla', 1528, 20, 'idx <= Max(Everybody(members[srvId]))');
-const $1530_21 = site('raftkvs.tla', 1530, 21, 'idx # srvId');
-const $1530_36 = site('raftkvs.tla', 1530, 36, 'idx \\in Everybody(members[srvId])');
-const $1531_25 = site('raftkvs.tla', 1531, 25, 'isPreVote');
-const $1533_32 = site('raftkvs.tla', 1533, 32, 'state[srvId] = Candidate');
-const $1533_60 = site('raftkvs.tla', 1533, 60, 'currentTerm[srvId] = term');
-const $1537_24 = site('raftkvs.tla', 1537, 24, 'idx + 1');
-const $1565_19 = site('raftkvs.tla', 1565, 19, 'state[srvId] = Leader');
-const $1566_17 = site('raftkvs.tla', 1566, 17, 'isOwing');
-const $1567_17 = site('raftkvs.tla', 1567, 17, 'inBulk');
-const $1568_18 = site('raftkvs.tla', 1568, 18, 'heartbeat');
-const $1568_32 = site('raftkvs.tla', 1568, 32, 'inBulk');
-const $1572_27 = site('raftkvs.tla', 1572, 27, 'arrived = 0');
-const $1572_42 = site('raftkvs.tla', 1572, 42, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $1572_42b = site('raftkvs.tla', 1572, 42, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $1578_20 = site('raftkvs.tla', 1578, 20, 'idx <= Len(matchIndex[srvId])');
-const $1578_27 = site('raftkvs.tla', 1578, 27, 'Len(matchIndex[srvId])');
-const $1580_21 = site('raftkvs.tla', 1580, 21, 'idx = srvId');
-const $1580_36 = site('raftkvs.tla', 1580, 36, 'state[srvId] # Leader');
-const $1582_28 = site('raftkvs.tla', 1582, 28, 'idx \\in spare[srvId]');
-const $1582_53 = site('raftkvs.tla', 1582, 53, 'heartbeat');
-const $1582_67 = site('raftkvs.tla', 1582, 67, 'inBulk');
-const $1584_26 = site('raftkvs.tla', 1584, 26, 'isOwing');
-const $1594_33 = site('raftkvs.tla', 1594, 33, 'matchIndex[srvId][idx]');
-const $1596_32 = site('raftkvs.tla', 1596, 32, 'next[idx]');
-const $1596_32b = site('raftkvs.tla', 1596, 32, 'next[idx] - 1');
-const $1599_55 = site('raftkvs.tla', 1599, 55, 'idx \\in config.leaving');
-const $1599_63 = site('raftkvs.tla', 1599, 63, 'config.leaving');
-const $1599_81 = site('raftkvs.tla', 1599, 81, 'match < config.index');
-const $1599_89 = site('raftkvs.tla', 1599, 89, 'config.index');
-const $1600_33 = site('raftkvs.tla', 1600, 33, 'heartbeat');
-const $1600_46 = site('raftkvs.tla', 1600, 46, 'SendPulses');
-const $1603_33 = site('raftkvs.tla', 1603, 33, 'prev >= xlog.index');
-const $1603_41 = site('raftkvs.tla', 1603, 41, 'xlog.index');
-const $1608_52 = site('raftkvs.tla', 1608, 52, 'match = prev');
-const $1609_41 = site('raftkvs.tla', 1609, 41, 'entries # <<>>');
-const $1610_61 = site('raftkvs.tla', 1610, 61, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $1610_83 = site('raftkvs.tla', 1610, 83, 'prev + Len(entries)');
-const $1610_83b = site('raftkvs.tla', 1610, 83, 'prev + Len(entries) + 1');
-const $1610_90 = site('raftkvs.tla', 1610, 90, 'Len(entries)');
-const $1612_41 = site('raftkvs.tla', 1612, 41, 'heartbeat');
-const $1612_54 = site('raftkvs.tla', 1612, 54, 'entries # <<>>');
-const $1618_40 = site('raftkvs.tla', 1618, 40, 'heartbeat');
-const $1622_47 = site('raftkvs.tla', 1622, 47, 'idx \\in DOMAIN under');
-const $1622_55 = site('raftkvs.tla', 1622, 55, 'DOMAIN under');
-const $1622_73 = site('raftkvs.tla', 1622, 73, 'under[idx]');
-const $1625_71 = site('raftkvs.tla', 1625, 71, 'sent.snapshot');
-const $1625_86 = site('raftkvs.tla', 1625, 86, 'sent.part');
-const $1632_24 = site('raftkvs.tla', 1632, 24, 'idx + 1');
-const $1637_17 = site('raftkvs.tla', 1637, 17, 'state[srvId] = Leader');
-const $1639_25 = site('raftkvs.tla', 1639, 25, 'matched[srvId]');
-const $1639_25b = site('raftkvs.tla', 1639, 25, 'matched[srvId] < LastIndex(xlog)');
-const $1641_32 = site('raftkvs.tla', 1641, 32, 'isAnswering[srvId]');
-const $1643_71 = site('raftkvs.tla', 1643, 71, 'matched[srvId]');
-const $1643_71b = site('raftkvs.tla', 1643, 71, 'matched[srvId] + 1');
-const $1644_46 = site('raftkvs.tla', 1644, 46, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $1671_19 = site('raftkvs.tla', 1671, 19, 'state[srvId] = Leader');
-const $1674_35 = site('raftkvs.tla', 1674, 35, 'members[srvId].voters');
-const $1677_23 = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $1677_23b = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $1677_23c = site('raftkvs.tla', 1677, 23, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $1677_35 = site('raftkvs.tla', 1677, 35, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $1677_42 = site('raftkvs.tla', 1677, 42, 'DOMAIN matched');
-const $1677_59 = site('raftkvs.tla', 1677, 59, 'matched[k]');
-const $1677_59b = site('raftkvs.tla', 1677, 59, 'matched[k] > committed');
-const $1677_91 = site('raftkvs.tla', 1677, 91, 'Cardinality(DOMAIN matched)');
-const $1677_103 = site('raftkvs.tla', 1677, 103, 'DOMAIN matched');
-const $1679_27 = site('raftkvs.tla', 1679, 27, 'agreed > committed');
-const $1681_27 = site('raftkvs.tla', 1681, 27, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $1683_25 = site('raftkvs.tla', 1683, 25, 'Thrifty');
-const $1684_41 = site('raftkvs.tla', 1684, 41, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $1684_48 = site('raftkvs.tla', 1684, 48, 'DOMAIN matched');
-const $1684_65 = site('raftkvs.tla', 1684, 65, 'matched[k]');
-const $1684_65b = site('raftkvs.tla', 1684, 65, 'matched[k] < agreed');
-const $1685_47 = site('raftkvs.tla', 1685, 47, 'agreed - committed');
-const $1685_47b = site('raftkvs.tla', 1685, 47, 'agreed - committed <= MaxAppendEntries');
-const $1693_20 = site('raftkvs.tla', 1693, 20, 'commitIndex[srvId] < newCommitIndex');
-const $1699_50 = site('raftkvs.tla', 1699, 50, 'from + MaxApply');
-const $1700_29 = site('raftkvs.tla', 1700, 29, 'TermAt(xlog, far) < ownTerm');
-const $1700_71 = site('raftkvs.tla', 1700, 71, 'from + 1');
-const $1701_46 = site('raftkvs.tla', 1701, 46, 'from + 1');
-const $1704_34 = site('raftkvs.tla', 1704, 34, 'applied[1]');
-const $1705_40 = site('raftkvs.tla', 1705, 40, 'applied[2]');
-const $1707_25 = site('raftkvs.tla', 1707, 25, 'entry.term');
-const $1707_25b = site('raftkvs.tla', 1707, 25, 'entry.term = ownTerm');
-const $1708_63 = site('raftkvs.tla', 1708, 63, 'applied[1]');
-const $1708_75 = site('raftkvs.tla', 1708, 75, 'applied[2]');
-const $1709_33 = site('raftkvs.tla', 1709, 33, 'Len(answer)');
-const $1709_33b = site('raftkvs.tla', 1709, 33, 'Len(answer) > 0');
-const $1710_37 = site('raftkvs.tla', 1710, 37, 'entry.cmd');
-const $1710_37b = site('raftkvs.tla', 1710, 37, 'entry.cmd.type');
-const $1710_37c = site('raftkvs.tla', 1710, 37, 'entry.cmd.type = OpenSession');
-const $1710_69 = site('raftkvs.tla', 1710, 69, 'entry.cmd');
-const $1710_69b = site('raftkvs.tla', 1710, 69, 'entry.cmd.type');
-const $1710_69c = site('raftkvs.tla', 1710, 69, 'entry.cmd.type = ChangeServer');
-const $1711_41 = site('raftkvs.tla', 1711, 41, 'entry.client');
-const $1711_70 = site('raftkvs.tla', 1711, 70, 'answer[1]');
-const $1713_41 = site('raftkvs.tla', 1713, 41, 'entry.client');
-const $1713_58 = site('raftkvs.tla', 1713, 58, 'answer[1]');
-const $1723_20 = site('raftkvs.tla', 1723, 20, 'state[srvId] = Leader');
-const $1725_20 = site('raftkvs.tla', 1725, 20, 'members[srvId].index');
-const $1725_20b = site('raftkvs.tla', 1725, 20, 'members[srvId].index <= commitIndex[srvId]');
-const $1751_24 = site('raftkvs.tla', 1751, 24, 'signal');
-const $1752_24 = site('raftkvs.tla', 1752, 24, 'state[srvId] = Candidate');
-const $1754_41 = site('raftkvs.tla', 1754, 41, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $1754_48 = site('raftkvs.tla', 1754, 48, 'DOMAIN config.servers');
-const $1754_55 = site('raftkvs.tla', 1754, 55, 'config.servers');
-const $1754_74 = site('raftkvs.tla', 1754, 74, 'LastIndex(xlog) + 1');
-const $1755_42 = site('raftkvs.tla', 1755, 42, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $1755_49 = site('raftkvs.tla', 1755, 49, 'DOMAIN config.servers');
-const $1755_56 = site('raftkvs.tla', 1755, 56, 'config.servers');
-const $1755_78 = site('raftkvs.tla', 1755, 78, 'j = srvId');
-const $1762_41 = site('raftkvs.tla', 1762, 41, 'config.voters');
-const $1764_25 = site('raftkvs.tla', 1764, 25, 'config.index');
-const $1764_25b = site('raftkvs.tla', 1764, 25, 'config.index > 0');
-const $1788_28 = site('raftkvs.tla', 1788, 28, '[members[srvId] EXCEPT !.leaving = {}]');
-const $1789_21 = site('raftkvs.tla', 1789, 21, 'state[srvId] # Leader');
-const $1791_27 = site('raftkvs.tla', 1791, 27, 'changesCh[srvId].msource');
-const $1791_27b = site('raftkvs.tla', 1791, 27, 'changesCh[srvId].msource # Nil');
-const $1792_28 = site('raftkvs.tla', 1792, 28, 'config.index');
-const $1792_28b = site('raftkvs.tla', 1792, 28, 'config.index = 0');
-const $1796_31 = site('raftkvs.tla', 1796, 31, 'known.old');
-const $1796_31b = site('raftkvs.tla', 1796, 31, 'known.old = {}');
-const $1797_29 = site('raftkvs.tla', 1797, 29, 'known.new');
-const $1797_29b = site('raftkvs.tla', 1797, 29, 'known.new # Founders');
-const $1797_59 = site('raftkvs.tla', 1797, 59, 'LastIndex(log[srvId]) = 0');
-const $1799_35 = site('raftkvs.tla', 1799, 35, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $1802_65 = site('raftkvs.tla', 1802, 65, 'request.mcmd');
-const $1806_43 = site('raftkvs.tla', 1806, 43, '{j \\in reachable[srvId] \\cup heard[srvId] \\cup {srvId} : j \\in DOMAIN...');
-const $1806_50 = site('raftkvs.tla', 1806, 50, 'reachable[srvId] \\cup heard[srvId]');
-const $1806_50b = site('raftkvs.tla', 1806, 50, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $1807_48 = site('raftkvs.tla', 1807, 48, 'j \\in DOMAIN learners');
-const $1807_54 = site('raftkvs.tla', 1807, 54, 'DOMAIN learners');
-const $1807_73 = site('raftkvs.tla', 1807, 73, 'learners[j]');
-const $1807_73b = site('raftkvs.tla', 1807, 73, 'learners[j].name');
-const $1807_73c = site('raftkvs.tla', 1807, 73, 'learners[j].name = config.incarnations[j].name');
-const $1807_92 = site('raftkvs.tla', 1807, 92, 'config.incarnations');
-const $1807_92b = site('raftkvs.tla', 1807, 92, 'config.incarnations[j]');
-const $1807_92c = site('raftkvs.tla', 1807, 92, 'config.incarnations[j].name');
-const $1808_59 = site('raftkvs.tla', 1808, 59, 'cmd.server');
-const $1808_71 = site('raftkvs.tla', 1808, 71, 'cmd.value');
-const $1809_41 = site('raftkvs.tla', 1809, 41, 'refusal = NoValue');
-const $1809_80 = site('raftkvs.tla', 1809, 80, 'request.msource');
-const $1809_97 = site('raftkvs.tla', 1809, 97, 'sm[srvId].sessions');
-const $1811_80 = site('raftkvs.tla', 1811, 80, 'cmd.server');
-const $1811_92 = site('raftkvs.tla', 1811, 92, 'cmd.value');
-const $1812_47 = site('raftkvs.tla', 1812, 47, 'request.msource');
-const $1812_64 = site('raftkvs.tla', 1812, 64, 'cmd @@ [refusal |-> refusal]');
-const $1817_37 = site('raftkvs.tla', 1817, 37, 'DOMAIN joining[srvId]');
-const $1817_67 = site('raftkvs.tla', 1817, 67, 'joining[srvId][j]');
-const $1817_67b = site('raftkvs.tla', 1817, 67, 'joining[srvId][j].name');
-const $1819_33 = site('raftkvs.tla', 1819, 33, 'config.incarnations');
-const $1819_33b = site('raftkvs.tla', 1819, 33, 'config.incarnations[j]');
-const $1819_33c = site('raftkvs.tla', 1819, 33, 'config.incarnations[j].name');
-const $1819_33d = site('raftkvs.tla', 1819, 33, 'config.incarnations[j].name = name');
-const $1821_39 = site('raftkvs.tla', 1821, 39, 'j \\notin config.voters');
-const $1821_48 = site('raftkvs.tla', 1821, 48, 'config.voters');
-const $1821_65 = site('raftkvs.tla', 1821, 65, 'joining[srvId][j]');
-const $1821_65b = site('raftkvs.tla', 1821, 65, 'joining[srvId][j].since');
-const $1821_65c = site('raftkvs.tla', 1821, 65, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $1824_72 = site('raftkvs.tla', 1824, 72, 'LastIndex(log[srvId]) + 1');
-const $1825_47 = site('raftkvs.tla', 1825, 47, '[config EXCEPT !.incarnations[j] = accepted]');
-const $1831_37 = site('raftkvs.tla', 1831, 37, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $1831_44 = site('raftkvs.tla', 1831, 44, 'DOMAIN config.servers');
-const $1831_44b = site('raftkvs.tla', 1831, 44, 'DOMAIN config.servers \\ config.voters');
-const $1831_51 = site('raftkvs.tla', 1831, 51, 'config.servers');
-const $1831_68 = site('raftkvs.tla', 1831, 68, 'config.voters');
-const $1833_35 = site('raftkvs.tla', 1833, 35, 'j \\notin DOMAIN joining[srvId]');
-const $1833_44 = site('raftkvs.tla', 1833, 44, 'DOMAIN joining[srvId]');
-const $1834_35 = site('raftkvs.tla', 1834, 35, 'matchIndex[srvId][j]');
-const $1834_35b = site('raftkvs.tla', 1834, 35, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $1834_67 = site('raftkvs.tla', 1834, 67, 'config.index');
-const $1834_81 = site('raftkvs.tla', 1834, 81, 'commitIndex[srvId] - MaxAppendEntries');
-const $1835_45 = site('raftkvs.tla', 1835, 45, 'heard[srvId] \\cup {j}');
-const $1836_43 = site('raftkvs.tla', 1836, 43, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $1836_69 = site('raftkvs.tla', 1836, 69, '@ \\cup {j}');
-const $1861_27 = site('raftkvs.tla', 1861, 27, 'cluster[srvId] = Unknown');
-const $1861_55 = site('raftkvs.tla', 1861, 55, 'config.cluster');
-const $1861_55b = site('raftkvs.tla', 1861, 55, 'config.cluster # Unknown');
-const $1862_27 = site('raftkvs.tla', 1862, 27, 'commitIndex[srvId] >= config.index');
-const $1862_49 = site('raftkvs.tla', 1862, 49, 'config.index');
-const $1863_39 = site('raftkvs.tla', 1863, 39, 'config.cluster');
-const $1866_27 = site('raftkvs.tla', 1866, 27, 'isLearner[srvId]');
-const $1866_47 = site('raftkvs.tla', 1866, 47, 'srvId \\in DOMAIN config.incarnations');
-const $1866_57 = site('raftkvs.tla', 1866, 57, 'DOMAIN config.incarnations');
-const $1866_64 = site('raftkvs.tla', 1866, 64, 'config.incarnations');
-const $1867_27 = site('raftkvs.tla', 1867, 27, 'config.incarnations');
-const $1867_27b = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId]');
-const $1867_27c = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId].name');
-const $1867_27d = site('raftkvs.tla', 1867, 27, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1868_27 = site('raftkvs.tla', 1868, 27, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1868_49 = site('raftkvs.tla', 1868, 49, 'config.incarnations');
-const $1868_49b = site('raftkvs.tla', 1868, 49, 'config.incarnations[srvId]');
-const $1868_49c = site('raftkvs.tla', 1868, 49, 'config.incarnations[srvId].index');
-const $1872_27 = site('raftkvs.tla', 1872, 27, 'isLearner[srvId]');
-const $1872_47 = site('raftkvs.tla', 1872, 47, 'isVouchedFor[srvId]');
-const $1874_32 = site('raftkvs.tla', 1874, 32, 'config.index');
-const $1874_32b = site('raftkvs.tla', 1874, 32, 'config.index = 0');
-const $1875_50 = site('raftkvs.tla', 1875, 50, '{j \\in DOMAIN known : known[j] # "new"}');
-const $1875_50b = site('raftkvs.tla', 1875, 50, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $1875_57 = site('raftkvs.tla', 1875, 57, 'DOMAIN known');
-const $1875_72 = site('raftkvs.tla', 1875, 72, 'known[j]');
-const $1875_72b = site('raftkvs.tla', 1875, 72, 'known[j] # "new"');
-const $1879_66 = site('raftkvs.tla', 1879, 66, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1879_75 = site('raftkvs.tla', 1879, 75, 'DOMAIN known');
-const $1879_90 = site('raftkvs.tla', 1879, 90, 'known[j]');
-const $1879_90b = site('raftkvs.tla', 1879, 90, 'known[j] # "data"');
-const $1880_39 = site('raftkvs.tla', 1880, 39, 'foundingTimeout');
-const $1883_39 = site('raftkvs.tla', 1883, 39, 'Everybody(config) \\ (DOMAIN known \\cup {srvId})');
-const $1883_60 = site('raftkvs.tla', 1883, 60, 'DOMAIN known');
-const $1883_60b = site('raftkvs.tla', 1883, 60, 'DOMAIN known \\cup {srvId}');
-const $1889_27 = site('raftkvs.tla', 1889, 27, 'isLearner[srvId]');
-const $1889_47 = site('raftkvs.tla', 1889, 47, 'srvId \\in Founders');
-const $1890_27 = site('raftkvs.tla', 1890, 27, 'LastIndex(log[srvId]) = 0');
-const $1891_35 = site('raftkvs.tla', 1891, 35, '(srvId :> "new") @@ origins[srvId]');
-const $1892_31 = site('raftkvs.tla', 1892, 31, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1892_40 = site('raftkvs.tla', 1892, 40, 'DOMAIN known');
-const $1892_55 = site('raftkvs.tla', 1892, 55, 'known[j]');
-const $1892_55b = site('raftkvs.tla', 1892, 55, 'known[j] # "data"');
-const $1893_29 = site('raftkvs.tla', 1893, 29, 'Contacts = {srvId}');
-const $1893_40 = site('raftkvs.tla', 1893, 40, '{srvId}');
-const $1895_35 = site('raftkvs.tla', 1895, 35, 'foundingTimeout');
-const $1897_36 = site('raftkvs.tla', 1897, 36, 'Contacts \\subseteq DOMAIN known');
-const $1897_55 = site('raftkvs.tla', 1897, 55, 'DOMAIN known');
-const $1902_48 = site('raftkvs.tla', 1902, 48, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1902_55 = site('raftkvs.tla', 1902, 55, 'DOMAIN known');
-const $1902_70 = site('raftkvs.tla', 1902, 70, 'known[j]');
-const $1902_70b = site('raftkvs.tla', 1902, 70, 'known[j] = "new"');
-const $1903_39 = site('raftkvs.tla', 1903, 39, 'foundingTimeout');
-const $1907_39 = site('raftkvs.tla', 1907, 39, 'Contacts \\ DOMAIN known');
-const $1907_50 = site('raftkvs.tla', 1907, 50, 'DOMAIN known');
-const $1928_23 = site('raftkvs.tla', 1928, 23, 'config.index');
-const $1928_23b = site('raftkvs.tla', 1928, 23, 'config.index > 0');
-const $1932_34 = site('raftkvs.tla', 1932, 34, 'state[srvId] = Leader');
-const $1932_61 = site('raftkvs.tla', 1932, 61, 'matchIndex[srvId][srvId]');
-const $1939_27 = site('raftkvs.tla', 1939, 27, 'start > xlog.index');
-const $1939_35 = site('raftkvs.tla', 1939, 35, 'xlog.index');
-const $1939_49 = site('raftkvs.tla', 1939, 49, 'written >= committed');
-const $1939_73 = site('raftkvs.tla', 1939, 73, 'config.index');
-const $1939_73b = site('raftkvs.tla', 1939, 73, 'config.index <= committed');
-const $1945_62 = site('raftkvs.tla', 1945, 62, 'start - xlog.index');
-const $1945_70 = site('raftkvs.tla', 1945, 70, 'xlog.index');
-const $1946_25 = site('raftkvs.tla', 1946, 25, 'state[srvId] = Leader');
-const $1946_50 = site('raftkvs.tla', 1946, 50, 'Cardinality(DOMAIN now.sessions)');
-const $1946_50b = site('raftkvs.tla', 1946, 50, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $1946_62 = site('raftkvs.tla', 1946, 62, 'DOMAIN now.sessions');
-const $1946_69 = site('raftkvs.tla', 1946, 69, 'now.sessions');
-const $1949_94 = site('raftkvs.tla', 1949, 94, 'before.sm');
-const $1983_23 = site('raftkvs.tla', 1983, 23, 'reqIdx + 1');
-const $1986_17 = site('raftkvs.tla', 1986, 17, 'isAbandoned');
-const $1991_25 = site('raftkvs.tla', 1991, 25, 'leader = Nil');
-const $1992_37 = site('raftkvs.tla', 1992, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $1992_44 = site('raftkvs.tla', 1992, 44, 'DOMAIN known');
-const $1992_59 = site('raftkvs.tla', 1992, 59, 'known[j]');
-const $1992_59b = site('raftkvs.tla', 1992, 59, 'known[j].isMember');
-const $1994_45 = site('raftkvs.tla', 1994, 45, 'fd[i]');
-const $1994_65 = site('raftkvs.tla', 1994, 65, 'timeout');
-const $1998_25 = site('raftkvs.tla', 1998, 25, 'session = Nil');
-const $1998_42 = site('raftkvs.tla', 1998, 42, 'leader \\in DOMAIN known');
-const $1998_53 = site('raftkvs.tla', 1998, 53, 'DOMAIN known');
-const $1998_69 = site('raftkvs.tla', 1998, 69, 'known[leader]');
-const $1998_69b = site('raftkvs.tla', 1998, 69, 'known[leader].isOld');
-const $1998_103 = site('raftkvs.tla', 1998, 103, 'req.session');
-const $1999_25 = site('raftkvs.tla', 1999, 25, 'leader \\in DOMAIN known');
-const $1999_36 = site('raftkvs.tla', 1999, 36, 'DOMAIN known');
-const $1999_53 = site('raftkvs.tla', 1999, 53, 'known[leader]');
-const $1999_53b = site('raftkvs.tla', 1999, 53, 'known[leader].isOld');
-const $1999_76 = site('raftkvs.tla', 1999, 76, 'session # Nil');
-const $2001_47 = site('raftkvs.tla', 2001, 47, 'session = Nil');
-const $2002_47 = site('raftkvs.tla', 2002, 47, 'session = Nil');
-const $2002_66 = site('raftkvs.tla', 2002, 66, 'req.nonce');
-const $2003_44 = site('raftkvs.tla', 2003, 44, 'known[leader]');
-const $2003_44b = site('raftkvs.tla', 2003, 44, 'known[leader].cluster');
-const $2007_31 = site('raftkvs.tla', 2007, 31, 'timeout');
-const $2018_48 = site('raftkvs.tla', 2018, 48, 'message.mresponse');
-const $2020_25 = site('raftkvs.tla', 2020, 25, 'result.session');
-const $2020_25b = site('raftkvs.tla', 2020, 25, 'result.session # session');
-const $2020_53 = site('raftkvs.tla', 2020, 53, 'result.idx');
-const $2020_53b = site('raftkvs.tla', 2020, 53, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $2020_70 = site('raftkvs.tla', 2020, 70, 'session = Nil');
-const $2020_89 = site('raftkvs.tla', 2020, 89, 'req.nonce');
-const $2023_33 = site('raftkvs.tla', 2023, 33, 'message.msuccess');
-const $2023_53 = site('raftkvs.tla', 2023, 53, 'result.value');
-const $2023_53b = site('raftkvs.tla', 2023, 53, 'result.value = StoreFull');
-const $2026_35 = site('raftkvs.tla', 2026, 35, 'message.mleaderHint');
-const $2027_30 = site('raftkvs.tla', 2027, 30, 'message.msuccess');
-const $2027_51 = site('raftkvs.tla', 2027, 51, 'leader # Nil');
-const $2027_67 = site('raftkvs.tla', 2027, 67, 'session = Nil');
-const $2029_36 = site('raftkvs.tla', 2029, 36, 'session = Nil');
-const $2030_43 = site('raftkvs.tla', 2030, 43, 'result.opened');
-const $2030_43b = site('raftkvs.tla', 2030, 43, 'result.opened = Nil');
-const $2030_68 = site('raftkvs.tla', 2030, 68, 'req.session');
-const $2030_85 = site('raftkvs.tla', 2030, 85, 'result.opened');
-const $2032_36 = site('raftkvs.tla', 2032, 36, 'message.msuccess');
-const $2041_22 = site('raftkvs.tla', 2041, 22, 'timeout');
-const $2041_34 = site('raftkvs.tla', 2041, 34, 'isAbandoned');
-const $2042_27 = site('raftkvs.tla', 2042, 27, 'fd[leader]');
-const $2043_27 = site('raftkvs.tla', 2043, 27, 'netLen[self] = 0');
-const $2046_30 = site('raftkvs.tla', 2046, 30, 'session # Nil');
-const $2545_40 = site('raftkvs.tla', 2545, 40, '6 * NumServers');
-const $2545_40b = site('raftkvs.tla', 2545, 40, '6 * NumServers + 1');
-const $2547_33 = site('raftkvs.tla', 2547, 33, '"old" \\o ToString(number)');
-const $2548_8 = site('raftkvs.tla', 2548, 8, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $2549_13 = site('raftkvs.tla', 2549, 13, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $2549_45 = site('raftkvs.tla', 2549, 45, 'i = 1');
-const $2550_50 = site('raftkvs.tla', 2550, 50, 'i = 2');
-const $2555_5 = site('raftkvs.tla', 2555, 5, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1...');
-const $2556_9 = site('raftkvs.tla', 2556, 9, '[EmptyLog EXCEPT !.entries = SubSeq(<<OwnEntry(1, Command(Members) @@...');
-const $2557_13 = site('raftkvs.tla', 2557, 13, 'SubSeq(<<OwnEntry(1, Command(Members) @@ [members |-> [InitialMembers...');
-const $2557_34 = site('raftkvs.tla', 2557, 34, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $2557_67 = site('raftkvs.tla', 2557, 67, '[InitialMembers EXCEPT !.index = 1]');
-const $2558_46 = site('raftkvs.tla', 2558, 46, '6 * NumServers');
-const $2558_46b = site('raftkvs.tla', 2558, 46, '6 * NumServers + 1');
-const $2560_26 = site('raftkvs.tla', 2560, 26, 'i = 1');
-const $2560_47 = site('raftkvs.tla', 2560, 47, 'i = 2');
-const $2569_74 = site('raftkvs.tla', 2569, 74, '[i \\in ServerSet |-> Unknown]');
-const $2570_36 = site('raftkvs.tla', 2570, 36, '[i \\in ServerSet |-> NoIncarnation]');
-const $2571_8 = site('raftkvs.tla', 2571, 8, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE LogAnd(EmptyLog, Own...');
-const $2572_15 = site('raftkvs.tla', 2572, 15, 'i = 1');
-const $2572_69 = site('raftkvs.tla', 2572, 69, 'Command(Members) @@ [members |-> grown]');
+const $RaftReplication_7_33 = site('RaftReplication.tla', 7, 33, 'prev + 1');
+const $RaftReplication_7_67 = site('RaftReplication.tla', 7, 67, 'prev + MaxAppendEntries');
+const $RaftClients_7_61 = site('RaftClients.tla', 7, 61, 'req.type');
+const $RaftClients_7_79 = site('RaftClients.tla', 7, 79, 'req.key');
+const $RaftClients_7_98 = site('RaftClients.tla', 7, 98, 'req.value');
+const $RaftReplication_9_9 = site('RaftReplication.tla', 9, 9, 'fit = Len(next)');
+const $RaftReplication_9_15 = site('RaftReplication.tla', 9, 15, 'Len(next)');
+const $RaftClients_8_22 = site('RaftClients.tla', 8, 22, 'req.type');
+const $RaftClients_8_22b = site('RaftClients.tla', 8, 22, 'req.type = Put');
+const $RaftReplication_9_40 = site('RaftReplication.tla', 9, 40, 'SubSeq(next, 1, fit)');
+const $RaftBase_18_21 = site('RaftBase.tla', 18, 21, 'a < b');
+const $RaftBase_19_21 = site('RaftBase.tla', 19, 21, 'a > b');
+const $RaftClients_9_22 = site('RaftClients.tla', 9, 22, 'req.type');
+const $RaftClients_9_22b = site('RaftClients.tla', 9, 22, 'req.type = Get');
+const $RaftBase_22_21 = site('RaftBase.tla', 22, 21, 's = {}');
+const $RaftBase_22_51 = site('RaftBase.tla', 22, 51, 'CHOOSE e \\in s : TRUE');
+const $RaftBase_22_83 = site('RaftBase.tla', 22, 83, 's \\ {e2}');
+const $RaftReplication_12_82 = site('RaftReplication.tla', 12, 82, 'written + 1');
+const $RaftMembership_15_21 = site('RaftMembership.tla', 15, 21, '[i \\in Founders |-> Unknown]');
+const $RaftClients_11_60 = site('RaftClients.tla', 11, 60, 'common @@ Without(req, "nonce")');
+const $RaftClients_12_9 = site('RaftClients.tla', 12, 9, 'cluster = Unknown');
+const $RaftBase_25_21 = site('RaftBase.tla', 25, 21, 's = {}');
+const $RaftMembership_16_21 = site('RaftMembership.tla', 16, 21, '[i \\in Founders |-> NoIncarnation]');
+const $RaftBase_25_51 = site('RaftBase.tla', 25, 51, 'CHOOSE e \\in s : TRUE');
+const $RaftStateMachine_14_6 = site('RaftStateMachine.tla', 14, 6, 'client \\in DOMAIN sessions');
+const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
+const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN sessions');
+const $RaftBase_25_83 = site('RaftBase.tla', 25, 83, 's \\ {e2}');
+const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
+const $RaftReplication_16_3 = site('RaftReplication.tla', 16, 3, '\\E k \\in (committed + 1)..LastIndex(xlog) : EntryAt(xlog, k) = [term ...');
+const $RaftReplication_16_12 = site('RaftReplication.tla', 16, 12, '(committed + 1)..LastIndex(xlog)');
+const $RaftReplication_16_13 = site('RaftReplication.tla', 16, 13, 'committed + 1');
+const $RaftStateMachine_16_14 = site('RaftStateMachine.tla', 16, 14, 'cmd.session');
+const $RaftStateMachine_16_14b = site('RaftStateMachine.tla', 16, 14, 'cmd.session = last.session');
+const $RaftStateMachine_16_28 = site('RaftStateMachine.tla', 16, 28, 'last.session');
+const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
+const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
+const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
+const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
+const $RaftMessages_27_22 = site('RaftMessages.tla', 27, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
+const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
+const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
+const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
+const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
+const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
+const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
+const $RaftClients_16_8 = site('RaftClients.tla', 16, 8, 'type = Put');
+const $RaftLog_21_27 = site('RaftLog.tla', 21, 27, 'cmd.type');
+const $RaftLog_21_27b = site('RaftLog.tla', 21, 27, 'cmd.type = Get');
+const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
+const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
+const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
+const $RaftLog_21_45 = site('RaftLog.tla', 21, 45, 'cmd.type');
+const $RaftLog_21_45b = site('RaftLog.tla', 21, 45, 'cmd.type = List');
+const $RaftMessages_28_22 = site('RaftMessages.tla', 28, 22, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
+const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
+const $RaftStateMachine_18_8b = site('RaftStateMachine.tla', 18, 8, 'cmd.session >= 0');
+const $RaftClients_16_43 = site('RaftClients.tla', 16, 43, 'type = Get');
+const $RaftBase_31_20 = site('RaftBase.tla', 31, 20, 'CHOOSE e \\in s : TRUE');
+const $RaftLog_22_27 = site('RaftLog.tla', 22, 27, 'cmd.type');
+const $RaftLog_22_27b = site('RaftLog.tla', 22, 27, 'cmd.type = Get');
+const $RaftStateMachine_20_28 = site('RaftStateMachine.tla', 20, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
+const $RaftLog_22_45 = site('RaftLog.tla', 22, 45, 'cmd.type');
+const $RaftLog_22_45b = site('RaftLog.tla', 22, 45, 'cmd.type = Put');
+const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
+const $RaftMembership_20_26 = site('RaftMembership.tla', 20, 26, 'entry.cmd');
+const $RaftMembership_20_26b = site('RaftMembership.tla', 20, 26, 'entry.cmd.type');
+const $RaftMembership_20_26c = site('RaftMembership.tla', 20, 26, 'entry.cmd.type = Members');
+const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $RaftMessages_29_22 = site('RaftMessages.tla', 29, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
+const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
+const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
+const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
+const $RaftMembership_20_54 = site('RaftMembership.tla', 20, 54, 'entry.cmd');
+const $RaftMembership_20_54b = site('RaftMembership.tla', 20, 54, 'entry.cmd.type');
+const $RaftBase_33_27b = site('RaftBase.tla', 33, 27, 'DOMAIN f \\ {key}');
+const $RaftMembership_20_54c = site('RaftMembership.tla', 20, 54, 'entry.cmd.type = ChangeServer');
+const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
+const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
+const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
+const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
+const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
+const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
+const $RaftMembership_22_66 = site('RaftMembership.tla', 22, 66, 'entries[k]');
+const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
+const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
+const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
+const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
+const $RaftSnapshots_22_6 = site('RaftSnapshots.tla', 22, 6, 'part >= transfer.part');
+const $RaftSnapshots_22_14 = site('RaftSnapshots.tla', 22, 14, 'transfer.part');
+const $RaftSnapshots_22_32 = site('RaftSnapshots.tla', 22, 32, 'transfer.isLast');
+const $RaftClients_20_26 = site('RaftClients.tla', 20, 26, 'cmd.type');
+const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
+const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
+const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
+const $RaftMessages_33_6 = site('RaftMessages.tla', 33, 6, 'cluster = Unknown');
+const $RaftSnapshots_23_11 = site('RaftSnapshots.tla', 23, 11, 'part = transfer.part - 1');
+const $RaftSnapshots_23_18 = site('RaftSnapshots.tla', 23, 18, 'transfer.part');
+const $RaftSnapshots_23_18b = site('RaftSnapshots.tla', 23, 18, 'transfer.part - 1');
+const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
+const $RaftMessages_33_27 = site('RaftMessages.tla', 33, 27, 'learner = Unknown');
+const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
+const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
+const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
+const $RaftClients_21_31 = site('RaftClients.tla', 21, 31, 'cmd.session');
+const $RaftSnapshots_23_39 = site('RaftSnapshots.tla', 23, 39, 'part > 0');
+const $RaftSnapshots_23_53 = site('RaftSnapshots.tla', 23, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
+const $RaftClients_21_52 = site('RaftClients.tla', 21, 52, 'cmd.idx');
+const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
+const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
+const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
+const $RaftMessages_33_63 = site('RaftMessages.tla', 33, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
+const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
+const $RaftClients_21_69 = site('RaftClients.tla', 21, 69, 'cmd.key');
+const $RaftSnapshots_23_92 = site('RaftSnapshots.tla', 23, 92, 'transfer.from');
+const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
+const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
+const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
+const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
+const $RaftReplication_26_6 = site('RaftReplication.tla', 26, 6, 'known = Len(entries)');
+const $RaftReplication_26_14 = site('RaftReplication.tla', 26, 14, 'Len(entries)');
+const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
+const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
+const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
+const $RaftStateMachine_26_39d = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session + 1');
+const $RaftReplication_26_32 = site('RaftReplication.tla', 26, 32, 'prev + known');
+const $RaftReplication_27_11 = site('RaftReplication.tla', 27, 11, 'prev + known');
+const $RaftReplication_27_11b = site('RaftReplication.tla', 27, 11, 'prev + known = LastIndex(xlog)');
+const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
+const $RaftSnapshots_27_3 = site('RaftSnapshots.tla', 27, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
+const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
+const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
+const $RaftSnapshots_27_29 = site('RaftSnapshots.tla', 27, 29, '@ + 1');
+const $RaftReplication_27_47 = site('RaftReplication.tla', 27, 47, 'prev + known');
+const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
+const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
+const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
+const $ModelEnvironment_45_26 = site('ModelEnvironment.tla', 45, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
+const $RaftSnapshots_27_45 = site('RaftSnapshots.tla', 27, 45, 'transfer.to');
+const $RaftReplication_28_11 = site('RaftReplication.tla', 28, 11, 'prev + known');
+const $RaftReplication_28_11b = site('RaftReplication.tla', 28, 11, 'prev + known >= xlog.index');
+const $RaftMessages_36_26 = site('RaftMessages.tla', 36, 26, '"mlearner" \\in DOMAIN message');
+const $RaftSnapshots_27_65 = site('RaftSnapshots.tla', 27, 65, 'content.last');
+const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
+const $RaftReplication_28_27 = site('RaftReplication.tla', 28, 27, 'xlog.index');
+const $RaftMessages_36_41 = site('RaftMessages.tla', 36, 41, 'DOMAIN message');
+const $ModelEnvironment_45_60 = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i]');
+const $ModelEnvironment_45_60b = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i].index');
+const $RaftReplication_28_41 = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term');
+const $RaftReplication_28_41b = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
+const $RaftSnapshots_27_90 = site('RaftSnapshots.tla', 27, 90, 'content.isLast');
+const $RaftLog_34_20 = site('RaftLog.tla', 34, 20, 'xlog.index');
+const $RaftLog_34_20b = site('RaftLog.tla', 34, 20, 'xlog.index + Len(xlog.entries)');
+const $RaftMessages_36_61 = site('RaftMessages.tla', 36, 61, 'message.mlearner');
+const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
+const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
+const $RaftStateMachine_28_20c = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce');
+const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce = cmd.idx');
+const $RaftReplication_28_55 = site('RaftReplication.tla', 28, 55, 'prev + known');
+const $RaftReplication_28_55b = site('RaftReplication.tla', 28, 55, 'prev + known + 1');
+const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
+const $RaftLog_34_33 = site('RaftLog.tla', 34, 33, 'Len(xlog.entries)');
+const $RaftLog_34_37 = site('RaftLog.tla', 34, 37, 'xlog.entries');
+const $ModelEnvironment_45_94 = site('ModelEnvironment.tla', 45, 94, 'InitialLogs[i]');
+const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
+const $ModelEnvironment_45_94b = site('ModelEnvironment.tla', 45, 94, 'InitialLogs[i].entries');
+const $RaftClients_26_19 = site('RaftClients.tla', 26, 19, 'cmd.type');
+const $RaftClients_26_19b = site('RaftClients.tla', 26, 19, 'cmd.type = Get');
+const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
+const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
+const $RaftReplication_28_80 = site('RaftReplication.tla', 28, 80, 'entries[known + 1]');
+const $RaftReplication_28_80b = site('RaftReplication.tla', 28, 80, 'entries[known + 1].term');
+const $RaftReplication_28_88 = site('RaftReplication.tla', 28, 88, 'known + 1');
+const $RaftClients_26_37 = site('RaftClients.tla', 26, 37, 'cmd.key');
+const $RaftClients_26_37b = site('RaftClients.tla', 26, 37, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
+const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
+const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
+const $RaftLog_36_25 = site('RaftLog.tla', 36, 25, 'xlog.entries');
+const $RaftLog_36_25b = site('RaftLog.tla', 36, 25, 'xlog.entries[index - xlog.index]');
+const $RaftClients_26_49 = site('RaftClients.tla', 26, 49, 'DOMAIN xsm.data');
+const $RaftMessages_38_26 = site('RaftMessages.tla', 38, 26, '"mcluster" \\in DOMAIN message');
+const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $RaftClients_26_56 = site('RaftClients.tla', 26, 56, 'xsm.data');
+const $RaftReplication_29_8 = site('RaftReplication.tla', 29, 8, 'prev + known');
+const $RaftLog_36_38 = site('RaftLog.tla', 36, 38, 'index - xlog.index');
+const $ModelEnvironment_46_26 = site('ModelEnvironment.tla', 46, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
+const $RaftMessages_38_41 = site('RaftMessages.tla', 38, 41, 'DOMAIN message');
+const $RaftLog_36_46 = site('RaftLog.tla', 36, 46, 'xlog.index');
+const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
+const $RaftMessages_38_61 = site('RaftMessages.tla', 38, 61, 'message.mcluster');
+const $ModelEnvironment_46_59 = site('ModelEnvironment.tla', 46, 59, 'InitialLogs[i]');
+const $RaftLog_38_27 = site('RaftLog.tla', 38, 27, 'index = xlog.index');
+const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
+const $RaftReplication_30_47 = site('RaftReplication.tla', 30, 47, 'known + 1');
+const $RaftLog_38_35 = site('RaftLog.tla', 38, 35, 'xlog.index');
+const $RaftClients_27_59 = site('RaftClients.tla', 27, 59, 'xsm.data');
+const $RaftClients_27_59b = site('RaftClients.tla', 27, 59, 'xsm.data[cmd.key]');
+const $RaftClients_27_68 = site('RaftClients.tla', 27, 68, 'cmd.key');
+const $RaftLog_38_51 = site('RaftLog.tla', 38, 51, 'xlog.term');
+const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
+const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
+const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
+const $RaftLog_38_66 = site('RaftLog.tla', 38, 66, 'xlog.entries');
+const $RaftLog_38_66b = site('RaftLog.tla', 38, 66, 'xlog.entries[index - xlog.index]');
+const $RaftLog_38_66c = site('RaftLog.tla', 38, 66, 'xlog.entries[index - xlog.index].term');
+const $ModelEnvironment_47_26 = site('ModelEnvironment.tla', 47, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
+const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
+const $RaftLog_38_79 = site('RaftLog.tla', 38, 79, 'index - xlog.index');
+const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
+const $RaftLog_38_87 = site('RaftLog.tla', 38, 87, 'xlog.index');
+const $ModelEnvironment_47_47 = site('ModelEnvironment.tla', 47, 47, '"directory" \\o ToString(i)');
+const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
+const $RaftClients_28_9 = site('RaftClients.tla', 28, 9, 'cmd.type');
+const $RaftClients_28_9b = site('RaftClients.tla', 28, 9, 'cmd.type = List');
+const $RaftMessages_42_3 = site('RaftMessages.tla', 42, 3, '"mcluster" \\in DOMAIN message');
+const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
+const $RaftMessages_42_18 = site('RaftMessages.tla', 42, 18, 'DOMAIN message');
+const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
+const $RaftClients_28_30 = site('RaftClients.tla', 28, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $RaftMessages_42_36 = site('RaftMessages.tla', 42, 36, 'message.mcluster');
+const $RaftMessages_42_36b = site('RaftMessages.tla', 42, 36, 'message.mcluster # cluster');
+const $RaftClients_28_61 = site('RaftClients.tla', 28, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $RaftMessages_42_66 = site('RaftMessages.tla', 42, 66, 'Unknown \\notin {message.mcluster, cluster}');
+const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
+const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
+const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
+const $RaftMessages_42_81 = site('RaftMessages.tla', 42, 81, '{message.mcluster, cluster}');
+const $RaftClients_28_90 = site('RaftClients.tla', 28, 90, 'xsm.data');
+const $RaftMessages_42_82 = site('RaftMessages.tla', 42, 82, 'message.mcluster');
+const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
+const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
+const $RaftReplication_35_6 = site('RaftReplication.tla', 35, 6, 'index <= low');
+const $RaftStateMachine_34_20 = site('RaftStateMachine.tla', 34, 20, 'now.sessions');
+const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c]');
+const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session');
+const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
+const $RaftLog_43_35 = site('RaftLog.tla', 43, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
+const $RaftLog_43_42 = site('RaftLog.tla', 43, 42, 'xlog.entries');
+const $RaftReplication_36_11 = site('RaftReplication.tla', 36, 11, 'TermAt(xlog, index) # term');
+const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
+const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
+const $RaftLog_43_56 = site('RaftLog.tla', 43, 56, 'first - xlog.index');
+const $RaftSnapshots_36_6 = site('RaftSnapshots.tla', 36, 6, 'incoming.index');
+const $RaftSnapshots_36_6b = site('RaftSnapshots.tla', 36, 6, 'incoming.index = request.mindex');
+const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
+const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c]');
+const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
+const $RaftLog_43_64 = site('RaftLog.tla', 43, 64, 'xlog.index');
+const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $RaftLog_43_76 = site('RaftLog.tla', 43, 76, 'last - xlog.index');
+const $RaftSnapshots_36_23 = site('RaftSnapshots.tla', 36, 23, 'request.mindex');
+const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
+const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
+const $RaftLog_43_83 = site('RaftLog.tla', 43, 83, 'xlog.index');
+const $RaftSnapshots_36_41 = site('RaftSnapshots.tla', 36, 41, 'incoming.term');
+const $RaftSnapshots_36_41b = site('RaftSnapshots.tla', 36, 41, 'incoming.term = request.mterm');
+const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $RaftReplication_37_30 = site('RaftReplication.tla', 37, 30, 'index - 1');
+const $RaftSnapshots_36_57 = site('RaftSnapshots.tla', 36, 57, 'request.mterm');
+const $RaftLog_45_29 = site('RaftLog.tla', 45, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
+const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
+const $RaftLog_45_54 = site('RaftLog.tla', 45, 54, 'Append(@, entry)');
+const $RaftClients_33_3 = site('RaftClients.tla', 33, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $RaftSnapshots_37_16 = site('RaftSnapshots.tla', 37, 16, 'request.mindex');
+const $RaftStateMachine_35_60 = site('RaftStateMachine.tla', 35, 60, 'now.sessions');
+const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c]');
+const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
+const $RaftSnapshots_37_32 = site('RaftSnapshots.tla', 37, 32, 'request.mterm');
+const $ModelEnvironment_55_11 = site('ModelEnvironment.tla', 55, 11, '{Key1, Key2}');
+const $RaftClients_33_88 = site('RaftClients.tla', 33, 88, '@ @@ [opened |-> session]');
+const $RaftLog_48_43 = site('RaftLog.tla', 48, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
+const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
+const $RaftLog_48_68 = site('RaftLog.tla', 48, 68, 'SubSeq(@, 1, last - xlog.index)');
+const $RaftLog_48_68b = site('RaftLog.tla', 48, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
+const $RaftSnapshots_41_13 = site('RaftSnapshots.tla', 41, 13, 'had.data');
+const $RaftSnapshots_41_13b = site('RaftSnapshots.tla', 41, 13, 'had.data @@ content.data');
+const $RaftLog_48_81 = site('RaftLog.tla', 48, 81, 'last - xlog.index');
+const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
+const $RaftSnapshots_41_25 = site('RaftSnapshots.tla', 41, 25, 'content.data');
+const $RaftLog_48_88 = site('RaftLog.tla', 48, 88, 'xlog.index');
+const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
+const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
+const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
+const $RaftSnapshots_41_52 = site('RaftSnapshots.tla', 41, 52, 'had.sessions');
+const $RaftSnapshots_41_52b = site('RaftSnapshots.tla', 41, 52, 'had.sessions @@ content.sessions');
+const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
+const $RaftConstants_40_32 = site('RaftConstants.tla', 40, 32, '1..NumServers');
+const $RaftSnapshots_41_68 = site('RaftSnapshots.tla', 41, 68, 'content.sessions');
+const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
+const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
+const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
+const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
+const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
+const $RaftReplication_42_6 = site('RaftReplication.tla', 42, 6, 'prev > LastIndex(xlog)');
+const $RaftConstants_41_32 = site('RaftConstants.tla', 41, 32, '(1 * NumServers + 1)..(2 * NumServers)');
+const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $RaftConstants_41_33 = site('RaftConstants.tla', 41, 33, '1 * NumServers');
+const $RaftConstants_41_33b = site('RaftConstants.tla', 41, 33, '1 * NumServers + 1');
+const $RaftClients_37_17 = site('RaftClients.tla', 37, 17, 'entry.cmd');
+const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers');
+const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
+const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
+const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
+const $RaftClients_38_17 = site('RaftClients.tla', 38, 17, 'entry.client');
+const $ModelEnvironment_61_32 = site('ModelEnvironment.tla', 61, 32, 'type \\in {Put, CompareAndSet}');
+const $ModelEnvironment_61_41 = site('ModelEnvironment.tla', 61, 41, '{Put, CompareAndSet}');
+const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '(2 * NumServers + 1)..(3 * NumServers)');
+const $RaftConstants_42_33 = site('RaftConstants.tla', 42, 33, '2 * NumServers');
+const $RaftConstants_42_33b = site('RaftConstants.tla', 42, 33, '2 * NumServers + 1');
+const $RaftLog_52_81 = site('RaftLog.tla', 52, 81, 'index + 1');
+const $ModelEnvironment_61_67 = site('ModelEnvironment.tla', 61, 67, 'Value1 \\o ToString(n)');
+const $RaftConstants_42_55 = site('RaftConstants.tla', 42, 55, '3 * NumServers');
+const $ModelEnvironment_62_11 = site('ModelEnvironment.tla', 62, 11, 'type = CompareAndSet');
+const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(3 * NumServers + 1)..(4 * NumServers)');
+const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '3 * NumServers');
+const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '3 * NumServers + 1');
+const $RaftClients_40_9 = site('RaftClients.tla', 40, 9, 'client = Nil');
+const $ModelEnvironment_62_35 = site('ModelEnvironment.tla', 62, 35, 'request @@ [expected |-> <<>>]');
+const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '4 * NumServers');
+const $RaftReplication_45_16 = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
+const $RaftReplication_45_16b = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
+const $RaftReplication_45_16c = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $RaftReplication_45_28 = site('RaftReplication.tla', 45, 28, '{k \\in DOMAIN s : s[k]}');
+const $RaftReplication_45_35 = site('RaftReplication.tla', 45, 35, 'DOMAIN s');
+const $RaftReplication_45_46 = site('RaftReplication.tla', 45, 46, 's[k]');
+const $RaftStateMachine_44_17 = site('RaftStateMachine.tla', 44, 17, 'xentry.client');
+const $ModelEnvironment_63_11 = site('ModelEnvironment.tla', 63, 11, 'type = List');
+const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
+const $RaftReplication_45_59 = site('RaftReplication.tla', 45, 59, 'Cardinality(DOMAIN s)');
+const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(4 * NumServers + 1)..(5 * NumServers)');
+const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '4 * NumServers');
+const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '4 * NumServers + 1');
+const $ModelEnvironment_63_26 = site('ModelEnvironment.tla', 63, 26, '[request EXCEPT !.key = NoValue]');
+const $ModelEnvironment_63_26b = site('ModelEnvironment.tla', 63, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
+const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
+const $RaftReplication_45_71 = site('RaftReplication.tla', 45, 71, 'DOMAIN s');
+const $RaftStateMachine_45_20 = site('RaftStateMachine.tla', 45, 20, 'client \\in DOMAIN xsm.sessions');
+const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '5 * NumServers');
+const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
+const $RaftStateMachine_45_31 = site('RaftStateMachine.tla', 45, 31, 'DOMAIN xsm.sessions');
+const $RaftStateMachine_45_38 = site('RaftStateMachine.tla', 45, 38, 'xsm.sessions');
+const $RaftLog_56_6 = site('RaftLog.tla', 56, 6, 'request.mlastLogTerm');
+const $RaftLog_56_6b = site('RaftLog.tla', 56, 6, 'request.mlastLogTerm > LastTerm(xlog)');
+const $RaftMembership_44_61 = site('RaftMembership.tla', 44, 61, 'members.voters');
+const $RaftStateMachine_45_56 = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions');
+const $RaftStateMachine_45_56b = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions[client]');
+const $RaftStateMachine_45_56c = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions[client].nonce');
+const $RaftClients_42_14 = site('RaftClients.tla', 42, 14, 'client \\notin DOMAIN xsm.sessions');
+const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
+const $RaftConstants_45_35 = site('RaftConstants.tla', 45, 35, 'ExploreFail');
+const $RaftClients_42_28 = site('RaftClients.tla', 42, 28, 'DOMAIN xsm.sessions');
+const $ModelEnvironment_64_11 = site('ModelEnvironment.tla', 64, 11, 'type = ChangeServer');
+const $RaftClients_42_35 = site('RaftClients.tla', 42, 35, 'xsm.sessions');
+const $RaftLog_57_6 = site('RaftLog.tla', 57, 6, 'request.mlastLogTerm');
+const $RaftLog_57_6b = site('RaftLog.tla', 57, 6, 'request.mlastLogTerm = LastTerm(xlog)');
+const $RaftMembership_44_99 = site('RaftMembership.tla', 44, 99, '{server}');
+const $RaftConstants_45_52 = site('RaftConstants.tla', 45, 52, '(5 * NumServers + 1)..(6 * NumServers)');
+const $RaftConstants_45_53 = site('RaftConstants.tla', 45, 53, '5 * NumServers');
+const $RaftConstants_45_53b = site('RaftConstants.tla', 45, 53, '5 * NumServers + 1');
+const $ModelEnvironment_64_37 = site('ModelEnvironment.tla', 64, 37, 'n = 1');
+const $RaftConstants_45_75 = site('RaftConstants.tla', 45, 75, '6 * NumServers');
+const $ModelEnvironment_64_46 = site('ModelEnvironment.tla', 64, 46, 'NumServers \\notin Founders');
+const $RaftLog_57_47 = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex');
+const $RaftLog_57_47b = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $RaftClients_43_24 = site('RaftClients.tla', 43, 24, 'xsm.sessions');
+const $RaftClients_43_24b = site('RaftClients.tla', 43, 24, 'xsm.sessions[client]');
+const $RaftStateMachine_47_20 = site('RaftStateMachine.tla', 47, 20, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
+const $RaftStateMachine_47_44 = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd');
+const $RaftStateMachine_47_44b = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd.session');
+const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
+const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '6 * NumServers');
+const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '6 * NumServers + 1');
+const $ModelEnvironment_65_39 = site('ModelEnvironment.tla', 65, 39, '[value |-> "address", server |-> NumServers] @@ request');
+const $RaftReplication_49_6 = site('RaftReplication.tla', 49, 6, 'Len(matched)');
+const $RaftReplication_49_6b = site('RaftReplication.tla', 49, 6, 'Len(matched) = Cardinality(voters)');
+const $RaftStateMachine_47_72 = site('RaftStateMachine.tla', 47, 72, 'xentry.cmd');
+const $RaftStateMachine_47_72b = site('RaftStateMachine.tla', 47, 72, 'xentry.cmd.idx');
+const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '6 * NumServers');
+const $RaftConstants_46_55b = site('RaftConstants.tla', 46, 55, '6 * NumServers + NumClients');
+const $RaftReplication_49_21 = site('RaftReplication.tla', 49, 21, 'Cardinality(voters)');
+const $RaftReplication_49_44 = site('RaftReplication.tla', 49, 44, 'joining = <<>>');
+const $RaftClients_45_27 = site('RaftClients.tla', 45, 27, 'cmd.type');
+const $RaftClients_45_27b = site('RaftClients.tla', 45, 27, 'cmd.type = ChangeServer');
+const $RaftConstants_47_32 = site('RaftConstants.tla', 47, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
+const $RaftConstants_47_33 = site('RaftConstants.tla', 47, 33, '6 * NumServers');
+const $RaftConstants_47_33b = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients');
+const $RaftConstants_47_33c = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients + 1');
+const $RaftStateMachine_48_23 = site('RaftStateMachine.tla', 48, 23, 'xsm.sessions');
+const $RaftReplication_50_8 = site('RaftReplication.tla', 50, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
+const $RaftClients_45_56 = site('RaftClients.tla', 45, 56, 'cmd.refusal');
+const $ModelEnvironment_66_39 = site('ModelEnvironment.tla', 66, 39, '[value |-> Removed, server |-> 1] @@ request');
+const $RaftReplication_50_29 = site('RaftReplication.tla', 50, 29, 'k \\in DOMAIN joining');
+const $RaftReplication_50_35 = site('RaftReplication.tla', 50, 35, 'DOMAIN joining');
+const $RaftConstants_47_68 = site('RaftConstants.tla', 47, 68, '6 * NumServers');
+const $RaftConstants_47_68b = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients');
+const $RaftConstants_47_68c = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients + NumGuests');
+const $RaftStateMachine_49_20 = site('RaftStateMachine.tla', 49, 20, 'xsm.opened');
+const $RaftClients_46_32 = site('RaftClients.tla', 46, 32, 'last.nonce');
+const $RaftClients_46_32b = site('RaftClients.tla', 46, 32, 'last.nonce = Nil');
+const $RaftReplication_50_59 = site('RaftReplication.tla', 50, 59, '{matched[j] : j \\in voters}');
+const $RaftReplication_50_60 = site('RaftReplication.tla', 50, 60, 'matched[j]');
+const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
+const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $RaftClients_46_52 = site('RaftClients.tla', 46, 52, 'cmd.session');
+const $RaftClients_46_52b = site('RaftClients.tla', 46, 52, 'cmd.session > xsm.opened');
+const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
+const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
+const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
+const $RaftReplication_50_93 = site('RaftReplication.tla', 50, 93, 'matched[k]');
+const $RaftClients_46_66 = site('RaftClients.tla', 46, 66, 'xsm.opened');
+const $RaftStateMachine_51_47 = site('RaftStateMachine.tla', 51, 47, 'cmd.key');
+const $RaftStateMachine_51_47b = site('RaftStateMachine.tla', 51, 47, 'cmd.key \\in DOMAIN data');
+const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
+const $RaftStateMachine_51_59 = site('RaftStateMachine.tla', 51, 59, 'DOMAIN data');
+const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(-NumServers)..(-1)');
+const $RaftClients_46_82 = site('RaftClients.tla', 46, 82, 'cmd.value');
+const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '-NumServers');
+const $RaftLog_61_32 = site('RaftLog.tla', 61, 32, 'index <= LastIndex(xlog)');
+const $ModelEnvironment_69_21 = site('ModelEnvironment.tla', 69, 21, '[request EXCEPT !.session = Nil]');
+const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
+const $RaftStateMachine_51_78 = site('RaftStateMachine.tla', 51, 78, 'data[cmd.key]');
+const $RaftStateMachine_51_83 = site('RaftStateMachine.tla', 51, 83, 'cmd.key');
+const $RaftLog_61_61 = site('RaftLog.tla', 61, 61, 'index < xlog.index');
+const $RaftClients_47_17 = site('RaftClients.tla', 47, 17, 'cmd.type');
+const $RaftClients_47_17b = site('RaftClients.tla', 47, 17, 'cmd.type = OpenSession');
+const $RaftLog_61_69 = site('RaftLog.tla', 61, 69, 'xlog.index');
+const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(-2 * NumServers)..(-NumServers - 1)');
+const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '-2 * NumServers');
+const $RaftConstants_49_34 = site('RaftConstants.tla', 49, 34, '2 * NumServers');
+const $RaftLog_61_83 = site('RaftLog.tla', 61, 83, 'TermAt(xlog, index) = term');
+const $RaftConstants_49_52 = site('RaftConstants.tla', 49, 52, '-NumServers');
+const $RaftConstants_49_52b = site('RaftConstants.tla', 49, 52, '-NumServers - 1');
+const $RaftClients_47_67 = site('RaftClients.tla', 47, 67, 'last.session');
+const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
+const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-3 * NumServers');
+const $RaftConstants_50_34 = site('RaftConstants.tla', 50, 34, '3 * NumServers');
+const $RaftStateMachine_55_6 = site('RaftStateMachine.tla', 55, 6, 'cmd.type');
+const $RaftStateMachine_55_6b = site('RaftStateMachine.tla', 55, 6, 'cmd.type = Put');
+const $RaftConstants_50_52 = site('RaftConstants.tla', 50, 52, '-2 * NumServers');
+const $RaftConstants_50_52b = site('RaftConstants.tla', 50, 52, '-2 * NumServers - 1');
+const $RaftConstants_50_53 = site('RaftConstants.tla', 50, 53, '2 * NumServers');
+const $RaftClients_48_22 = site('RaftClients.tla', 48, 22, 'last.session');
+const $RaftClients_48_22b = site('RaftClients.tla', 48, 22, 'last.session # cmd.session');
+const $RaftStateMachine_55_24 = site('RaftStateMachine.tla', 55, 24, 'cmd.type');
+const $RaftStateMachine_55_24b = site('RaftStateMachine.tla', 55, 24, 'cmd.type = CompareAndSet');
+const $RaftClients_48_37 = site('RaftClients.tla', 48, 37, 'cmd.session');
+const $RaftLog_64_30 = site('RaftLog.tla', 64, 30, '(Greater(a.index, b.index) + 1)..last');
+const $RaftStateMachine_56_6 = site('RaftStateMachine.tla', 56, 6, 'cmd.key');
+const $RaftStateMachine_56_6b = site('RaftStateMachine.tla', 56, 6, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftLog_64_31 = site('RaftLog.tla', 64, 31, 'Greater(a.index, b.index) + 1');
+const $RaftClients_48_58 = site('RaftClients.tla', 48, 58, 'xsm.opened');
+const $RaftClients_48_58b = site('RaftClients.tla', 48, 58, 'xsm.opened > 0');
+const $RaftLog_64_39 = site('RaftLog.tla', 64, 39, 'a.index');
+const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
+const $RaftStateMachine_56_18 = site('RaftStateMachine.tla', 56, 18, 'DOMAIN xsm.data');
+const $RaftLog_64_48 = site('RaftLog.tla', 64, 48, 'b.index');
+const $RaftStateMachine_56_25 = site('RaftStateMachine.tla', 56, 25, 'xsm.data');
+const $ModelEnvironment_74_27 = site('ModelEnvironment.tla', 74, 27, 'link.enabled');
+const $RaftStateMachine_56_37 = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value)');
+const $RaftStateMachine_56_37b = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
+const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
+const $RaftStateMachine_56_41 = site('RaftStateMachine.tla', 56, 41, 'cmd.value');
+const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
+const $ModelEnvironment_74_45 = site('ModelEnvironment.tla', 74, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
+const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data');
+const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
+const $RaftStateMachine_56_67 = site('RaftStateMachine.tla', 56, 67, 'cmd.key');
+const $RaftClients_49_22 = site('RaftClients.tla', 49, 22, 'last.idx');
+const $RaftClients_49_22b = site('RaftClients.tla', 49, 22, 'last.idx = cmd.idx');
+const $ModelEnvironment_74_66 = site('ModelEnvironment.tla', 74, 66, '@ (+) SetToBag({message})');
+const $RaftReplication_56_20 = site('RaftReplication.tla', 56, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $RaftClients_49_33 = site('RaftClients.tla', 49, 33, 'cmd.idx');
+const $ModelEnvironment_74_72 = site('ModelEnvironment.tla', 74, 72, 'SetToBag({message})');
+const $RaftReplication_56_27 = site('RaftReplication.tla', 56, 27, 'DOMAIN matchIndex');
+const $ModelEnvironment_74_81 = site('ModelEnvironment.tla', 74, 81, '{message}');
+const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
+const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
+const $RaftReplication_56_49 = site('RaftReplication.tla', 56, 49, 'matchIndex[k]');
+const $RaftReplication_56_49b = site('RaftReplication.tla', 56, 49, 'matchIndex[k] >= index');
+const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
+const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
+const $RaftClients_49_81 = site('RaftClients.tla', 49, 81, 'last.ok');
+const $RaftStateMachine_57_63 = site('RaftStateMachine.tla', 57, 63, 'DOMAIN xsm.sessions');
+const $ModelEnvironment_76_28 = site('ModelEnvironment.tla', 76, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
+const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
+const $ModelEnvironment_76_49 = site('ModelEnvironment.tla', 76, 49, '@ (-) SetToBag({message})');
+const $RaftReplication_57_20 = site('RaftReplication.tla', 57, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $RaftReplication_57_21 = site('RaftReplication.tla', 57, 21, 'matchIndex[k]');
+const $ModelEnvironment_76_55 = site('ModelEnvironment.tla', 76, 55, 'SetToBag({message})');
+const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
+const $RaftLog_67_25 = site('RaftLog.tla', 67, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $ModelEnvironment_76_64 = site('ModelEnvironment.tla', 76, 64, '{message}');
+const $RaftConstants_56_13 = site('RaftConstants.tla', 56, 13, 'Founders \\cup AddedServers');
+const $RaftReplication_57_43 = site('RaftReplication.tla', 57, 43, 'DOMAIN matchIndex');
+const $RaftLog_67_62 = site('RaftLog.tla', 67, 62, 'EntryAt(a, k) = EntryAt(b, k)');
+const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
+const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, '{0} \\cup {e \\in ends : e < index}');
+const $RaftReplication_58_70 = site('RaftReplication.tla', 58, 70, '{e \\in ends : e < index}');
+const $RaftStateMachine_61_14 = site('RaftStateMachine.tla', 61, 14, 'xentry.cmd');
+const $RaftReplication_58_84 = site('RaftReplication.tla', 58, 84, 'e < index');
+const $RaftStateMachine_62_9 = site('RaftStateMachine.tla', 62, 9, 'xentry.client');
+const $RaftStateMachine_62_9b = site('RaftStateMachine.tla', 62, 9, 'xentry.client = Nil');
+const $ModelEnvironment_80_3 = site('ModelEnvironment.tla', 80, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
+const $ModelEnvironment_80_8 = site('ModelEnvironment.tla', 80, 8, 'command.cmd');
+const $ModelEnvironment_80_8b = site('ModelEnvironment.tla', 80, 8, 'command.cmd = LogConcat');
+const $RaftClients_54_6 = site('RaftClients.tla', 54, 6, 'DOMAIN members.servers');
+const $RaftClients_54_6b = site('RaftClients.tla', 54, 6, 'DOMAIN members.servers = Founders');
+const $RaftConstants_62_12 = site('RaftConstants.tla', 62, 12, 'ServerSet \\cup ClientSet');
+const $RaftConstants_62_12b = site('RaftConstants.tla', 62, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
+const $RaftClients_54_13 = site('RaftClients.tla', 54, 13, 'members.servers');
+const $RaftStateMachine_63_16 = site('RaftStateMachine.tla', 63, 16, 'cmd.type');
+const $RaftStateMachine_63_16b = site('RaftStateMachine.tla', 63, 16, 'cmd.type = EndSessions');
+const $ModelEnvironment_80_35 = site('ModelEnvironment.tla', 80, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $ModelEnvironment_80_60 = site('ModelEnvironment.tla', 80, 60, '@ \\o command.entries');
+const $ModelEnvironment_80_65 = site('ModelEnvironment.tla', 80, 65, 'command.entries');
+const $RaftStateMachine_63_60 = site('RaftStateMachine.tla', 63, 60, 'cmd.unused');
+const $RaftClients_54_59 = site('RaftClients.tla', 54, 59, 'response @@ [mservers |-> members.servers]');
+const $ModelEnvironment_81_8 = site('ModelEnvironment.tla', 81, 8, 'command.cmd');
+const $ModelEnvironment_81_8b = site('ModelEnvironment.tla', 81, 8, 'command.cmd = LogPop');
+const $RaftClients_54_85 = site('RaftClients.tla', 54, 85, 'members.servers');
+const $ModelEnvironment_81_35 = site('ModelEnvironment.tla', 81, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
+const $RaftStateMachine_64_14 = site('RaftStateMachine.tla', 64, 14, 'cmd.type');
+const $RaftStateMachine_64_14b = site('RaftStateMachine.tla', 64, 14, 'cmd.type = OpenSession');
+const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
+const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
+const $ModelEnvironment_81_60 = site('ModelEnvironment.tla', 81, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
+const $ModelEnvironment_81_73 = site('ModelEnvironment.tla', 81, 73, 'Len(@)');
+const $ModelEnvironment_81_73b = site('ModelEnvironment.tla', 81, 73, 'Len(@) - command.cnt');
+const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
+const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
+const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
+const $ModelEnvironment_81_82 = site('ModelEnvironment.tla', 81, 82, 'command.cnt');
+const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
+const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
+const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
+const $RaftStateMachine_65_30 = site('RaftStateMachine.tla', 65, 30, 'xentry.client');
+const $ModelEnvironment_82_8 = site('ModelEnvironment.tla', 82, 8, 'command.cmd');
+const $ModelEnvironment_82_8b = site('ModelEnvironment.tla', 82, 8, 'command.cmd = LogDrop');
+const $ModelEnvironment_82_48 = site('ModelEnvironment.tla', 82, 48, 'disk.dropped');
+const $ModelEnvironment_82_48b = site('ModelEnvironment.tla', 82, 48, 'disk.dropped + command.cnt');
+const $ModelEnvironment_82_63 = site('ModelEnvironment.tla', 82, 63, 'command.cnt');
+const $RaftStateMachine_66_33 = site('RaftStateMachine.tla', 66, 33, 'xentry.client');
+const $RaftStateMachine_66_48 = site('RaftStateMachine.tla', 66, 48, 'xsm.sessions');
+const $ModelEnvironment_83_48 = site('ModelEnvironment.tla', 83, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
+const $ModelEnvironment_83_55 = site('ModelEnvironment.tla', 83, 55, 'disk.entries');
+const $RaftClients_57_75 = site('RaftClients.tla', 57, 75, 'members.voters');
+const $RaftStateMachine_68_14 = site('RaftStateMachine.tla', 68, 14, 'cmd.type');
+const $RaftStateMachine_68_14b = site('RaftStateMachine.tla', 68, 14, 'cmd.type = Put');
+const $RaftMessages_74_15 = site('RaftMessages.tla', 74, 15, 'snapshot.index');
+const $ModelEnvironment_83_69 = site('ModelEnvironment.tla', 83, 69, 'command.cnt');
+const $ModelEnvironment_83_69b = site('ModelEnvironment.tla', 83, 69, 'command.cnt + 1');
+const $RaftClients_57_95 = site('RaftClients.tla', 57, 95, '{known}');
+const $RaftClients_57_95b = site('RaftClients.tla', 57, 95, '{known} \\ {Nil}');
+const $RaftStateMachine_68_33 = site('RaftStateMachine.tla', 68, 33, 'cmd.type');
+const $RaftStateMachine_68_33b = site('RaftStateMachine.tla', 68, 33, 'cmd.type = CompareAndSet');
+const $ModelEnvironment_83_86 = site('ModelEnvironment.tla', 83, 86, 'Len(disk.entries)');
+const $ModelEnvironment_83_90 = site('ModelEnvironment.tla', 83, 90, 'disk.entries');
+const $RaftMessages_74_46 = site('RaftMessages.tla', 74, 46, 'snapshot.term');
+const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
+const $ModelEnvironment_84_8 = site('ModelEnvironment.tla', 84, 8, 'command.cmd');
+const $ModelEnvironment_84_8b = site('ModelEnvironment.tla', 84, 8, 'command.cmd = LogReset');
+const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
+const $RaftMessages_74_74 = site('RaftMessages.tla', 74, 74, 'snapshot.members');
+const $RaftStateMachine_68_79 = site('RaftStateMachine.tla', 68, 79, 'xsm.data');
+const $ModelEnvironment_84_48 = site('ModelEnvironment.tla', 84, 48, 'command.dropped');
+const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
+const $RaftMessages_75_16 = site('RaftMessages.tla', 75, 16, 'snapshot.sm');
+const $RaftMessages_75_16b = site('RaftMessages.tla', 75, 16, 'snapshot.sm.opened');
+const $RaftClients_60_34 = site('RaftClients.tla', 60, 34, 'request.mcmd');
+const $RaftStateMachine_69_39 = site('RaftStateMachine.tla', 69, 39, '(cmd.key :> cmd.value) @@ xsm.data');
+const $RaftStateMachine_69_40 = site('RaftStateMachine.tla', 69, 40, 'cmd.key');
+const $RaftStateMachine_69_51 = site('RaftStateMachine.tla', 69, 51, 'cmd.value');
+const $RaftStateMachine_69_65 = site('RaftStateMachine.tla', 69, 65, 'xsm.data');
+const $RaftClients_60_77 = site('RaftClients.tla', 60, 77, 'request.mdest');
+const $RaftClients_60_92 = site('RaftClients.tla', 60, 92, 'request.msource');
+const $RaftStateMachine_70_16 = site('RaftStateMachine.tla', 70, 16, 'cmd.key');
+const $RaftStateMachine_70_16b = site('RaftStateMachine.tla', 70, 16, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftStateMachine_70_28 = site('RaftStateMachine.tla', 70, 28, 'DOMAIN xsm.data');
+const $RaftClients_61_9 = site('RaftClients.tla', 61, 9, 'hint \\in Founders');
+const $RaftStateMachine_70_35 = site('RaftStateMachine.tla', 70, 35, 'xsm.data');
+const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, 'Len(entries)');
+const $RaftStateMachine_70_64 = site('RaftStateMachine.tla', 70, 64, 'xsmDomain \\cup {cmd.key}');
+const $RaftStateMachine_70_80 = site('RaftStateMachine.tla', 70, 80, 'cmd.key');
+const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
+const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Delete');
+const $RaftStateMachine_71_35 = site('RaftStateMachine.tla', 71, 35, 'cmd.key');
+const $RaftStateMachine_71_35b = site('RaftStateMachine.tla', 71, 35, 'cmd.key \\in xsmDomain');
+const $ModelEnvironment_92_6 = site('ModelEnvironment.tla', 92, 6, 'after = <<>>');
+const $ModelEnvironment_93_18 = site('ModelEnvironment.tla', 93, 18, 'xsm.data');
+const $RaftStateMachine_72_50 = site('RaftStateMachine.tla', 72, 50, 'xsm.data');
+const $RaftStateMachine_72_60 = site('RaftStateMachine.tla', 72, 60, 'cmd.key');
+const $RaftClients_65_17 = site('RaftClients.tla', 65, 17, 'response.mresponse');
+const $RaftStateMachine_72_77 = site('RaftStateMachine.tla', 72, 77, 'xsmDomain \\ {cmd.key}');
+const $RaftStateMachine_72_90 = site('RaftStateMachine.tla', 72, 90, 'cmd.key');
+const $RaftMessages_79_66 = site('RaftMessages.tla', 79, 66, 'request.mindex');
+const $RaftStateMachine_73_39 = site('RaftStateMachine.tla', 73, 39, 'xsm.data');
+const $RaftClients_66_49 = site('RaftClients.tla', 66, 49, 'result.session');
+const $RaftStateMachine_73_49 = site('RaftStateMachine.tla', 73, 49, 'cmd.type');
+const $RaftStateMachine_73_49b = site('RaftStateMachine.tla', 73, 49, 'cmd.type = ChangeServer');
+const $RaftMessages_80_31 = site('RaftMessages.tla', 80, 31, 'request.mpart');
+const $ModelEnvironment_94_37 = site('ModelEnvironment.tla', 94, 37, 'xsm.sessions');
+const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
+const $RaftClients_66_73 = site('RaftClients.tla', 66, 73, 'result.idx');
+const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
+const $RaftStateMachine_73_76 = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal');
+const $RaftStateMachine_73_76b = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal = NoValue');
+const $RaftMessages_80_58 = site('RaftMessages.tla', 80, 58, 'request.mdest');
+const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
+const $RaftMessages_80_83 = site('RaftMessages.tla', 80, 83, 'request.msource');
+const $RaftClients_67_27 = site('RaftClients.tla', 67, 27, 'req.type');
+const $RaftClients_67_45 = site('RaftClients.tla', 67, 45, 'req.key');
+const $RaftClients_67_61 = site('RaftClients.tla', 67, 61, 'result.ok');
+const $RaftClients_68_31 = site('RaftClients.tla', 68, 31, 'req.type');
+const $RaftClients_68_31b = site('RaftClients.tla', 68, 31, 'req.type = Put');
+const $RaftClients_68_51 = site('RaftClients.tla', 68, 51, 'req.value');
+const $ModelEnvironment_98_15 = site('ModelEnvironment.tla', 98, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $RaftClients_68_66 = site('RaftClients.tla', 68, 66, 'result.value');
+const $RaftClients_69_9 = site('RaftClients.tla', 69, 9, 'req.type');
+const $RaftClients_69_9b = site('RaftClients.tla', 69, 9, 'req.type = List');
+const $ModelEnvironment_98_52 = site('ModelEnvironment.tla', 98, 52, 'k \\in xsmDomain');
+const $RaftClients_69_30 = site('RaftClients.tla', 69, 30, 'common @@ [found |-> result.found]');
+const $ModelEnvironment_98_72 = site('ModelEnvironment.tla', 98, 72, 'k = Key1');
+const $ModelEnvironment_98_84 = site('ModelEnvironment.tla', 98, 84, 'cmd.from');
+const $ModelEnvironment_98_84b = site('ModelEnvironment.tla', 98, 84, 'cmd.from # Key2');
+const $RaftClients_69_51 = site('RaftClients.tla', 69, 51, 'result.found');
+const $ModelEnvironment_99_6 = site('ModelEnvironment.tla', 99, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $RaftStateMachine_78_6 = site('RaftStateMachine.tla', 78, 6, 'start > end');
+const $ModelEnvironment_99_13 = site('ModelEnvironment.tla', 99, 13, '1..Lesser(cmd.limit, Len(keys))');
+const $ModelEnvironment_99_23 = site('ModelEnvironment.tla', 99, 23, 'cmd.limit');
+const $ModelEnvironment_99_34 = site('ModelEnvironment.tla', 99, 34, 'Len(keys)');
+const $ModelEnvironment_99_51 = site('ModelEnvironment.tla', 99, 51, 'keys[k]');
+const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'data[keys[k]]');
+const $ModelEnvironment_99_65 = site('ModelEnvironment.tla', 99, 65, 'keys[k]');
+const $RaftStateMachine_80_26 = site('RaftStateMachine.tla', 80, 26, 'start + 1');
+const $RaftStateMachine_80_42 = site('RaftStateMachine.tla', 80, 42, 'applied[1]');
+const $RaftStateMachine_80_54 = site('RaftStateMachine.tla', 80, 54, 'applied[2]');
+const $RaftClients_80_22 = site('RaftClients.tla', 80, 22, '"failure" \\in DOMAIN answer');
+const $RaftClients_80_36 = site('RaftClients.tla', 80, 36, 'DOMAIN answer');
+const $ModelEnvironment_110_36 = site('ModelEnvironment.tla', 110, 36, '6 * NumServers');
+const $ModelEnvironment_110_36b = site('ModelEnvironment.tla', 110, 36, '6 * NumServers + 1');
+const $ModelEnvironment_111_88 = site('ModelEnvironment.tla', 111, 88, '"old" \\o ToString(number)');
+const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $ModelEnvironment_113_9 = site('ModelEnvironment.tla', 113, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $ModelEnvironment_113_41 = site('ModelEnvironment.tla', 113, 41, 'i = 1');
+const $ModelEnvironment_114_46 = site('ModelEnvironment.tla', 114, 46, 'i = 2');
+const $ModelEnvironment_119_3 = site('ModelEnvironment.tla', 119, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $ModelEnvironment_120_6 = site('ModelEnvironment.tla', 120, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
+const $ModelEnvironment_121_9 = site('ModelEnvironment.tla', 121, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
+const $ModelEnvironment_121_35 = site('ModelEnvironment.tla', 121, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $ModelEnvironment_121_68 = site('ModelEnvironment.tla', 121, 68, '[InitialMembers EXCEPT !.index = 1]');
+const $ModelEnvironment_122_42 = site('ModelEnvironment.tla', 122, 42, '6 * NumServers');
+const $ModelEnvironment_122_42b = site('ModelEnvironment.tla', 122, 42, '6 * NumServers + 1');
+const $ModelEnvironment_124_22 = site('ModelEnvironment.tla', 124, 22, 'i = 1');
+const $ModelEnvironment_124_43 = site('ModelEnvironment.tla', 124, 43, 'i = 2');
+const $ModelEnvironment_128_72 = site('ModelEnvironment.tla', 128, 72, '[i \\in ServerSet |-> Unknown]');
+const $ModelEnvironment_129_34 = site('ModelEnvironment.tla', 129, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $ModelEnvironment_130_6 = site('ModelEnvironment.tla', 130, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
+const $ModelEnvironment_131_12 = site('ModelEnvironment.tla', 131, 12, 'i = 1');
+const $ModelEnvironment_131_76 = site('ModelEnvironment.tla', 131, 76, 'Command(Members) @@ [members |-> grown]');
+const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
+const $86_22 = site('raftkvs.tla', 86, 22, 'Debug');
+const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
+const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');
+const $88_29 = site('raftkvs.tla', 88, 29, 'ExploreFail');
+const $88_50 = site('raftkvs.tla', 88, 50, 'netEnabled[srvId]');
+const $92_7 = site('raftkvs.tla', 92, 7, 'ExploreFail');
+const $92_66 = site('raftkvs.tla', 92, 66, 'fd[dest]');
+const $98_31 = site('raftkvs.tla', 98, 31, 'plain.mdest');
+const $99_10 = site('raftkvs.tla', 99, 10, 'isLearner[srvId]');
+const $104_18 = site('raftkvs.tla', 104, 18, 'to \\in known.old');
+const $104_25 = site('raftkvs.tla', 104, 25, 'known.old');
+const $104_38 = site('raftkvs.tla', 104, 38, 'members[srvId].index');
+const $104_38b = site('raftkvs.tla', 104, 38, 'members[srvId].index = 0');
+const $104_66 = site('raftkvs.tla', 104, 66, 'plain.mtype');
+const $104_66b = site('raftkvs.tla', 104, 66, 'plain.mtype = AppendEntriesResponse');
+const $113_7 = site('raftkvs.tla', 113, 7, 'term > currentTerm[srvId]');
+const $114_9 = site('raftkvs.tla', 114, 9, 'state[srvId] = Leader');
+const $117_42 = site('raftkvs.tla', 117, 42, 'matchIndex[srvId][srvId]');
+const $118_13 = site('raftkvs.tla', 118, 13, 'written < LastIndex(xlog)');
+const $121_18 = site('raftkvs.tla', 121, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $121_18b = site('raftkvs.tla', 121, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $121_31 = site('raftkvs.tla', 121, 31, '{reads[k] : k \\in 1..Len(reads)}');
+const $121_32 = site('raftkvs.tla', 121, 32, 'reads[k]');
+const $121_49 = site('raftkvs.tla', 121, 49, '1..Len(reads)');
+const $121_52 = site('raftkvs.tla', 121, 52, 'Len(reads)');
+const $121_69 = site('raftkvs.tla', 121, 69, '{asked[k] : k \\in 1..Len(asked)}');
+const $121_70 = site('raftkvs.tla', 121, 70, 'asked[k]');
+const $121_87 = site('raftkvs.tla', 121, 87, '1..Len(asked)');
+const $121_90 = site('raftkvs.tla', 121, 90, 'Len(asked)');
+const $134_10 = site('raftkvs.tla', 134, 10, 'state[srvId] # Leader');
+const $135_7 = site('raftkvs.tla', 135, 7, 'state[srvId] = Candidate');
+const $136_7 = site('raftkvs.tla', 136, 7, 'leader[srvId] # source');
+const $142_51 = site('raftkvs.tla', 142, 51, 'currentTerm[srvId] + 1');
+const $151_9 = site('raftkvs.tla', 151, 9, 'SendPulses');
+const $151_23 = site('raftkvs.tla', 151, 23, 'quorumTimeout');
+const $152_9 = site('raftkvs.tla', 152, 9, 'netLen[srvId] = 0');
+const $153_34 = site('raftkvs.tla', 153, 34, 'heard[srvId] \\cup {srvId}');
+const $161_41 = site('raftkvs.tla', 161, 41, 'srvId \\in config.leaving');
+const $161_51 = site('raftkvs.tla', 161, 51, 'config.leaving');
+const $161_69 = site('raftkvs.tla', 161, 69, 'commitIndex[srvId] < config.index');
+const $161_90 = site('raftkvs.tla', 161, 90, 'config.index');
+const $163_11 = site('raftkvs.tla', 163, 11, 'LastIndex(log[srvId]) > 0');
+const $165_9 = site('raftkvs.tla', 165, 9, 'Contacts \\cup config.voters');
+const $165_9b = site('raftkvs.tla', 165, 9, 'Contacts \\cup config.voters = {srvId}');
+const $165_23 = site('raftkvs.tla', 165, 23, 'config.voters');
+const $165_39 = site('raftkvs.tla', 165, 39, '{srvId}');
+const $165_56 = site('raftkvs.tla', 165, 56, 'foundingTimeout');
+const $165_75 = site('raftkvs.tla', 165, 75, 'origins[srvId] = <<>>');
+const $184_9 = site('raftkvs.tla', 184, 9, 'state[srvId] = Leader');
+const $189_31 = site('raftkvs.tla', 189, 31, 'learns');
+const $190_15 = site('raftkvs.tla', 190, 15, 'leaderTimeout');
+const $191_15 = site('raftkvs.tla', 191, 15, 'netLen[srvId] = 0');
+const $192_22 = site('raftkvs.tla', 192, 22, 'config.index');
+const $192_22b = site('raftkvs.tla', 192, 22, 'config.index > 0');
+const $192_42 = site('raftkvs.tla', 192, 42, 'learns');
+const $192_52 = site('raftkvs.tla', 192, 52, 'versions.new');
+const $192_52b = site('raftkvs.tla', 192, 52, 'versions.new = Founders');
+const $194_15 = site('raftkvs.tla', 194, 15, 'preVotes[srvId] # {}');
+const $194_39 = site('raftkvs.tla', 194, 39, 'leader[srvId] = Nil');
+const $194_62 = site('raftkvs.tla', 194, 62, 'term = currentTerm[srvId] + 1');
+const $194_69 = site('raftkvs.tla', 194, 69, 'currentTerm[srvId] + 1');
+const $198_15 = site('raftkvs.tla', 198, 15, 'currentTerm[srvId] + 1');
+const $203_11 = site('raftkvs.tla', 203, 11, 'isPreVote');
+const $205_28 = site('raftkvs.tla', 205, 28, '{srvId}');
+const $211_34 = site('raftkvs.tla', 211, 34, '{srvId}');
+const $212_32 = site('raftkvs.tla', 212, 32, '{srvId}');
+const $213_34 = site('raftkvs.tla', 213, 34, '{srvId}');
+const $218_12 = site('raftkvs.tla', 218, 12, 'idx <= Max(Electorate(members[srvId]))');
+const $220_11 = site('raftkvs.tla', 220, 11, 'idx # srvId');
+const $220_26 = site('raftkvs.tla', 220, 26, 'idx \\in Electorate(members[srvId])');
+const $221_13 = site('raftkvs.tla', 221, 13, 'isPreVote');
+const $223_20 = site('raftkvs.tla', 223, 20, 'state[srvId] = Candidate');
+const $223_48 = site('raftkvs.tla', 223, 48, 'currentTerm[srvId] = term');
+const $227_14 = site('raftkvs.tla', 227, 14, 'idx + 1');
+const $234_20 = site('raftkvs.tla', 234, 20, 'm.mterm');
+const $234_20b = site('raftkvs.tla', 234, 20, 'm.mterm = currentTerm[srvId]');
+const $235_20 = site('raftkvs.tla', 235, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $235_40 = site('raftkvs.tla', 235, 40, '{Nil, m.msource}');
+const $235_46 = site('raftkvs.tla', 235, 46, 'm.msource');
+const $238_26 = site('raftkvs.tla', 238, 26, 'm.msource');
+const $241_67 = site('raftkvs.tla', 241, 67, 'm.msource');
+const $246_7 = site('raftkvs.tla', 246, 7, 'LearnerOf(m) # Unknown');
+const $246_56 = site('raftkvs.tla', 246, 56, 'learnerVotes[srvId] \\cup {m.msource}');
+const $246_82 = site('raftkvs.tla', 246, 82, 'm.msource');
+const $251_7 = site('raftkvs.tla', 251, 7, 'm.mterm');
+const $251_7b = site('raftkvs.tla', 251, 7, 'm.mterm = currentTerm[srvId]');
+const $251_39 = site('raftkvs.tla', 251, 39, 'state[srvId] = Candidate');
+const $252_30 = site('raftkvs.tla', 252, 30, 'votesResponded[srvId] \\cup {m.msource}');
+const $252_58 = site('raftkvs.tla', 252, 58, 'm.msource');
+const $253_9 = site('raftkvs.tla', 253, 9, 'm.mvoteGranted');
+const $255_23 = site('raftkvs.tla', 255, 23, 'votesGranted[srvId] \\cup {m.msource}');
+const $255_49 = site('raftkvs.tla', 255, 49, 'm.msource');
+const $265_18 = site('raftkvs.tla', 265, 18, 'state[srvId] # Leader');
+const $265_44 = site('raftkvs.tla', 265, 44, 'leader[srvId] = Nil');
+const $265_67 = site('raftkvs.tla', 265, 67, 'leaseTimeout');
+const $266_27 = site('raftkvs.tla', 266, 27, 'm.mterm');
+const $266_27b = site('raftkvs.tla', 266, 27, 'm.mterm > currentTerm[srvId]');
+const $268_18 = site('raftkvs.tla', 268, 18, 'm.msource');
+const $268_18b = site('raftkvs.tla', 268, 18, 'm.msource < srvId');
+const $269_49 = site('raftkvs.tla', 269, 49, 'm.mterm');
+const $269_72 = site('raftkvs.tla', 269, 72, 'm.msource');
+const $274_7 = site('raftkvs.tla', 274, 7, 'm.mvoteGranted');
+const $274_25 = site('raftkvs.tla', 274, 25, 'm.masked');
+const $274_25b = site('raftkvs.tla', 274, 25, 'm.masked = currentTerm[srvId] + 1');
+const $274_36 = site('raftkvs.tla', 274, 36, 'currentTerm[srvId] + 1');
+const $274_62 = site('raftkvs.tla', 274, 62, 'preVotes[srvId] # {}');
+const $276_24 = site('raftkvs.tla', 276, 24, 'preVotes[srvId] \\cup {m.msource}');
+const $276_46 = site('raftkvs.tla', 276, 46, 'm.msource');
+const $294_11 = site('raftkvs.tla', 294, 11, 'signal');
+const $294_21 = site('raftkvs.tla', 294, 21, 'state[srvId] = Candidate');
+const $295_29 = site('raftkvs.tla', 295, 29, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $295_36 = site('raftkvs.tla', 295, 36, 'DOMAIN config.servers');
+const $295_43 = site('raftkvs.tla', 295, 43, 'config.servers');
+const $295_62 = site('raftkvs.tla', 295, 62, 'LastIndex(xlog) + 1');
+const $296_30 = site('raftkvs.tla', 296, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $296_37 = site('raftkvs.tla', 296, 37, 'DOMAIN config.servers');
+const $296_44 = site('raftkvs.tla', 296, 44, 'config.servers');
+const $296_66 = site('raftkvs.tla', 296, 66, 'j = srvId');
+const $300_75 = site('raftkvs.tla', 300, 75, 'config.voters');
+const $303_13 = site('raftkvs.tla', 303, 13, 'config.index');
+const $303_13b = site('raftkvs.tla', 303, 13, 'config.index > 0');
+const $315_44 = site('raftkvs.tla', 315, 44, 'm.msource');
+const $315_63 = site('raftkvs.tla', 315, 63, 'm.mcmd');
+const $316_52 = site('raftkvs.tla', 316, 52, 'Cardinality(config.voters)');
+const $316_52b = site('raftkvs.tla', 316, 52, 'Cardinality(config.voters) = 1');
+const $316_64 = site('raftkvs.tla', 316, 64, 'config.voters');
+const $319_9 = site('raftkvs.tla', 319, 9, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $319_18 = site('raftkvs.tla', 319, 18, '1..Len(matched)');
+const $319_21 = site('raftkvs.tla', 319, 21, 'Len(matched)');
+const $319_36 = site('raftkvs.tla', 319, 36, 'matched[j]');
+const $319_36b = site('raftkvs.tla', 319, 36, 'matched[j] = LastIndex(xlog)');
+const $319_69 = site('raftkvs.tla', 319, 69, 'j # srvId');
+const $328_17 = site('raftkvs.tla', 328, 17, 'matchIndex[srvId][j]');
+const $328_71 = site('raftkvs.tla', 328, 71, 'next[j]');
+const $328_71b = site('raftkvs.tla', 328, 71, 'next[j] - 1');
+const $330_33 = site('raftkvs.tla', 330, 33, 'j \\in config.leaving');
+const $330_39 = site('raftkvs.tla', 330, 39, 'config.leaving');
+const $330_57 = site('raftkvs.tla', 330, 57, 'match < config.index');
+const $330_65 = site('raftkvs.tla', 330, 65, 'config.index');
+const $332_11 = site('raftkvs.tla', 332, 11, 'heartbeat');
+const $332_24 = site('raftkvs.tla', 332, 24, 'SendPulses');
+const $333_11 = site('raftkvs.tla', 333, 11, 'prev >= xlog.index');
+const $333_19 = site('raftkvs.tla', 333, 19, 'xlog.index');
+const $335_28 = site('raftkvs.tla', 335, 28, 'match = prev');
+const $336_15 = site('raftkvs.tla', 336, 15, 'entries # <<>>');
+const $336_53 = site('raftkvs.tla', 336, 53, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $336_73 = site('raftkvs.tla', 336, 73, 'prev + Len(entries)');
+const $336_73b = site('raftkvs.tla', 336, 73, 'prev + Len(entries) + 1');
+const $336_80 = site('raftkvs.tla', 336, 80, 'Len(entries)');
+const $337_15 = site('raftkvs.tla', 337, 15, 'heartbeat');
+const $337_28 = site('raftkvs.tla', 337, 28, 'entries # <<>>');
+const $342_18 = site('raftkvs.tla', 342, 18, 'heartbeat');
+const $345_25 = site('raftkvs.tla', 345, 25, 'j \\in DOMAIN active');
+const $345_31 = site('raftkvs.tla', 345, 31, 'DOMAIN active');
+const $345_50 = site('raftkvs.tla', 345, 50, 'active[j]');
+const $346_54 = site('raftkvs.tla', 346, 54, 'sent.snapshot');
+const $346_69 = site('raftkvs.tla', 346, 69, 'sent.part');
+const $370_11 = site('raftkvs.tla', 370, 11, 'state[srvId] = Leader');
+const $371_9 = site('raftkvs.tla', 371, 9, 'isOwing');
+const $372_9 = site('raftkvs.tla', 372, 9, 'inBulk');
+const $374_10 = site('raftkvs.tla', 374, 10, 'heartbeat');
+const $374_24 = site('raftkvs.tla', 374, 24, 'inBulk');
+const $375_13 = site('raftkvs.tla', 375, 13, 'arrived = 0');
+const $375_28 = site('raftkvs.tla', 375, 28, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $375_28b = site('raftkvs.tla', 375, 28, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $379_12 = site('raftkvs.tla', 379, 12, 'idx <= Len(matchIndex[srvId])');
+const $379_19 = site('raftkvs.tla', 379, 19, 'Len(matchIndex[srvId])');
+const $381_11 = site('raftkvs.tla', 381, 11, 'idx = srvId');
+const $381_26 = site('raftkvs.tla', 381, 26, 'state[srvId] # Leader');
+const $383_18 = site('raftkvs.tla', 383, 18, 'idx \\in spare[srvId]');
+const $383_43 = site('raftkvs.tla', 383, 43, 'heartbeat');
+const $383_57 = site('raftkvs.tla', 383, 57, 'inBulk');
+const $385_14 = site('raftkvs.tla', 385, 14, 'isOwing');
+const $389_14 = site('raftkvs.tla', 389, 14, 'idx + 1');
+const $392_9 = site('raftkvs.tla', 392, 9, 'state[srvId] = Leader');
+const $393_11 = site('raftkvs.tla', 393, 11, 'matched[srvId]');
+const $393_11b = site('raftkvs.tla', 393, 11, 'matched[srvId] < LastIndex(xlog)');
+const $394_16 = site('raftkvs.tla', 394, 16, 'isAnswering[srvId]');
+const $395_43 = site('raftkvs.tla', 395, 43, 'matched[srvId]');
+const $396_30 = site('raftkvs.tla', 396, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $404_35 = site('raftkvs.tla', 404, 35, 'm.mprevLogIndex');
+const $404_62 = site('raftkvs.tla', 404, 62, 'm.mentries');
+const $405_31 = site('raftkvs.tla', 405, 31, 'm.mprevLogTerm');
+const $407_37 = site('raftkvs.tla', 407, 37, 'm.mterm');
+const $408_44 = site('raftkvs.tla', 408, 44, 'm.msource');
+const $409_25 = site('raftkvs.tla', 409, 25, 'prev + Len(entries)');
+const $409_32 = site('raftkvs.tla', 409, 32, 'Len(entries)');
+const $410_37 = site('raftkvs.tla', 410, 37, 'm.mcommitIndex');
+const $411_11 = site('raftkvs.tla', 411, 11, 'agreed < last');
+const $411_38 = site('raftkvs.tla', 411, 38, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $411_54 = site('raftkvs.tla', 411, 54, 'agreed - prev');
+const $411_54b = site('raftkvs.tla', 411, 54, 'agreed - prev + 1');
+const $411_73 = site('raftkvs.tla', 411, 73, 'Len(entries)');
+const $414_13 = site('raftkvs.tla', 414, 13, 'agreed < LastIndex(xlog)');
+const $414_81 = site('raftkvs.tla', 414, 81, 'LastIndex(xlog) - agreed');
+const $419_13 = site('raftkvs.tla', 419, 13, 'members[srvId].index');
+const $419_13b = site('raftkvs.tla', 419, 13, 'members[srvId].index > agreed');
+const $420_49 = site('raftkvs.tla', 420, 49, 'snapshot[srvId].members');
+const $424_11 = site('raftkvs.tla', 424, 11, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $424_37 = site('raftkvs.tla', 424, 37, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $424_61 = site('raftkvs.tla', 424, 61, 'Len(entries)');
+const $424_61b = site('raftkvs.tla', 424, 61, 'Len(entries) = 0');
+const $425_16 = site('raftkvs.tla', 425, 16, 'committed + 1');
+const $428_11 = site('raftkvs.tla', 428, 11, 'isLearner[srvId]');
+const $429_16 = site('raftkvs.tla', 429, 16, 'versions.old');
+const $429_16b = site('raftkvs.tla', 429, 16, 'versions.old # {}');
+const $429_37 = site('raftkvs.tla', 429, 37, 'members[srvId].index');
+const $429_37b = site('raftkvs.tla', 429, 37, 'members[srvId].index = 0');
+const $429_65 = site('raftkvs.tla', 429, 65, 'last >= m.mcommitIndex');
+const $429_73 = site('raftkvs.tla', 429, 73, 'm.mcommitIndex');
+const $430_16 = site('raftkvs.tla', 430, 16, 'last = 0');
+const $430_28 = site('raftkvs.tla', 430, 28, 'LastTerm(log[srvId]) = m.mterm');
+const $430_51 = site('raftkvs.tla', 430, 51, 'm.mterm');
+const $432_37 = site('raftkvs.tla', 432, 37, 'm.mterm');
+const $432_71 = site('raftkvs.tla', 432, 71, 'm.msource');
+const $439_13 = site('raftkvs.tla', 439, 13, 'm.msource');
+const $440_9 = site('raftkvs.tla', 440, 9, 'm.msuccess');
+const $442_13 = site('raftkvs.tla', 442, 13, 'j \\in DOMAIN active');
+const $442_19 = site('raftkvs.tla', 442, 19, 'DOMAIN active');
+const $442_36 = site('raftkvs.tla', 442, 36, 'm.mmatchIndex');
+const $442_36b = site('raftkvs.tla', 442, 36, 'm.mmatchIndex >= Lesser(active[j].snapshot.index, xlog.index)');
+const $442_60 = site('raftkvs.tla', 442, 60, 'active[j]');
+const $442_60b = site('raftkvs.tla', 442, 60, 'active[j].snapshot');
+const $442_60c = site('raftkvs.tla', 442, 60, 'active[j].snapshot.index');
+const $442_86 = site('raftkvs.tla', 442, 86, 'xlog.index');
+const $446_11 = site('raftkvs.tla', 446, 11, 'm.mmatchIndex');
+const $446_11b = site('raftkvs.tla', 446, 11, 'm.mmatchIndex > matched[j]');
+const $446_27 = site('raftkvs.tla', 446, 27, 'matched[j]');
+const $447_30 = site('raftkvs.tla', 447, 30, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $447_53 = site('raftkvs.tla', 447, 53, 'm.mmatchIndex');
+const $448_13 = site('raftkvs.tla', 448, 13, 'm.mmatchIndex');
+const $448_13b = site('raftkvs.tla', 448, 13, 'm.mmatchIndex >= next[j] - 1');
+const $448_30 = site('raftkvs.tla', 448, 30, 'next[j]');
+const $448_30b = site('raftkvs.tla', 448, 30, 'next[j] - 1');
+const $449_15 = site('raftkvs.tla', 449, 15, 'm.mmatchIndex');
+const $449_15b = site('raftkvs.tla', 449, 15, 'm.mmatchIndex >= next[j]');
+const $449_32 = site('raftkvs.tla', 449, 32, 'next[j]');
+const $449_63 = site('raftkvs.tla', 449, 63, '[next EXCEPT ![j] = m.mmatchIndex + 1]');
+const $449_83 = site('raftkvs.tla', 449, 83, 'm.mmatchIndex');
+const $449_83b = site('raftkvs.tla', 449, 83, 'm.mmatchIndex + 1');
+const $450_15 = site('raftkvs.tla', 450, 15, 'LastIndex(xlog) > m.mmatchIndex');
+const $450_33 = site('raftkvs.tla', 450, 33, 'm.mmatchIndex');
+const $452_18 = site('raftkvs.tla', 452, 18, 'asked # <<>>');
+const $452_34 = site('raftkvs.tla', 452, 34, 'j \\notin confirmed');
+const $453_30 = site('raftkvs.tla', 453, 30, 'm.mterm');
+const $455_16 = site('raftkvs.tla', 455, 16, 'm.mprevLogIndex');
+const $455_16b = site('raftkvs.tla', 455, 16, 'm.mprevLogIndex > 0');
+const $457_24 = site('raftkvs.tla', 457, 24, 'm.mprevLogIndex');
+const $457_24b = site('raftkvs.tla', 457, 24, 'm.mprevLogIndex > matched[j]');
+const $457_42 = site('raftkvs.tla', 457, 42, 'matched[j]');
+const $457_58 = site('raftkvs.tla', 457, 58, 'matched[j]');
+const $457_92 = site('raftkvs.tla', 457, 92, 'm.mmatchIndex');
+const $458_26 = site('raftkvs.tla', 458, 26, 'prev < xlog.index');
+const $458_33 = site('raftkvs.tla', 458, 33, 'xlog.index');
+const $459_13 = site('raftkvs.tla', 459, 13, 'known < matched[j]');
+const $459_21 = site('raftkvs.tla', 459, 21, 'matched[j]');
+const $459_56 = site('raftkvs.tla', 459, 56, '[matched EXCEPT ![j] = known]');
+const $460_29 = site('raftkvs.tla', 460, 29, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $460_49 = site('raftkvs.tla', 460, 49, 'prev + Len(entries)');
+const $460_49b = site('raftkvs.tla', 460, 49, 'prev + Len(entries) + 1');
+const $460_56 = site('raftkvs.tla', 460, 56, 'Len(entries)');
+const $461_13 = site('raftkvs.tla', 461, 13, 'prev >= xlog.index');
+const $461_21 = site('raftkvs.tla', 461, 21, 'xlog.index');
+const $462_36 = site('raftkvs.tla', 462, 36, 'm.mterm');
+const $463_20 = site('raftkvs.tla', 463, 20, 'j \\notin DOMAIN transfers[srvId]');
+const $463_29 = site('raftkvs.tla', 463, 29, 'DOMAIN transfers[srvId]');
+const $464_38 = site('raftkvs.tla', 464, 38, 'm.mterm');
+const $472_47 = site('raftkvs.tla', 472, 47, 'result[1]');
+const $472_78 = site('raftkvs.tla', 472, 78, 'result[2]');
+const $486_11 = site('raftkvs.tla', 486, 11, 'state[srvId] = Leader');
+const $488_37 = site('raftkvs.tla', 488, 37, 'members[srvId].voters');
+const $490_13 = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $490_13b = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $490_13c = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $490_25 = site('raftkvs.tla', 490, 25, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $490_32 = site('raftkvs.tla', 490, 32, 'DOMAIN matched');
+const $490_49 = site('raftkvs.tla', 490, 49, 'matched[k]');
+const $490_49b = site('raftkvs.tla', 490, 49, 'matched[k] > committed');
+const $490_81 = site('raftkvs.tla', 490, 81, 'Cardinality(DOMAIN matched)');
+const $490_93 = site('raftkvs.tla', 490, 93, 'DOMAIN matched');
+const $492_15 = site('raftkvs.tla', 492, 15, 'agreed > committed');
+const $494_15 = site('raftkvs.tla', 494, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $496_13 = site('raftkvs.tla', 496, 13, 'Thrifty');
+const $497_27 = site('raftkvs.tla', 497, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $497_34 = site('raftkvs.tla', 497, 34, 'DOMAIN matched');
+const $497_51 = site('raftkvs.tla', 497, 51, 'matched[k]');
+const $497_51b = site('raftkvs.tla', 497, 51, 'matched[k] < agreed');
+const $498_33 = site('raftkvs.tla', 498, 33, 'agreed - committed');
+const $498_33b = site('raftkvs.tla', 498, 33, 'agreed - committed <= MaxAppendEntries');
+const $503_12 = site('raftkvs.tla', 503, 12, 'commitIndex[srvId] < newCommitIndex');
+const $507_42 = site('raftkvs.tla', 507, 42, 'from + MaxApply');
+const $507_68 = site('raftkvs.tla', 507, 68, 'TermAt(xlog, far) < ownTerm');
+const $507_110 = site('raftkvs.tla', 507, 110, 'from + 1');
+const $508_38 = site('raftkvs.tla', 508, 38, 'from + 1');
+const $510_13 = site('raftkvs.tla', 510, 13, 'entry.term');
+const $510_13b = site('raftkvs.tla', 510, 13, 'entry.term = ownTerm');
+const $510_73 = site('raftkvs.tla', 510, 73, 'applied[1]');
+const $510_85 = site('raftkvs.tla', 510, 85, 'applied[2]');
+const $511_15 = site('raftkvs.tla', 511, 15, 'Len(answer)');
+const $511_15b = site('raftkvs.tla', 511, 15, 'Len(answer) > 0');
+const $512_17 = site('raftkvs.tla', 512, 17, 'entry.cmd');
+const $512_17b = site('raftkvs.tla', 512, 17, 'entry.cmd.type');
+const $512_17c = site('raftkvs.tla', 512, 17, 'entry.cmd.type = OpenSession');
+const $512_49 = site('raftkvs.tla', 512, 49, 'entry.cmd');
+const $512_49b = site('raftkvs.tla', 512, 49, 'entry.cmd.type');
+const $512_49c = site('raftkvs.tla', 512, 49, 'entry.cmd.type = ChangeServer');
+const $513_19 = site('raftkvs.tla', 513, 19, 'entry.client');
+const $513_48 = site('raftkvs.tla', 513, 48, 'answer[1]');
+const $514_26 = site('raftkvs.tla', 514, 26, 'entry.client');
+const $514_43 = site('raftkvs.tla', 514, 43, 'answer[1]');
+const $521_9 = site('raftkvs.tla', 521, 9, 'state[srvId] = Leader');
+const $521_70 = site('raftkvs.tla', 521, 70, 'members[srvId].index');
+const $521_70b = site('raftkvs.tla', 521, 70, 'members[srvId].index <= commitIndex[srvId]');
+const $529_9 = site('raftkvs.tla', 529, 9, 'idx > 1');
+const $530_48 = site('raftkvs.tla', 530, 48, 'idx - 1');
+const $530_57 = site('raftkvs.tla', 530, 57, 'from + MaxApply');
+const $531_9 = site('raftkvs.tla', 531, 9, 'from < to');
+const $531_57 = site('raftkvs.tla', 531, 57, 'from + 1');
+const $534_9 = site('raftkvs.tla', 534, 9, 'to = idx - 1');
+const $534_14 = site('raftkvs.tla', 534, 14, 'idx - 1');
+const $542_7 = site('raftkvs.tla', 542, 7, 'state[srvId] # Leader');
+const $543_9 = site('raftkvs.tla', 543, 9, 'Cardinality(waiting)');
+const $543_9b = site('raftkvs.tla', 543, 9, 'Cardinality(waiting) <= MaxSessions');
+const $543_59 = site('raftkvs.tla', 543, 59, 'waiting \\cup {m}');
+const $544_14 = site('raftkvs.tla', 544, 14, '"mcluster" \\in DOMAIN m');
+const $544_29 = site('raftkvs.tla', 544, 29, 'DOMAIN m');
+const $544_41 = site('raftkvs.tla', 544, 41, 'm.mcluster');
+const $544_41b = site('raftkvs.tla', 544, 41, 'm.mcluster # config.cluster');
+const $544_54 = site('raftkvs.tla', 544, 54, 'config.cluster');
+const $546_14 = site('raftkvs.tla', 546, 14, 'm.mtype');
+const $546_14b = site('raftkvs.tla', 546, 14, 'm.mtype = ClientCommandRequest');
+const $546_48 = site('raftkvs.tla', 546, 48, 'config.index');
+const $546_48b = site('raftkvs.tla', 546, 48, 'config.index = 0');
+const $549_11 = site('raftkvs.tla', 549, 11, 'm.mcmd');
+const $549_11b = site('raftkvs.tla', 549, 11, 'm.mcmd.type');
+const $549_11c = site('raftkvs.tla', 549, 11, 'm.mcmd.type = OpenSession');
+const $549_40 = site('raftkvs.tla', 549, 40, 'm.mcmd');
+const $549_40b = site('raftkvs.tla', 549, 40, 'm.mcmd.value');
+const $549_40c = site('raftkvs.tla', 549, 40, 'm.mcmd.value # "guest"');
+const $549_66 = site('raftkvs.tla', 549, 66, 'known.new');
+const $549_66b = site('raftkvs.tla', 549, 66, 'known.new # Founders');
+const $550_13 = site('raftkvs.tla', 550, 13, 'm.msource');
+const $550_42 = site('raftkvs.tla', 550, 42, 'm.mcmd');
+const $550_62 = site('raftkvs.tla', 550, 62, 'm.msource');
+const $553_14 = site('raftkvs.tla', 553, 14, 'm.mcmd');
+const $553_14b = site('raftkvs.tla', 553, 14, 'm.mcmd.type');
+const $553_14c = site('raftkvs.tla', 553, 14, 'm.mcmd.type = ChangeServer');
+const $556_16 = site('raftkvs.tla', 556, 16, 'm.mcmd');
+const $556_27 = site('raftkvs.tla', 556, 27, 'TermAt(xlog, committed) = term');
+const $558_16 = site('raftkvs.tla', 558, 16, 'Append(reads, m)');
+const $559_16 = site('raftkvs.tla', 559, 16, 'isFull[srvId]');
+const $559_43 = site('raftkvs.tla', 559, 43, 'm.mcmd');
+const $559_51 = site('raftkvs.tla', 559, 51, 'm.msource');
+const $561_11 = site('raftkvs.tla', 561, 11, 'ClusterOf(m) # Unknown');
+const $561_37 = site('raftkvs.tla', 561, 37, 'm.mcmd');
+const $561_37b = site('raftkvs.tla', 561, 37, 'm.mcmd.session');
+const $561_37c = site('raftkvs.tla', 561, 37, 'm.mcmd.session <= sm[srvId].opened');
+const $561_55 = site('raftkvs.tla', 561, 55, 'sm[srvId].opened');
+const $562_13 = site('raftkvs.tla', 562, 13, 'm.msource');
+const $562_42 = site('raftkvs.tla', 562, 42, 'm.mcmd');
+const $562_87 = site('raftkvs.tla', 562, 87, 'm.msource');
+const $564_16 = site('raftkvs.tla', 564, 16, 'Len(m.mcmd.value)');
+const $564_16b = site('raftkvs.tla', 564, 16, 'Len(m.mcmd.value) < LongValue');
+const $564_20 = site('raftkvs.tla', 564, 20, 'm.mcmd');
+const $564_20b = site('raftkvs.tla', 564, 20, 'm.mcmd.value');
+const $572_9 = site('raftkvs.tla', 572, 9, 'waiting # {}');
+const $573_43 = site('raftkvs.tla', 573, 43, 'LeaderHints(srvId, leader[srvId], config)');
+const $574_9 = site('raftkvs.tla', 574, 9, 'hint # srvId');
+const $574_32 = site('raftkvs.tla', 574, 32, 'fd[hint]');
+const $575_21 = site('raftkvs.tla', 575, 21, 'CHOOSE r \\in waiting : TRUE');
+const $576_18 = site('raftkvs.tla', 576, 18, 'waiting \\ {request}');
+const $577_11 = site('raftkvs.tla', 577, 11, 'request.msource');
+const $597_15 = site('raftkvs.tla', 597, 15, 'reqIdx + 1');
+const $599_9 = site('raftkvs.tla', 599, 9, 'isAbandoned');
+const $603_11 = site('raftkvs.tla', 603, 11, 'leader = Nil');
+const $603_37 = site('raftkvs.tla', 603, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $603_44 = site('raftkvs.tla', 603, 44, 'DOMAIN known');
+const $603_59 = site('raftkvs.tla', 603, 59, 'known[j]');
+const $603_59b = site('raftkvs.tla', 603, 59, 'known[j].isMember');
+const $604_25 = site('raftkvs.tla', 604, 25, 'fd[i]');
+const $604_45 = site('raftkvs.tla', 604, 45, 'timeout');
+const $607_11 = site('raftkvs.tla', 607, 11, 'session = Nil');
+const $607_28 = site('raftkvs.tla', 607, 28, 'leader \\in DOMAIN known');
+const $607_39 = site('raftkvs.tla', 607, 39, 'DOMAIN known');
+const $607_55 = site('raftkvs.tla', 607, 55, 'known[leader]');
+const $607_55b = site('raftkvs.tla', 607, 55, 'known[leader].isOld');
+const $607_89 = site('raftkvs.tla', 607, 89, 'req.session');
+const $608_11 = site('raftkvs.tla', 608, 11, 'leader \\in DOMAIN known');
+const $608_22 = site('raftkvs.tla', 608, 22, 'DOMAIN known');
+const $608_39 = site('raftkvs.tla', 608, 39, 'known[leader]');
+const $608_39b = site('raftkvs.tla', 608, 39, 'known[leader].isOld');
+const $608_62 = site('raftkvs.tla', 608, 62, 'session # Nil');
+const $609_39 = site('raftkvs.tla', 609, 39, 'session = Nil');
+const $610_39 = site('raftkvs.tla', 610, 39, 'session = Nil');
+const $610_58 = site('raftkvs.tla', 610, 58, 'req.nonce');
+const $610_81 = site('raftkvs.tla', 610, 81, 'known[leader]');
+const $610_81b = site('raftkvs.tla', 610, 81, 'known[leader].cluster');
+const $613_15 = site('raftkvs.tla', 613, 15, 'timeout');
+const $621_38 = site('raftkvs.tla', 621, 38, 'message.mresponse');
+const $623_13 = site('raftkvs.tla', 623, 13, 'result.session');
+const $623_13b = site('raftkvs.tla', 623, 13, 'result.session # session');
+const $623_41 = site('raftkvs.tla', 623, 41, 'result.idx');
+const $623_41b = site('raftkvs.tla', 623, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $623_58 = site('raftkvs.tla', 623, 58, 'session = Nil');
+const $623_77 = site('raftkvs.tla', 623, 77, 'req.nonce');
+const $625_21 = site('raftkvs.tla', 625, 21, 'message.msuccess');
+const $625_41 = site('raftkvs.tla', 625, 41, 'result.value');
+const $625_41b = site('raftkvs.tla', 625, 41, 'result.value = StoreFull');
+const $628_21 = site('raftkvs.tla', 628, 21, 'message.mleaderHint');
+const $629_16 = site('raftkvs.tla', 629, 16, 'message.msuccess');
+const $629_37 = site('raftkvs.tla', 629, 37, 'leader # Nil');
+const $629_53 = site('raftkvs.tla', 629, 53, 'session = Nil');
+const $631_22 = site('raftkvs.tla', 631, 22, 'session = Nil');
+const $632_27 = site('raftkvs.tla', 632, 27, 'result.opened');
+const $632_27b = site('raftkvs.tla', 632, 27, 'result.opened = Nil');
+const $632_52 = site('raftkvs.tla', 632, 52, 'req.session');
+const $632_69 = site('raftkvs.tla', 632, 69, 'result.opened');
+const $634_22 = site('raftkvs.tla', 634, 22, 'message.msuccess');
+const $643_12 = site('raftkvs.tla', 643, 12, 'timeout');
+const $643_24 = site('raftkvs.tla', 643, 24, 'isAbandoned');
+const $643_45 = site('raftkvs.tla', 643, 45, 'fd[leader]');
+const $643_64 = site('raftkvs.tla', 643, 64, 'netLen[self] = 0');
+const $644_20 = site('raftkvs.tla', 644, 20, 'session # Nil');
+const $662_13 = site('raftkvs.tla', 662, 13, 'config.index');
+const $662_13b = site('raftkvs.tla', 662, 13, 'config.index > 0');
+const $664_26 = site('raftkvs.tla', 664, 26, 'state[srvId] = Leader');
+const $664_53 = site('raftkvs.tla', 664, 53, 'matchIndex[srvId][srvId]');
+const $667_15 = site('raftkvs.tla', 667, 15, 'start > xlog.index');
+const $667_23 = site('raftkvs.tla', 667, 23, 'xlog.index');
+const $667_37 = site('raftkvs.tla', 667, 37, 'written >= committed');
+const $667_61 = site('raftkvs.tla', 667, 61, 'config.index');
+const $667_61b = site('raftkvs.tla', 667, 61, 'config.index <= committed');
+const $669_50 = site('raftkvs.tla', 669, 50, 'start - xlog.index');
+const $669_58 = site('raftkvs.tla', 669, 58, 'xlog.index');
+const $670_13 = site('raftkvs.tla', 670, 13, 'state[srvId] = Leader');
+const $670_38 = site('raftkvs.tla', 670, 38, 'Cardinality(DOMAIN now.sessions)');
+const $670_38b = site('raftkvs.tla', 670, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $670_50 = site('raftkvs.tla', 670, 50, 'DOMAIN now.sessions');
+const $670_57 = site('raftkvs.tla', 670, 57, 'now.sessions');
+const $673_90 = site('raftkvs.tla', 673, 90, 'before.sm');
+const $683_49 = site('raftkvs.tla', 683, 49, 'last.index');
+const $684_17 = site('raftkvs.tla', 684, 17, 'last @@ [entries |-> <<>>]');
+const $685_22 = site('raftkvs.tla', 685, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $687_41 = site('raftkvs.tla', 687, 41, 'DOMAIN xsm.data');
+const $687_48 = site('raftkvs.tla', 687, 48, 'xsm.data');
+const $687_81 = site('raftkvs.tla', 687, 81, 'last.index');
+const $692_66 = site('raftkvs.tla', 692, 66, 'm.mterm');
+const $692_81 = site('raftkvs.tla', 692, 81, 'm.mindex');
+const $692_91 = site('raftkvs.tla', 692, 91, 'm.mindex');
+const $692_108 = site('raftkvs.tla', 692, 108, 'm.msource');
+const $693_30 = site('raftkvs.tla', 693, 30, 'm.mindex');
+const $693_40 = site('raftkvs.tla', 693, 40, 'm.mindexTerm');
+const $695_16 = site('raftkvs.tla', 695, 16, 'm.mcontent');
+const $695_16b = site('raftkvs.tla', 695, 16, 'm.mcontent = <<>>');
+const $695_37 = site('raftkvs.tla', 695, 37, 'm.mpart');
+const $695_37b = site('raftkvs.tla', 695, 37, 'm.mpart # had.part + 1');
+const $695_47 = site('raftkvs.tla', 695, 47, 'had.part');
+const $695_47b = site('raftkvs.tla', 695, 47, 'had.part + 1');
+const $696_39 = site('raftkvs.tla', 696, 39, 'm.mterm');
+const $696_51 = site('raftkvs.tla', 696, 51, 'had.part');
+const $697_28 = site('raftkvs.tla', 697, 28, 'm.mcontent');
+const $697_28b = site('raftkvs.tla', 697, 28, 'm.mcontent[1]');
+const $697_72 = site('raftkvs.tla', 697, 72, 'm.mopened');
+const $698_36 = site('raftkvs.tla', 698, 36, 'm.mindex');
+const $698_55 = site('raftkvs.tla', 698, 55, 'm.mindexTerm');
+const $699_12 = site('raftkvs.tla', 699, 12, 'content.isLast');
+const $700_21 = site('raftkvs.tla', 700, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $700_42 = site('raftkvs.tla', 700, 42, 'm.mpart');
+const $700_60 = site('raftkvs.tla', 700, 60, 'new.data');
+const $700_83 = site('raftkvs.tla', 700, 83, 'new.sessions');
+const $701_41 = site('raftkvs.tla', 701, 41, 'm.mterm');
+const $701_53 = site('raftkvs.tla', 701, 53, 'm.mpart');
+const $703_23 = site('raftkvs.tla', 703, 23, 'm.mmembers');
+const $713_13 = site('raftkvs.tla', 713, 13, 'm.msource');
+const $714_18 = site('raftkvs.tla', 714, 18, 'j \\in DOMAIN active');
+const $714_24 = site('raftkvs.tla', 714, 24, 'DOMAIN active');
+const $714_43 = site('raftkvs.tla', 714, 43, 'active[j]');
+const $715_9 = site('raftkvs.tla', 715, 9, 'nextIndex[srvId][j]');
+const $715_9b = site('raftkvs.tla', 715, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $715_32 = site('raftkvs.tla', 715, 32, 'log[srvId].index');
+const $715_52 = site('raftkvs.tla', 715, 52, 'm.mindex');
+const $715_52b = site('raftkvs.tla', 715, 52, 'm.mindex = was.snapshot.index');
+const $715_63 = site('raftkvs.tla', 715, 63, 'was.snapshot');
+const $715_63b = site('raftkvs.tla', 715, 63, 'was.snapshot.index');
+const $715_85 = site('raftkvs.tla', 715, 85, 'm.masked');
+const $715_85b = site('raftkvs.tla', 715, 85, 'm.masked = was.part');
+const $715_96 = site('raftkvs.tla', 715, 96, 'was.part');
+const $716_39 = site('raftkvs.tla', 716, 39, 'm.mpart');
+const $716_79 = site('raftkvs.tla', 716, 79, 'acked.snapshot');
+const $716_79b = site('raftkvs.tla', 716, 79, 'acked.snapshot.sm');
+const $716_98 = site('raftkvs.tla', 716, 98, 'acked.to');
+const $718_29 = site('raftkvs.tla', 718, 29, '(j :> sent) @@ active');
+const $719_36 = site('raftkvs.tla', 719, 36, 'm.mterm');
+const $719_45 = site('raftkvs.tla', 719, 45, 'sent.snapshot');
+const $719_60 = site('raftkvs.tla', 719, 60, 'sent.part');
+const $730_9 = site('raftkvs.tla', 730, 9, 'config.index');
+const $730_9b = site('raftkvs.tla', 730, 9, 'config.index > 0');
+const $730_29 = site('raftkvs.tla', 730, 29, 'config.index');
+const $730_29b = site('raftkvs.tla', 730, 29, 'config.index <= commitIndex[srvId]');
+const $731_9 = site('raftkvs.tla', 731, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $736_38 = site('raftkvs.tla', 736, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $736_63 = site('raftkvs.tla', 736, 63, 'LastIndex(xlog) + 1');
+const $739_46 = site('raftkvs.tla', 739, 46, 'command @@ [members |-> indexed]');
+const $740_52 = site('raftkvs.tla', 740, 52, 'Len(indexed.servers)');
+const $740_56 = site('raftkvs.tla', 740, 56, 'indexed.servers');
+const $741_50 = site('raftkvs.tla', 741, 50, 'Len(indexed.servers)');
+const $741_54 = site('raftkvs.tla', 741, 54, 'indexed.servers');
+const $754_20 = site('raftkvs.tla', 754, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $755_11 = site('raftkvs.tla', 755, 11, 'state[srvId] # Leader');
+const $756_15 = site('raftkvs.tla', 756, 15, 'changesCh[srvId].msource');
+const $756_15b = site('raftkvs.tla', 756, 15, 'changesCh[srvId].msource # Nil');
+const $757_18 = site('raftkvs.tla', 757, 18, 'config.index');
+const $757_18b = site('raftkvs.tla', 757, 18, 'config.index = 0');
+const $761_17 = site('raftkvs.tla', 761, 17, 'known.old');
+const $761_17b = site('raftkvs.tla', 761, 17, 'known.old = {}');
+const $762_15 = site('raftkvs.tla', 762, 15, 'known.new');
+const $762_15b = site('raftkvs.tla', 762, 15, 'known.new # Founders');
+const $762_45 = site('raftkvs.tla', 762, 45, 'LastIndex(log[srvId]) = 0');
+const $764_23 = site('raftkvs.tla', 764, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $767_49 = site('raftkvs.tla', 767, 49, 'request.mcmd');
+const $770_53 = site('raftkvs.tla', 770, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $770_53b = site('raftkvs.tla', 770, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $771_43 = site('raftkvs.tla', 771, 43, 'cmd.server');
+const $771_55 = site('raftkvs.tla', 771, 55, 'cmd.value');
+const $772_25 = site('raftkvs.tla', 772, 25, 'refusal = NoValue');
+const $772_64 = site('raftkvs.tla', 772, 64, 'request.msource');
+const $772_81 = site('raftkvs.tla', 772, 81, 'sm[srvId].sessions');
+const $773_60 = site('raftkvs.tla', 773, 60, 'cmd.server');
+const $773_72 = site('raftkvs.tla', 773, 72, 'cmd.value');
+const $774_27 = site('raftkvs.tla', 774, 27, 'request.msource');
+const $774_44 = site('raftkvs.tla', 774, 44, 'cmd @@ [refusal |-> refusal]');
+const $779_21 = site('raftkvs.tla', 779, 21, 'DOMAIN joining[srvId]');
+const $779_51 = site('raftkvs.tla', 779, 51, 'joining[srvId][j]');
+const $779_51b = site('raftkvs.tla', 779, 51, 'joining[srvId][j].name');
+const $782_15 = site('raftkvs.tla', 782, 15, 'config.incarnations');
+const $782_15b = site('raftkvs.tla', 782, 15, 'config.incarnations[j]');
+const $782_15c = site('raftkvs.tla', 782, 15, 'config.incarnations[j].name');
+const $782_15d = site('raftkvs.tla', 782, 15, 'config.incarnations[j].name = name');
+const $783_19 = site('raftkvs.tla', 783, 19, 'j \\notin config.voters');
+const $783_28 = site('raftkvs.tla', 783, 28, 'config.voters');
+const $783_45 = site('raftkvs.tla', 783, 45, 'joining[srvId][j]');
+const $783_45b = site('raftkvs.tla', 783, 45, 'joining[srvId][j].since');
+const $783_45c = site('raftkvs.tla', 783, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $786_54 = site('raftkvs.tla', 786, 54, 'LastIndex(log[srvId]) + 1');
+const $787_27 = site('raftkvs.tla', 787, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $792_21 = site('raftkvs.tla', 792, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $792_28 = site('raftkvs.tla', 792, 28, 'DOMAIN config.servers');
+const $792_28b = site('raftkvs.tla', 792, 28, 'DOMAIN config.servers \\ config.voters');
+const $792_35 = site('raftkvs.tla', 792, 35, 'config.servers');
+const $792_52 = site('raftkvs.tla', 792, 52, 'config.voters');
+const $794_17 = site('raftkvs.tla', 794, 17, 'j \\notin DOMAIN joining[srvId]');
+const $794_26 = site('raftkvs.tla', 794, 26, 'DOMAIN joining[srvId]');
+const $795_17 = site('raftkvs.tla', 795, 17, 'matchIndex[srvId][j]');
+const $795_17b = site('raftkvs.tla', 795, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $795_49 = site('raftkvs.tla', 795, 49, 'config.index');
+const $795_63 = site('raftkvs.tla', 795, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $796_27 = site('raftkvs.tla', 796, 27, 'heard[srvId] \\cup {j}');
+const $797_25 = site('raftkvs.tla', 797, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $797_51 = site('raftkvs.tla', 797, 51, '@ \\cup {j}');
+const $813_9 = site('raftkvs.tla', 813, 9, 'name # Unknown');
+const $814_11 = site('raftkvs.tla', 814, 11, 'j \\in DOMAIN learners');
+const $814_17 = site('raftkvs.tla', 814, 17, 'DOMAIN learners');
+const $814_36 = site('raftkvs.tla', 814, 36, 'learners[j]');
+const $814_36b = site('raftkvs.tla', 814, 36, 'learners[j].name');
+const $814_36c = site('raftkvs.tla', 814, 36, 'learners[j].name # name');
+const $815_27 = site('raftkvs.tla', 815, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $816_30 = site('raftkvs.tla', 816, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $818_16 = site('raftkvs.tla', 818, 16, 'j \\in DOMAIN learners');
+const $818_22 = site('raftkvs.tla', 818, 22, 'DOMAIN learners');
+const $818_41 = site('raftkvs.tla', 818, 41, 'm.msuccess');
+const $818_55 = site('raftkvs.tla', 818, 55, 'm.mmatchIndex');
+const $818_55b = site('raftkvs.tla', 818, 55, 'm.mmatchIndex > learners[j].since');
+const $818_71 = site('raftkvs.tla', 818, 71, 'learners[j]');
+const $818_71b = site('raftkvs.tla', 818, 71, 'learners[j].since');
+const $826_7 = site('raftkvs.tla', 826, 7, 'm.msource');
+const $826_7b = site('raftkvs.tla', 826, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $826_24 = site('raftkvs.tla', 826, 24, 'DOMAIN origins[srvId]');
+const $826_50 = site('raftkvs.tla', 826, 50, 'origin = "data"');
+const $826_69 = site('raftkvs.tla', 826, 69, 'origins[srvId][m.msource]');
+const $826_69b = site('raftkvs.tla', 826, 69, 'origins[srvId][m.msource] # "data"');
+const $826_84 = site('raftkvs.tla', 826, 84, 'm.msource');
+const $827_23 = site('raftkvs.tla', 827, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $827_24 = site('raftkvs.tla', 827, 24, 'm.msource');
+const $833_29 = site('raftkvs.tla', 833, 29, 'isLearner[srvId]');
+const $833_49 = site('raftkvs.tla', 833, 49, 'ClusterOf(m) # Unknown');
+const $837_7 = site('raftkvs.tla', 837, 7, 'isLearner[srvId]');
+const $838_9 = site('raftkvs.tla', 838, 9, 'm.msource');
+const $838_9b = site('raftkvs.tla', 838, 9, 'm.msource \\in versions.old');
+const $838_23 = site('raftkvs.tla', 838, 23, 'versions.old');
+const $838_55 = site('raftkvs.tla', 838, 55, 'm.mlastLogIndex');
+const $838_55b = site('raftkvs.tla', 838, 55, 'm.mlastLogIndex = 0');
+const $843_7 = site('raftkvs.tla', 843, 7, 'isLearner[srvId]');
+const $843_27 = site('raftkvs.tla', 843, 27, 'm.mincarnation');
+const $843_27b = site('raftkvs.tla', 843, 27, 'm.mincarnation = incarnation[srvId]');
+const $844_22 = site('raftkvs.tla', 844, 22, 'm.misEmpty');
+const $844_53 = site('raftkvs.tla', 844, 53, 'LearnerOf(m) = Unknown');
+const $850_22 = site('raftkvs.tla', 850, 22, 'silent \\ greeted');
+const $853_16 = site('raftkvs.tla', 853, 16, 'greeted \\cup {j}');
+const $856_11 = site('raftkvs.tla', 856, 11, 'greeted # {}');
+const $856_27 = site('raftkvs.tla', 856, 27, 'joinTimeout');
+const $865_34 = site('raftkvs.tla', 865, 34, 'commitIndex[srvId] + 1');
+const $865_58 = site('raftkvs.tla', 865, 58, 'last.index');
+const $866_17 = site('raftkvs.tla', 866, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $866_75 = site('raftkvs.tla', 866, 75, '{srvId}');
+const $867_26 = site('raftkvs.tla', 867, 26, 'applied[1]');
+const $868_23 = site('raftkvs.tla', 868, 23, 'alone.cluster');
+const $885_15 = site('raftkvs.tla', 885, 15, 'cluster[srvId] = Unknown');
+const $885_43 = site('raftkvs.tla', 885, 43, 'config.cluster');
+const $885_43b = site('raftkvs.tla', 885, 43, 'config.cluster # Unknown');
+const $886_15 = site('raftkvs.tla', 886, 15, 'commitIndex[srvId] >= config.index');
+const $886_37 = site('raftkvs.tla', 886, 37, 'config.index');
+const $887_27 = site('raftkvs.tla', 887, 27, 'config.cluster');
+const $889_15 = site('raftkvs.tla', 889, 15, 'isLearner[srvId]');
+const $889_35 = site('raftkvs.tla', 889, 35, 'srvId \\in DOMAIN config.incarnations');
+const $889_45 = site('raftkvs.tla', 889, 45, 'DOMAIN config.incarnations');
+const $889_52 = site('raftkvs.tla', 889, 52, 'config.incarnations');
+const $890_15 = site('raftkvs.tla', 890, 15, 'config.incarnations');
+const $890_15b = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId]');
+const $890_15c = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId].name');
+const $890_15d = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $891_15 = site('raftkvs.tla', 891, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $891_37 = site('raftkvs.tla', 891, 37, 'config.incarnations');
+const $891_37b = site('raftkvs.tla', 891, 37, 'config.incarnations[srvId]');
+const $891_37c = site('raftkvs.tla', 891, 37, 'config.incarnations[srvId].index');
+const $894_15 = site('raftkvs.tla', 894, 15, 'isLearner[srvId]');
+const $894_35 = site('raftkvs.tla', 894, 35, 'isVouchedFor[srvId]');
+const $896_15 = site('raftkvs.tla', 896, 15, 'config.index');
+const $896_15b = site('raftkvs.tla', 896, 15, 'config.index = 0');
+const $896_53 = site('raftkvs.tla', 896, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $896_53b = site('raftkvs.tla', 896, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $896_60 = site('raftkvs.tla', 896, 60, 'DOMAIN known');
+const $896_75 = site('raftkvs.tla', 896, 75, 'known[j]');
+const $896_75b = site('raftkvs.tla', 896, 75, 'known[j] # "new"');
+const $899_46 = site('raftkvs.tla', 899, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $899_55 = site('raftkvs.tla', 899, 55, 'DOMAIN known');
+const $899_70 = site('raftkvs.tla', 899, 70, 'known[j]');
+const $899_70b = site('raftkvs.tla', 899, 70, 'known[j] # "data"');
+const $900_19 = site('raftkvs.tla', 900, 19, 'foundingTimeout');
+const $902_27 = site('raftkvs.tla', 902, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $902_49 = site('raftkvs.tla', 902, 49, 'DOMAIN known');
+const $902_49b = site('raftkvs.tla', 902, 49, 'DOMAIN known \\cup {srvId}');
+const $905_15 = site('raftkvs.tla', 905, 15, 'isLearner[srvId]');
+const $905_35 = site('raftkvs.tla', 905, 35, 'srvId \\in Founders');
+const $906_15 = site('raftkvs.tla', 906, 15, 'LastIndex(log[srvId]) = 0');
+const $907_23 = site('raftkvs.tla', 907, 23, '(srvId :> "new") @@ origins[srvId]');
+const $908_17 = site('raftkvs.tla', 908, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $908_26 = site('raftkvs.tla', 908, 26, 'DOMAIN known');
+const $908_41 = site('raftkvs.tla', 908, 41, 'known[j]');
+const $908_41b = site('raftkvs.tla', 908, 41, 'known[j] # "data"');
+const $909_15 = site('raftkvs.tla', 909, 15, 'Contacts = {srvId}');
+const $909_26 = site('raftkvs.tla', 909, 26, '{srvId}');
+const $910_19 = site('raftkvs.tla', 910, 19, 'foundingTimeout');
+const $912_22 = site('raftkvs.tla', 912, 22, 'Contacts \\subseteq DOMAIN known');
+const $912_41 = site('raftkvs.tla', 912, 41, 'DOMAIN known');
+const $915_28 = site('raftkvs.tla', 915, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $915_35 = site('raftkvs.tla', 915, 35, 'DOMAIN known');
+const $915_50 = site('raftkvs.tla', 915, 50, 'known[j]');
+const $915_50b = site('raftkvs.tla', 915, 50, 'known[j] = "new"');
+const $916_19 = site('raftkvs.tla', 916, 19, 'foundingTimeout');
+const $918_27 = site('raftkvs.tla', 918, 27, 'Contacts \\ DOMAIN known');
+const $918_38 = site('raftkvs.tla', 918, 38, 'DOMAIN known');
+const $928_7 = site('raftkvs.tla', 928, 7, 'm.mterm');
+const $928_7b = site('raftkvs.tla', 928, 7, 'm.mterm < currentTerm[srvId]');
+const $930_75 = site('raftkvs.tla', 930, 75, 'm.msource');
+const $932_18 = site('raftkvs.tla', 932, 18, 'm.msource');
+const $933_9 = site('raftkvs.tla', 933, 9, 'm.mtype');
+const $933_9b = site('raftkvs.tla', 933, 9, 'm.mtype = AppendEntriesRequest');
+const $934_14 = site('raftkvs.tla', 934, 14, 'm.mtype');
+const $934_14b = site('raftkvs.tla', 934, 14, 'm.mtype = ReadIndexRequest');
+const $934_70 = site('raftkvs.tla', 934, 70, 'm.mterm');
+const $934_79 = site('raftkvs.tla', 934, 79, 'm.mround');
+const $934_96 = site('raftkvs.tla', 934, 96, 'm.msource');
+const $941_7 = site('raftkvs.tla', 941, 7, 'm.mterm');
+const $941_7b = site('raftkvs.tla', 941, 7, 'm.mterm = currentTerm[srvId]');
+const $941_39 = site('raftkvs.tla', 941, 39, 'state[srvId] = Leader');
+const $941_64 = site('raftkvs.tla', 941, 64, 'm.msource');
+const $941_64b = site('raftkvs.tla', 941, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $941_78 = site('raftkvs.tla', 941, 78, 'DOMAIN matchIndex[srvId]');
+const $942_9 = site('raftkvs.tla', 942, 9, 'm.mtype');
+const $942_9b = site('raftkvs.tla', 942, 9, 'm.mtype = AppendEntriesResponse');
+const $943_11 = site('raftkvs.tla', 943, 11, 'm.mmatchIndex');
+const $943_11b = site('raftkvs.tla', 943, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $943_66 = site('raftkvs.tla', 943, 66, 'm.msource');
+const $945_14 = site('raftkvs.tla', 945, 14, 'm.mtype');
+const $945_14b = site('raftkvs.tla', 945, 14, 'm.mtype = InstallSnapshotResponse');
+const $946_14 = site('raftkvs.tla', 946, 14, 'm.mround');
+const $946_14b = site('raftkvs.tla', 946, 14, 'm.mround = 0');
+const $946_46 = site('raftkvs.tla', 946, 46, 'heard[srvId] \\cup {m.msource}');
+const $946_65 = site('raftkvs.tla', 946, 65, 'm.msource');
+const $947_14 = site('raftkvs.tla', 947, 14, 'm.mround');
+const $947_14b = site('raftkvs.tla', 947, 14, 'm.mround = round');
+const $947_34 = site('raftkvs.tla', 947, 34, 'LearnerOf(m) = Unknown');
+const $947_73 = site('raftkvs.tla', 947, 73, 'confirmed \\cup {m.msource}');
+const $947_89 = site('raftkvs.tla', 947, 89, 'm.msource');
+const $952_7 = site('raftkvs.tla', 952, 7, 'm.mtype');
+const $952_7b = site('raftkvs.tla', 952, 7, 'm.mtype # PreVoteRequest');
+const $952_46 = site('raftkvs.tla', 952, 46, 'm.mterm');
+const $953_7 = site('raftkvs.tla', 953, 7, 'm.mtype');
+const $953_7b = site('raftkvs.tla', 953, 7, 'm.mtype \\in FollowerResponses');
+const $954_12 = site('raftkvs.tla', 954, 12, 'm.mtype');
+const $954_12b = site('raftkvs.tla', 954, 12, 'm.mtype \\in LeaderRequests');
+const $955_12 = site('raftkvs.tla', 955, 12, 'm.mtype');
+const $955_12b = site('raftkvs.tla', 955, 12, 'm.mtype = RequestVoteRequest');
+const $956_12 = site('raftkvs.tla', 956, 12, 'm.mtype');
+const $956_12b = site('raftkvs.tla', 956, 12, 'm.mtype = RequestVoteResponse');
+const $957_12 = site('raftkvs.tla', 957, 12, 'm.mtype');
+const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype = PreVoteRequest');
+const $958_12 = site('raftkvs.tla', 958, 12, 'm.mtype');
+const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = PreVoteResponse');
+const $959_12 = site('raftkvs.tla', 959, 12, 'm.mtype');
+const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = JoinRequest');
+const $960_60 = site('raftkvs.tla', 960, 60, 'LastIndex(log[srvId]) = 0');
+const $960_94 = site('raftkvs.tla', 960, 94, 'm.msource');
+const $964_7 = site('raftkvs.tla', 964, 7, 'Len(reply)');
+const $964_7b = site('raftkvs.tla', 964, 7, 'Len(reply) > 0');
+const $964_36 = site('raftkvs.tla', 964, 36, 'reply[1]');
+const $988_11 = site('raftkvs.tla', 988, 11, 'm.mtype');
+const $988_11b = site('raftkvs.tla', 988, 11, 'm.mtype \\in ClientRequests');
+const $996_13 = site('raftkvs.tla', 996, 13, 'reads # <<>>');
+const $996_29 = site('raftkvs.tla', 996, 29, 'asked = <<>>');
+const $997_46 = site('raftkvs.tla', 997, 46, 'arrived = 0');
+const $997_61 = site('raftkvs.tla', 997, 61, 'Len(reads)');
+const $997_61b = site('raftkvs.tla', 997, 61, 'Len(reads) >= MaxAppendEntries');
+const $998_49 = site('raftkvs.tla', 998, 49, 'round + 1');
+const $999_20 = site('raftkvs.tla', 999, 20, '{srvId}');
+const $1002_14 = site('raftkvs.tla', 1002, 14, 'next <= Len(matchIndex[srvId])');
+const $1002_22 = site('raftkvs.tla', 1002, 22, 'Len(matchIndex[srvId])');
+const $1004_13 = site('raftkvs.tla', 1004, 13, 'next # srvId');
+const $1004_29 = site('raftkvs.tla', 1004, 29, 'next \\in members[srvId].voters');
+const $1004_38 = site('raftkvs.tla', 1004, 38, 'members[srvId].voters');
+const $1007_17 = site('raftkvs.tla', 1007, 17, 'next + 1');
+const $1011_13 = site('raftkvs.tla', 1011, 13, 'asked # <<>>');
+const $1014_14 = site('raftkvs.tla', 1014, 14, 'asked # <<>>');
+const $1016_25 = site('raftkvs.tla', 1016, 25, 'Head(asked)');
+const $1017_15 = site('raftkvs.tla', 1017, 15, 'request.msource');
+const $1017_48 = site('raftkvs.tla', 1017, 48, 'request.mcmd');
+const $1017_97 = site('raftkvs.tla', 1017, 97, 'request.msource');
+const $1019_18 = site('raftkvs.tla', 1019, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

@@ -20,7 +20,7 @@ export { startServer } from './server/bootstrap.ts';
 export type { RunningServer, ServerOptions } from './server/bootstrap.ts';
 export type { ServerStatus } from './server/status.ts';
 // The first-version archetypes, for programs that do their own binding. A cluster can mix servers of both versions.
-export * from '../../generated/raftkvs1/raftkvs1.ts';
+export * from '../../generated/raftkvs/v1/raftkvs1.ts';
 export {
   CustomInChan,
   ImmutableResource,

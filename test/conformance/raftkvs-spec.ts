@@ -8,15 +8,12 @@ export const raftkvsAssumptions: Assumptions = parseAssumptions(
   specText('raftkvs/recorded.json'),
 );
 
-/** specs/raftkvs/recorded.tla on top of `text`, with further definitions. */
+/** specs/raftkvs/recorded.tla on top of `text`, which has all modules of raftkvs, with further definitions. */
 export function recordedSpec(text: string, constants: readonly string[], definitions = ''): TraceSpec {
-  const modules = new Map([
-    ['raftkvs', new Source('raftkvs.tla', text)],
-    ['recorded', new Source('recorded.tla', specText('raftkvs/recorded.tla'))],
-  ]);
+  const run = `---- MODULE run ----\nEXTENDS recorded\n${definitions}\n====`;
   return {
-    source: new Source('run.tla', `---- MODULE run ----\nEXTENDS recorded\n${definitions}\n====`),
-    findModule: (name) => modules.get(name),
+    source: new Source('run.tla', [run, specText('raftkvs/recorded.tla'), text].join('\n')),
+    findModule: () => undefined,
     config: new Source('recorded.cfg', specText('raftkvs/recorded.cfg')),
     constants,
   };

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { conformanceText, counted } from '../../checker/index.ts';
 import type { ConformanceReport } from '../../checker/index.ts';
-import { edited, specText } from '../specs/compiled-spec.ts';
+import { edited, wholeSpec } from '../specs/compiled-spec.ts';
 import { systems as mutantsOf } from '../specs/mutants/files.ts';
 import type { SpecMutant } from '../specs/mutants/mutant.ts';
 import { explore } from './explorations.ts';
@@ -42,7 +42,7 @@ async function judgeDefect(system: System, spec: string, mutant: SpecMutant): Pr
 
 async function judge(system: System): Promise<SystemResults> {
   const { name } = system;
-  const spec = specText(`${name}/${name}.tla`);
+  const spec = wholeSpec(name);
   const runs = new Map<string, ConformanceReport>();
   for (const [description, record] of Object.entries(system.runs)) {
     const report = (await record())(spec);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { conformanceText } from '../../checker/index.ts';
 import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
-import { specText } from '../specs/compiled-spec.ts';
+import { specText, wholeSpec } from '../specs/compiled-spec.ts';
 import { FaultyMailboxes } from './faulty-mailboxes.ts';
 import { recordSimulation } from './raftkvs-simulation.ts';
 import { recordDqueue, recordLocksvc } from './tcp-systems.ts';
@@ -21,6 +21,6 @@ describe('a recorded run', { timeout: 120_000 }, () => {
 
   it('a run of simulated raftkvs servers with crashes conforms', async () => {
     const recording = await recordSimulation(raftkvs, 'turmoil', 1, 1000);
-    expect(conformanceText(recording(specText('raftkvs/raftkvs.tla')))).toMatch(/restarts[^]*explains all/);
+    expect(conformanceText(recording(wholeSpec('raftkvs')))).toMatch(/restarts[^]*explains all/);
   });
 });

@@ -141,14 +141,16 @@ describe('the npm package, in an empty folder', () => {
   it('has the shipped configurations and models, and no generated mutants', () => {
     const installed = join(folder, 'node_modules/mpcal-ts');
     expect(readdirSync(join(installed, 'systems/raftkvs/configs'))).toContain('local-3.yaml');
-    expect(readdirSync(join(installed, 'specs/raftkvs')).toSorted()).toEqual([
-      'README.md',
-      'models',
-      'raftkvs.tla',
-      'recorded.cfg',
-      'recorded.json',
-      'recorded.tla',
-    ]);
+    const shipped = readdirSync(join(installed, 'specs/raftkvs'));
+    expect(shipped).toEqual(expect.arrayContaining(['README.md', 'models', 'recorded.json', 'v1']));
+    expect(shipped).not.toContain('mutants');
+  });
+
+  it('compiles the shipped raftkvs spec, with its modules and without warnings', () => {
+    const main = 'node_modules/mpcal-ts/specs/raftkvs/raftkvs.tla';
+    const printed = run('node_modules/.bin/mpcal-ts', 'compile', main, '-o', 'raftkvs.ts', '--json');
+    expect(JSON.parse(printed)).toMatchObject({ diagnostics: [] });
+    expect(readFileSync(join(folder, 'raftkvs.ts'), 'utf8')).toContain("site('RaftLog.tla'");
   });
 
   it('passes the documented vitest test, and fails it with a counterexample for a broken spec', () => {

@@ -1,10 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../../cli/program.ts';
+import { specText } from './compiled-spec.ts';
 import { checkedModels, walkedModels } from './models.ts';
 import { systems } from './mutants/files.ts';
 
 // Implements `make mc`, `make sim` and `make check-mutants`. It runs the listed checks, prints a table, and fails on
-// any unexpected result.
+// any unexpected result. A model must also have the number of states that its system's README gives.
 //
 //   check-models.ts models | walks | mutants [system]
 //
@@ -37,6 +38,11 @@ function walkOptions(walks: {
   return ['--num', String(walks.num), '--depth', String(walks.depth), '--seed', String(walks.seed)];
 }
 
+function isDocumented(system: string, config: string, distinct: number): boolean {
+  const rows = specText(`${system}/README.md`).split('\n');
+  return rows.some((row) => row.startsWith(`| \`${config}\` |`) && row.includes(`| ${distinct} |`));
+}
+
 function modelRows(models: typeof checkedModels): readonly Row[] {
   return models.map(({ system, config, result, violated, walks }) => ({
     what: `${system} ${config}`,
@@ -47,7 +53,10 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
       `specs/${system}/models/${config}`,
       ...(walks === undefined ? [] : walkOptions(walks)),
     ],
-    isExpected: (report) => report.result === result && report.violated === (violated ?? null),
+    isExpected: (report) =>
+      report.result === result &&
+      report.violated === (violated ?? null) &&
+      (walks !== undefined || isDocumented(system, config, report.distinct)),
   }));
 }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 
@@ -7,6 +7,15 @@ const folder = fileURLToPath(new URL('.', import.meta.url));
 /** The text of a spec under specs/. */
 export function specText(path: string): string {
   return readFileSync(new URL(`../../specs/${path}`, import.meta.url), 'utf8');
+}
+
+/** A system's spec as one text: its main module, and then the modules that it uses. Mutants edit this text. */
+export function wholeSpec(system: string): string {
+  const main = `${system}.tla`;
+  const others = readdirSync(new URL(`../../specs/${system}`, import.meta.url)).filter(
+    (file) => file.endsWith('.tla') && file !== main && file !== 'recorded.tla',
+  );
+  return [main, ...others.sort()].map((file) => specText(`${system}/${file}`)).join('\n');
 }
 
 /** Replaces `find`, which must occur exactly once. */

@@ -67,7 +67,7 @@ export function addressesIn(servers: Value): Map<number, ServerAddresses> {
   );
 }
 
-/** `Everybody` of the specification: all servers that may have data. */
+/** `Electorate` of the specification: all servers that may have data. */
 export function everybody(members: Value, contacts: readonly number[]): number[] {
   const servers = [...asTuple(fieldOf(members, 'servers'))];
   return [...new Set([...votersOf(members), ...contacts.filter((id) => servers[id - 1] !== removedServer)])];

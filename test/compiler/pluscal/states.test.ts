@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { wholeSpec } from '../../specs/compiled-spec.ts';
 import { formOf, found, modelProblemsOf, moduleWith, textOf } from './forms.ts';
 
 interface Expected {
@@ -37,7 +38,7 @@ describe('the PlusCal form has the states of the Modular PlusCal', () => {
   });
 
   test('specs/raftkvs/raftkvs.tla, one server and one client that puts once', async () => {
-    const text = textOf('specs/raftkvs/raftkvs.tla');
+    const text = wholeSpec('raftkvs');
     const config = textOf('specs/raftkvs/models/MC_small.cfg')
       .replace('NumClients = 2', 'NumClients = 1')
       .replace('NumRequests = 2', 'NumRequests = 1')

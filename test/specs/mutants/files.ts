@@ -1,4 +1,4 @@
-import { edited, specText } from '../compiled-spec.ts';
+import { edited, specText, wholeSpec } from '../compiled-spec.ts';
 import { dqueueMutants } from './dqueue.ts';
 import { locksvcMutants } from './locksvc.ts';
 import type { SpecMutant } from './mutant.ts';
@@ -18,7 +18,7 @@ export interface MutantFile {
 
 /** The files of every mutant of a system. */
 export function mutantFiles(system: string, mutants: readonly SpecMutant[]): readonly MutantFile[] {
-  const spec = specText(`${system}/${system}.tla`);
+  const spec = wholeSpec(system);
   return mutants.flatMap((mutant) => [
     { name: `${mutant.name}.tla`, text: mutantSpec(system, spec, mutant) },
     { name: `${mutant.name}.cfg`, text: mutantConfig(system, mutant) },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { edited, loadCompiled, specText } from '../compiled-spec.ts';
+import { edited, loadCompiled, wholeSpec } from '../compiled-spec.ts';
 import type { RaftkvsModule } from './cluster.ts';
 import { mutants } from './mutants.ts';
 import { violatedIn } from './trials.ts';
@@ -7,7 +7,7 @@ import { violatedIn } from './trials.ts';
 const seeds = 400;
 
 describe('the simulation catches the mutant', () => {
-  const text = specText('raftkvs/raftkvs.tla');
+  const text = wholeSpec('raftkvs');
   for (const { name, defect, edits, caughtBy, under = 'partitions', from = 1 } of mutants) {
     it(`${name}: ${defect}`, { timeout: 120_000 }, async () => {
       const mutant = edits.reduce((result, [find, replace]) => edited(result, find, replace), text);

@@ -21,8 +21,8 @@ export const mutants: readonly Mutant[] = [
     name: 'cut-always',
     defect: 'a follower cuts its log at mprevLogIndex on every accepted message',
     edits: [
-      ['agreed = LastAgreed(xlog, prev, entries, 0),', 'agreed = prev,'],
-      ['if (agreed < last) {', 'if (agreed < last \\/ agreed < LastIndex(xlog)) {'],
+      ['agreed = LastMatchingIndex(xlog, prev, entries, 0),', 'agreed = prev,'],
+      ['if (agreed < last) ', 'if (agreed < last \\/ agreed < LastIndex(xlog)) '],
     ],
     caughtBy: ['CommittedOnQuorum', 'LeaderStateOK', 'ApplyLogOK'],
   },
@@ -43,8 +43,8 @@ export const mutants: readonly Mutant[] = [
     defect: 'a leader that learns of a later term goes on leading',
     edits: [
       [
-        '            state[srvId] := Follower;\n            leader[srvId] := Nil;',
-        '            if (state[srvId] # Leader) { state[srvId] := Follower; };\n            leader[srvId] := Nil;',
+        'state[srvId] := Follower;\n    leader[srvId] := Nil;',
+        'if (state[srvId] # Leader) { state[srvId] := Follower; };\n    leader[srvId] := Nil;',
       ],
     ],
     caughtBy: ['ElectionSafety'],
@@ -52,7 +52,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'vote-twice',
     defect: 'a vote is granted though another was',
-    edits: [['/\\ votedFor[srvId] \\in {Nil, m.msource}\n', '\n']],
+    edits: [['/\\ votedFor[srvId] \\in {Nil, m.msource}', '']],
     caughtBy: ['ElectionSafety'],
     from: 5,
   },
@@ -66,7 +66,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stale-log-vote',
     defect: 'votes are granted without a look at the log of the candidate',
-    edits: [['    /\\ IsUpToDate(m, log[srvId])\n', '\n']],
+    edits: [['  /\\ IsUpToDate(m, log[srvId])', '  /\\ TRUE']],
     caughtBy: ['LeaderCompleteness', 'CommittedOnQuorum', 'StateMachineSafety', 'ApplyLogOK'],
   },
   {
@@ -94,7 +94,7 @@ export const mutants: readonly Mutant[] = [
     name: 'conflict-kept',
     defect: 'entries that conflict are not removed',
     edits: [
-      ['newLog = LogWith(xlog, agreed, new)', 'newLog = LogWith(xlog, LastIndex(xlog), new)'],
+      ['TruncateAndAppend(xlog, agreed, new)', 'TruncateAndAppend(xlog, LastIndex(xlog), new)'],
       ['if (agreed < LastIndex(xlog)) {', 'if (FALSE) {'],
     ],
     caughtBy: ['LogMatching', 'LeaderStateOK', 'StateMachineSafety', 'LeaderCompleteness'],
@@ -116,7 +116,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       [
         '} else if (m.mprevLogIndex > 0) {',
-        '} else if (m.mprevLogIndex > 0) {\n                                matchIndex[srvId] := [matched EXCEPT ![j] = Greater(matched[j], m.mmatchIndex)];',
+        '} else if (m.mprevLogIndex > 0) { matchIndex[srvId] := [matched EXCEPT ![j] = Greater(matched[j], m.mmatchIndex)];',
       ],
     ],
     caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'],
@@ -131,7 +131,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'any-match',
     defect: 'AppendEntries is accepted whatever the entry before',
-    edits: [['if (Agrees(xlog, prev, m.mprevLogTerm)) {', 'if (prev <= LastIndex(xlog)) {']],
+    edits: [['if (~HasEntry(xlog, prev, m.mprevLogTerm)) {', 'if (prev > LastIndex(xlog)) {']],
     caughtBy: ['LogMatching', 'LeaderStateOK', 'StateMachineSafety', 'CommittedOnQuorum'],
     from: 3,
   },
@@ -156,8 +156,8 @@ export const mutants: readonly Mutant[] = [
     defect: 'a put is answered when it is in the log of the leader',
     edits: [
       [
-        'log[srvId] := LogAnd(xlog, entry);',
-        'log[srvId] := LogAnd(xlog, entry);\n                            net[m.msource] := ClientResponse(m.mcmd, TRUE, m.mcmd.value, TRUE, srvId, srvId, m.msource);',
+        'log[srvId] := AppendToLog(xlog, entry);',
+        'log[srvId] := AppendToLog(xlog, entry); net[m.msource] := ClientResponse(m.mcmd, TRUE, m.mcmd.value, TRUE, srvId, srvId, m.msource);',
       ],
     ],
     caughtBy: ['Linearizability'],
@@ -181,7 +181,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'confirmed-for-ever',
     defect: 'the first quorum that confirms a leader is one for ever',
-    edits: [['                confirmed := {srvId};\n', '']],
+    edits: [['confirmed := {srvId};', '']],
     caughtBy: ['Linearizability'],
     under: 'isolation',
     from: 173,
@@ -196,12 +196,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'leader-not-written',
     defect: 'a leader counts itself before its disk does',
-    edits: [
-      [
-        '                        plog[srvId] := [cmd     |-> LogConcat,\n                                        entries |-> EntriesFrom(xlog, matched[srvId] + 1, LastIndex(xlog))];\n',
-        '',
-      ],
-    ],
+    edits: [['plog[srvId] := PersistAfter(xlog, matched[srvId]);', '']],
     caughtBy: ['plogOK'],
   },
   {
@@ -257,7 +252,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'never-unanimous',
     defect: 'votes of learners never count',
-    edits: [[' \\/ Everybody(members) \\subseteq granted', '']],
+    edits: [[' \\/ Electorate(members) \\subseteq granted', '']],
     caughtBy: ['Progress'],
     under: 'lossesOfTwo',
   },
@@ -327,7 +322,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'deaf-leader-stays',
     defect: 'a leader that hears nobody goes on leading',
-    edits: [['{ Resign(); };\n                reach', '{ skip; };\n                reach']],
+    edits: [['{ StepDown(); };\n  reach', '{ skip; };\n  reach']],
     caughtBy: ['Progress'],
     under: 'deafLeader',
   },

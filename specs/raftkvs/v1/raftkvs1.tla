@@ -1,46 +1,33 @@
 ------------------------------- MODULE raftkvs1 ------------------------------
-(***************************************************************************)
-(* A key-value store replicated by Raft.                                   *)
-(*                                                                         *)
-(* "Section" in comments refers to Ongaro and Ousterhout, In Search of an  *)
-(* Understandable Consensus Algorithm (extended version); "thesis" to      *)
-(* Ongaro, Consensus: Bridging Theory and Practice.                        *)
-(*                                                                         *)
-(* A server is five archetypes that share its variables:                   *)
-(*   AServer                    handles messages, applies on followers     *)
-(*   AServerRequestVote         starts elections                           *)
-(*   AServerBecomeLeader        turns a candidate with a quorum to leader  *)
-(*   AServerAppendEntries       replicates the leader's log, heartbeats    *)
-(*   AServerAdvanceCommitIndex  commits, applies and answers on the leader *)
-(* AServerCrasher stops a server. AClient passes requests of its user to   *)
-(* the cluster, one at a time.                                             *)
-(***************************************************************************)
+(* Version 1 of raftkvs, kept for upgrades and for programs that bind its archetypes. Read ../raftkvs.tla to learn
+   the protocol. "Section" refers to Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm
+   (extended version). "Thesis" is Ongaro, Consensus: Bridging Theory and Practice. *)
 EXTENDS Naturals, Sequences, FiniteSets, Bags, TLC
 
 CONSTANTS
     NumServers,
     NumClients,
-    MaxAppendEntries,    \* log entries in one AppendEntries message, at most
-    MaxApply,            \* log entries applied in one step, at most
+    MaxAppendEntries,    \* the most entries in one AppendEntries request
+    MaxApply,            \* the most entries applied in one step
     Debug,               \* TRUE: print elections
 
-    \* What the resources of the implementation understand.
-    LeaderTimeoutReset,  \* written to a timer, starts it anew
+    \* Values that the implementation's resources understand.
+    LeaderTimeoutReset,  \* restarts the timer that it is written to
     LogConcat,           \* the commands of a persistent log
     LogPop,
 
-    \* Bounds of models; the archetypes do not depend on them.
+    \* Bounds of models.
     ExploreFail,         \* TRUE: servers may crash
-    PerfectDetector,     \* TRUE: failure detectors suspect the crashed, and only them
-    NumRequests,         \* requests that users make, in all
-    RequestTypes,        \* which of {Get, Put}
-    RequestKeys,         \* which of KeySet
-    MaxClientTimeouts,   \* time-outs of clients, in all
-    MaxElections,        \* election time-outs of servers, in all; 0: any number
+    PerfectDetector,     \* TRUE: failure detectors suspect exactly the crashed servers
+    NumRequests,         \* the total number of requests
+    RequestTypes,        \* a subset of {Get, Put}
+    RequestKeys,         \* a subset of KeySet
+    MaxClientTimeouts,   \* the total number of client timeouts
+    MaxElections,        \* the total number of election timeouts, or 0 for no limit
     MaxTerm,
     MaxCommitIndex,
     MaxNodeFail,
-    BufferSize           \* messages under way to one node
+    BufferSize           \* the most messages in flight to one node
 
 ASSUME NumServers \in Nat /\ NumServers > 0
 ASSUME NumClients \in Nat
@@ -49,7 +36,7 @@ ASSUME MaxApply \in Nat /\ MaxApply > 0
 
 Nil == 0
 
-(* Node ids. The archetypes of one server that are not AServer have ids of their own. *)
+(* Each archetype of a server has its own process id. AServer's is also the server's id. *)
 
 ServerSet                   == 1..NumServers
 ServerRequestVoteSet        == (1 * NumServers + 1)..(2 * NumServers)
@@ -59,7 +46,7 @@ ServerBecomeLeaderSet       == (4 * NumServers + 1)..(5 * NumServers)
 ServerCrasherSet            == IF ExploreFail THEN (5 * NumServers + 1)..(6 * NumServers) ELSE {}
 ClientSet                   == (6 * NumServers + 1)..(6 * NumServers + NumClients)
 
-\* Who has a mailbox.
+\* The processes that have a mailbox.
 NodeSet == ServerSet \cup ClientSet
 
 (* Roles. *)
@@ -81,7 +68,7 @@ ClientGetResponse     == "cgp"
 ReadIndexRequest      == "riq"
 ReadIndexResponse     == "rip"
 
-(* Commands. A request of a client carries [session, idx, type, key, value]. *)
+(* A command is [session, idx, type, key, value]. *)
 
 Get == "get"
 Put == "put"
@@ -108,7 +95,7 @@ MaxAcc(s, e1) ==
     IF s = {} THEN e1
     ELSE LET e2 == CHOOSE e \in s : TRUE IN MaxAcc(s \ {e2}, Greater(e1, e2))
 
-\* Of a set that is not empty.
+\* The least element of a non-empty set.
 Min(s) == LET e == CHOOSE e \in s : TRUE IN MinAcc(s \ {e}, e)
 Max(s) == LET e == CHOOSE e \in s : TRUE IN MaxAcc(s \ {e}, e)
 
@@ -120,15 +107,15 @@ LastTerm(xlog) == IF Len(xlog) = 0 THEN 0 ELSE xlog[Len(xlog)].term
 
 TermAt(xlog, index) == IF index = 0 THEN 0 ELSE xlog[index].term
 
-\* What a leader sends to a follower whose log it believes to agree up to prev.
+\* The entries after index prev that go into one AppendEntries request.
 EntriesAfter(xlog, prev) == SubSeq(xlog, prev + 1, Lesser(Len(xlog), prev + MaxAppendEntries))
 
-\* What servers start with. Models may have them start anew with what they wrote before.
+\* The servers' initial state. A model may override it, to start from a restart.
 InitialTerm == 0
 InitialLogs == [i \in ServerSet |-> <<>>]
 
-\* The last index up to which a log that agrees up to prev has the given entries already, the
-\* first `known` of them looked at. An entry is identified by its index and term (section 5.3).
+\* The last index up to which the log already has `entries`, which follow index `prev`. The first `known` of them
+\* have been compared. An index and a term identify an entry (section 5.3).
 RECURSIVE LastAgreed(_, _, _, _)
 LastAgreed(xlog, prev, entries, known) ==
     IF known = Len(entries) THEN prev + known
@@ -136,24 +123,21 @@ LastAgreed(xlog, prev, entries, known) ==
     ELSE IF xlog[prev + known + 1].term # entries[known + 1].term THEN prev + known
     ELSE LastAgreed(xlog, prev, entries, known + 1)
 
-\* The last index from low to index whose entry is not of the given term; low if there is none.
+\* The last index from `low` to `index` whose entry has another term, or `low` if there is none.
 RECURSIVE LastOfOtherTerm(_, _, _, _)
 LastOfOtherTerm(xlog, index, term, low) ==
     IF index <= low THEN low
     ELSE IF xlog[index].term # term THEN index
     ELSE LastOfOtherTerm(xlog, index - 1, term, low)
 
-\* How far a log without the leader's entry at prev may agree with the leader's log: not in what
-\* it does not have, and not in the term of the entry it has there instead (end of section 5.3).
-\* What is committed, up to low, agrees.
+\* The last index at which a log may match the leader's, after the consistency check failed at `prev`. It skips the
+\* whole conflicting term (end of section 5.3). The entries up to `low` are committed, so they match.
 AgreementHint(xlog, prev, low) ==
     IF prev > Len(xlog) THEN Len(xlog)
     ELSE LastOfOtherTerm(xlog, prev, xlog[prev].term, low)
 
-\* The largest index that leader i knows to be in the persistent logs of a quorum; Nil if there is
-\* none. The leader's own is one of them, and as good as any other (thesis, section 10.2.1).
-\* An index can be that only if some log ends there, as far as the leader knows, so that nothing
-\* between the values of matchIndex need be looked at.
+\* The largest index that leader i knows to be on the disks of a majority, or Nil. The leader's own disk counts like
+\* any other (thesis 10.2.1). Only the values of matchIndex can be the answer, so the search skips the rest.
 RECURSIVE FindMaxAgreeIndexRec(_, _, _, _)
 FindMaxAgreeIndexRec(logLocal, i, matchIndex, index) ==
     IF index = 0 THEN Nil
@@ -164,13 +148,9 @@ FindMaxAgreeIndexRec(logLocal, i, matchIndex, index) ==
 FindMaxAgreeIndex(logLocal, i, matchIndex) ==
     FindMaxAgreeIndexRec(logLocal, i, matchIndex, Len(logLocal))
 
-(***************************************************************************)
-(* The state machine: the data, and for each client its last request with  *)
-(* the answer (section 8: a request that is in the log twice, because the  *)
-(* client asked again, takes effect once). A client's requests are ordered *)
-(* by session, which grows with every start of the client, and by idx      *)
-(* within a session. xsmDomain is the set of keys that were put.           *)
-(***************************************************************************)
+(* The state machine has the data, and each client's last request and response. A request that is logged twice takes
+   effect once (section 8). A client's requests are ordered by session, which grows with every start, and then by
+   idx. xsmDomain is the set of keys that have a value. *)
 
 EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>]
 
@@ -181,7 +161,7 @@ IsNewRequest(cmd, client, sessions) ==
             \/ cmd.session = last.session /\ cmd.idx > last.idx
     ELSE TRUE
 
-\* The pair of the new state machine and the new domain.
+\* Applies one entry. Returns <<the state machine, its keys>>.
 ApplyLogEntry(xentry, xsm, xsmDomain) ==
     LET cmd   == xentry.cmd
         found == cmd.key \in xsmDomain
@@ -204,7 +184,7 @@ ApplyLog(xlog, start, end, xsm, xsmDomain) ==
     ELSE LET applied == ApplyLogEntry(xlog[start], xsm, xsmDomain)
          IN ApplyLog(xlog, start + 1, end, applied[1], applied[2])
 
-\* The value of a key, as a read finds it.
+\* The value that a read of the key returns.
 ValueOf(key, xsm, xsmDomain) == IF key \in xsmDomain THEN xsm.data[key] ELSE NoValue
 
 (* Messages. *)
@@ -218,15 +198,15 @@ Vote(term, granted, source, dest) ==
     [mtype |-> RequestVoteResponse, mterm |-> term, mvoteGranted |-> granted,
      msource |-> source, mdest |-> dest]
 
-\* entries follow prev in the leader's log.
+\* `entries` follow index `prev` in the leader's log.
 AppendEntries(term, xlog, prev, entries, committed, source, dest) ==
     [mtype |-> AppendEntriesRequest, mterm |-> term,
      mprevLogIndex |-> prev, mprevLogTerm |-> TermAt(xlog, prev),
      mentries |-> entries, mcommitIndex |-> committed,
      msource |-> source, mdest |-> dest]
 
-\* mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
-\* mprevLogIndex: where the logs were compared.
+\* mmatchIndex is the last index that matches or, in a rejection, the last that may match. mprevLogIndex is the
+\* request's.
 AppendEntriesAnswer(term, success, match, prev, source, dest) ==
     [mtype |-> AppendEntriesResponse, mterm |-> term, msuccess |-> success,
      mmatchIndex |-> match, mprevLogIndex |-> prev,
@@ -263,13 +243,13 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         if (Debug) { print x; };
     }
 
-    \* A crashed server does nothing any more.
+    \* A crashed server takes no more steps.
     macro StopIfCrashed(netEnabled, i) {
         if (ExploreFail) { await netEnabled[i]; };
     }
 
-    \* To a server that is suspected to have crashed a message need not be sent: its mailbox may
-    \* be full for good. Raft bears the loss of any message.
+    \* Raft tolerates the loss of any message. One to a suspected server may be dropped, because its mailbox may
+    \* stay full.
     macro Send(net, fd, dest, message) {
         if (fd[dest]) {
             either { net[dest] := message; } or { skip; };
@@ -278,20 +258,20 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
-    \* Section 5.1: whoever learns of a later term follows into it.
+    \* Section 5.1: a server that sees a later term adopts it and becomes a follower.
     macro FollowInto(term) {
         if (term > currentTerm[srvId]) {
             if (state[srvId] = Leader) {
-                \* A leader's election timer has long run out.
+                \* A leader's election timer expired long ago.
                 leaderTimeout := LeaderTimeoutReset;
-                \* From now on the persistent log is the log.
+                \* A follower's whole log must be on disk.
                 with (xlog = log[srvId], written = matchIndex[srvId][srvId]) {
                     if (written < Len(xlog)) {
                         plog[srvId] := [cmd     |-> LogConcat,
                                         entries |-> SubSeq(xlog, written + 1, Len(xlog))];
                     };
                 };
-                \* Somebody else may be able to tell those who want to read.
+                \* Pending reads will be redirected to the next leader.
                 waiting := waiting \cup {reads[k] : k \in 1..Len(reads)}
                                    \cup {asked[k] : k \in 1..Len(asked)};
                 reads := <<>>;
@@ -305,8 +285,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
-    \* A mailbox and the connections to it: what is sent is received once, in any order. That
-    \* covers loss as well: a message may be under way for ever. A crashed node receives nothing.
+    \* A message is received at most once, in any order. A lost message stays in the bag for ever. A crashed node
+    \* receives nothing.
     mapping macro ReliableLink {
         read {
             with (message \in BagToSet($variable.bag)) {
@@ -323,8 +303,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         }
     }
 
-    \* The length of a mailbox. What is still on its way does not count, and nobody knows how much
-    \* that is.
+    \* Any number of the messages in flight may have reached the mailbox.
     mapping macro NetBufferLength {
         read {
             with (length \in 0..BagCardinality($variable.bag)) { yield length; };
@@ -332,7 +311,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         write { assert FALSE; yield $variable; }
     }
 
-    \* A node's life; what a crashed node has not read is gone.
+    \* Whether a node is up. A crash empties its mailbox.
     mapping macro NetworkToggle {
         read { yield $variable.enabled; }
         write {
@@ -345,7 +324,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         write { yield $value; }
     }
 
-    \* May suspect a node that lives, and trust one that has crashed.
+    \* May suspect a live node, and trust a crashed one.
     mapping macro UnreliableFD {
         read {
             with (suspected \in IF PerfectDetector THEN {$variable} ELSE BOOLEAN) {
@@ -355,7 +334,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         write { yield $value; }
     }
 
-    \* Nothing is known of how long an election timer takes. Models may limit how often one runs out.
+    \* An election timer may expire at any time. Models may limit how often.
     mapping macro LeaderTimeout {
         read {
             either {
@@ -371,7 +350,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         write { yield $variable; }
     }
 
-    \* Nor is it known how long clients wait; models limit how often they lose patience.
+    \* The same holds for a client's timer.
     mapping macro ClientTimeout {
         read {
             either {
@@ -396,7 +375,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         write { yield Append($variable, $value); }
     }
 
-    \* A channel whose reader gets TRUE when a certain time has passed, whatever has been written.
+    \* A channel that also yields TRUE whenever the heartbeat interval has passed.
     mapping macro CustomInChan {
         read {
             either {
@@ -424,7 +403,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         }
     }
 
-    \* Users: request number n, if it puts, puts a value nobody else puts.
+    \* The users' requests. Every put has a different value.
     mapping macro Requests {
         read {
             await $variable < NumRequests;
@@ -456,13 +435,13 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         ref appendEntriesCh[_], ref becomeLeaderCh[_]
     )
     variables
-        idx = 1,         \* entries below idx are committed; 1 if they are applied, too
+        idx = 1,         \* the entries below idx are committed; 1 once they are applied
         m,               \* the message being handled
-        waiting = {},    \* requests of clients that are to be told who leads
-        reads = <<>>,    \* a leader's: reads that have come since the last round began
-        asked = <<>>,    \* those the present round is for; no round is under way if there are none
+        waiting = {},    \* client requests to redirect
+        reads = <<>>,    \* reads for the next ReadIndex round
+        asked = <<>>,    \* the reads of the round in progress
         round = 0,       \* its number
-        confirmed = {},  \* the servers that have answered in it, and follow
+        confirmed = {},  \* the servers that have confirmed it
         next;            \* the next server to ask
     {
     serverLoop:
@@ -477,11 +456,11 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                     if (m.mterm = currentTerm[srvId] /\ state[srvId] = Leader) {
                         with (j = m.msource, nexts = nextIndex[srvId], matched = matchIndex[srvId]) {
                             if (m.msuccess) {
-                                \* Answers may arrive late: within a term matchIndex only grows.
+                                \* A late reply must not lower matchIndex.
                                 if (m.mmatchIndex > matched[j]) {
                                     matchIndex[srvId] := [matched EXCEPT ![j] = m.mmatchIndex];
                                     if (m.mmatchIndex >= nexts[j] - 1) {
-                                        \* All that was sent has arrived.
+                                        \* The batch in flight has arrived.
                                         if (m.mmatchIndex >= nexts[j]) {
                                             nextIndex[srvId] := [nexts EXCEPT ![j] = m.mmatchIndex + 1];
                                         };
@@ -490,13 +469,11 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                                         };
                                     };
                                 } else if (asked # <<>> /\ j \notin confirmed) {
-                                    \* The answer to a heartbeat, and none to the question who leads:
-                                    \* that may have been lost.
+                                    \* This follower answers heartbeats, so its ReadIndex may be lost.
                                     Send(net, fd, j, ReadIndex(currentTerm[srvId], round, srvId, j));
                                 };
                             } else if (m.mprevLogIndex > matched[j]) {
-                                \* The follower lacks the entry at mprevLogIndex, or has another
-                                \* there: back up as far as it says, and send from there on.
+                                \* The consistency check failed. Retry from the follower's hint.
                                 with (
                                     xlog = log[srvId],
                                     prev = Greater(m.mmatchIndex, matched[j]),
@@ -513,7 +490,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 } else if (m.mtype = AppendEntriesRequest) {
                     FollowInto(m.mterm);
                     if (m.mterm < currentTerm[srvId]) {
-                        \* From a leader of the past. It does not matter where its log agrees.
+                        \* Reject a request from an earlier term.
                         Send(net, fd, m.msource,
                              AppendEntriesAnswer(currentTerm[srvId], FALSE, 0, 0, srvId, m.msource));
                     } else {
@@ -525,9 +502,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
 
                         with (xlog = log[srvId], prev = m.mprevLogIndex, entries = m.mentries) {
                             if (prev <= Len(xlog) /\ TermAt(xlog, prev) = m.mprevLogTerm) {
-                                \* Section 5.3: remove what conflicts with the leader's log, and
-                                \* nothing else, since the message may be an old one; append
-                                \* what is missing.
+                                \* Section 5.3: delete conflicting entries, and append the new ones. Delete nothing
+                                \* else: the request may be an old one.
                                 with (
                                     last = prev + Len(entries),
                                     agreed = LastAgreed(xlog, prev, entries, 0),
@@ -563,18 +539,18 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                     if (state[srvId] = Leader) {
                         with (xlog = log[srvId], committed = commitIndex[srvId]) {
                             if (m.mtype = ClientGetRequest /\ TermAt(xlog, committed) = currentTerm[srvId]) {
-                                \* Section 8: a leader that has committed an entry of its term has
-                                \* applied all that was ever answered, if it still is the leader.
+                                \* Section 8: once the leader has committed an entry of its term, reads bypass the
+                                \* log.
                                 reads := Append(reads, m);
                             } else {
-                                \* Nothing is written yet: the disk may work while the followers' do.
+                                \* AServerAppendEntries writes the entry to disk after sending it.
                                 with (
                                     entry = [term |-> currentTerm[srvId], client |-> m.msource, cmd |-> m.mcmd],
                                     matched = matchIndex[srvId]
                                 ) {
                                     log[srvId] := Append(xlog, entry);
                                     if (NumServers = 1 \/ \E j \in ServerSet : j # srvId /\ matched[j] = Len(xlog)) {
-                                        \* A follower had all there was: it is free to get the entry now.
+                                        \* A follower that has the whole log can take the entry now.
                                         appendEntriesCh[srvId] := FALSE;
                                     };
                                 };
@@ -604,7 +580,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 } else if (m.mtype = RequestVoteRequest) {
                     FollowInto(m.mterm);
                     with (
-                        \* Section 5.4.1: a voter's log must not be ahead of the candidate's.
+                        \* Section 5.4.1: the candidate's log must be at least as up to date.
                         xlog = log[srvId],
                         upToDate = \/ m.mlastLogTerm > LastTerm(xlog)
                                    \/ m.mlastLogTerm = LastTerm(xlog) /\ m.mlastLogIndex >= Len(xlog),
@@ -632,11 +608,11 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                     };
                 };
 
-                \* Not needed any more, and models have fewer states if it is forgotten.
+                \* Models have fewer states without it.
                 m := Nil;
 
             } or {
-                \* Tell a client who leads, unless it would find nobody there.
+                \* Redirect a waiting client to the leader, unless that is suspected.
                 await waiting # {};
                 with (hint = leader[srvId]) {
                     await hint # Nil;
@@ -649,8 +625,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 };
 
             } or {
-                \* Thesis, section 6.4: reads need no entry in the log if a quorum confirms, after they
-                \* have come, that nobody else leads. One question is for all reads there are.
+                \* Thesis 6.4, ReadIndex: the leader asks whether it still leads. One round serves all reads that
+                \* came before it.
                 await reads # <<>> /\ asked = <<>>;
                 with (arrived = netLen[srvId]) {
                     await arrived = 0 \/ Len(reads) >= MaxAppendEntries;
@@ -689,8 +665,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 };
 
             } or {
-                \* Section 5.3: apply what is known to be committed. A server that has much to
-                \* catch up with does so in several steps.
+                \* Section 5.3: apply the committed entries, MaxApply at a time.
                 await idx > 1;
                 with (from = commitIndex[srvId], to = Lesser(idx - 1, from + MaxApply)) {
                     if (from < to) {
@@ -706,6 +681,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
+    \* mpcal-ts-allow MP901: the five archetypes of a server have the same parameters.
     archetype AServerRequestVote(
         srvId,
         ref net[_], ref netLen[_], ref netEnabled[_], ref fd[_],
@@ -720,14 +696,14 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
     )
     variables
         idx = 1,     \* the next server to ask for its vote
-        term = 0;    \* in this term
+        term = 0;    \* the term of the election
     {
     serverRequestVoteLoop:
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
             await state[srvId] # Leader;
             await leaderTimeout;
-            \* A message of the leader may be there already.
+            \* A message from a leader may be waiting.
             await netLen[srvId] = 0;
 
             \* Section 5.2.
@@ -754,6 +730,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
+    \* mpcal-ts-allow MP901
     archetype AServerAppendEntries(
         srvId,
         ref net[_], ref netLen[_], ref netEnabled[_], ref fd[_],
@@ -768,7 +745,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
     )
     variables
         idx,                 \* the next server to send to
-        heartbeat = FALSE;   \* TRUE: to every follower, whether or not there are new entries
+        heartbeat = FALSE;   \* this round sends to every follower, even without new entries
     {
     serverAppendEntriesLoop:
         while (TRUE) {
@@ -776,8 +753,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
             await state[srvId] = Leader;
             heartbeat := appendEntriesCh[srvId];
             if (~heartbeat) {
-                \* Requests that have arrived already go into the same message, unless there are
-                \* enough for one.
+                \* Let the requests in the mailbox join this batch, unless it is full.
                 with (arrived = netLen[srvId]) {
                     await arrived = 0 \/ Len(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries;
                 };
@@ -788,10 +764,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
             while (idx <= NumServers) {
                 StopIfCrashed(netEnabled, srvId);
                 if (idx # srvId /\ state[srvId] = Leader) {
-                    \* Section 5.3. nextIndex is the entry after the last one sent. As long as it
-                    \* is ahead of matchIndex, entries are under way, and those that come in
-                    \* meanwhile are kept for one message when the answer is there. A heartbeat
-                    \* then finds out whether entries got lost.
+                    \* Section 5.3. nextIndex is the entry after the last one sent. One batch is in flight at a
+                    \* time. Meanwhile heartbeats are empty, and detect whether it was lost.
                     with (
                         xlog = log[srvId],
                         next = nextIndex[srvId],
@@ -810,7 +784,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 idx := idx + 1;
             };
             heartbeat := FALSE;
-            \* The messages are on their way: now the leader's own disk.
+            \* The leader writes its own log in parallel with the followers.
             if (state[srvId] = Leader) {
                 with (xlog = log[srvId], matched = matchIndex[srvId]) {
                     if (matched[srvId] < Len(xlog)) {
@@ -823,6 +797,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
+    \* mpcal-ts-allow MP901
     archetype AServerAdvanceCommitIndex(
         srvId,
         ref net[_], ref netLen[_], ref netEnabled[_], ref fd[_],
@@ -843,7 +818,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
             StopIfCrashed(netEnabled, srvId);
             await state[srvId] = Leader;
             with (committed = commitIndex[srvId], matched = matchIndex[srvId]) {
-                \* Nothing new can be agreed on without these, whatever the log is.
+                \* A quick test first, which does not read the log.
                 await IsQuorum({k \in ServerSet : matched[k] > committed});
                 with (xlog = log[srvId], agreed = FindMaxAgreeIndex(xlog, srvId, matched)) {
                     await agreed > committed;
@@ -853,8 +828,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                 };
             };
 
-        \* Section 5.3: apply, and answer. Clients of entries of earlier terms have nobody to wait
-        \* for any more, and ask again; there may be many such entries after a restart.
+        \* Section 5.3: apply, and reply. Entries of earlier terms are applied in bulk and get no reply. Their
+        \* clients ask again.
         applyLoop:
             while (commitIndex[srvId] < newCommitIndex) {
                 StopIfCrashed(netEnabled, srvId);
@@ -872,7 +847,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
                     commitIndex[srvId] := to;
                     if (entry.term = ownTerm) {
                         with (last = applied[1].sessions[entry.client]) {
-                            \* Not so if the client has gone on to a later request.
+                            \* The client may have moved on to a later request.
                             if (last.session = entry.cmd.session /\ last.idx = entry.cmd.idx) {
                                 net[entry.client] := ClientResponse(entry.cmd, TRUE, last.value, last.ok,
                                                                     srvId, srvId, entry.client);
@@ -884,6 +859,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         };
     }
 
+    \* mpcal-ts-allow MP901
     archetype AServerBecomeLeader(
         srvId,
         ref net[_], ref netLen[_], ref netEnabled[_], ref fd[_],
@@ -901,7 +877,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         while (TRUE) {
             StopIfCrashed(netEnabled, srvId);
             with (signal = becomeLeaderCh[srvId], granted = votesGranted[srvId], xlog = log[srvId]) {
-                \* Otherwise the signal is of an election that is over.
+                \* The signal may be from an earlier election.
                 if (signal /\ state[srvId] = Candidate /\ IsQuorum(granted)) {
                     nextIndex[srvId] := [j \in ServerSet |-> Len(xlog) + 1];
                     matchIndex[srvId] := [j \in ServerSet |-> IF j = srvId THEN Len(xlog) ELSE 0];
@@ -927,7 +903,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         leader = Nil,    \* the server to ask
         req,             \* the request: [session, type, key, value]
         resp,
-        reqIdx = 0;      \* number of the request in the session
+        reqIdx = 0;      \* the serial number of the request in its session
     {
     clientLoop:
         while (TRUE) {
@@ -937,7 +913,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         sendRequest:
             if (leader = Nil) {
                 with (i \in ServerSet) {
-                    \* If nobody can be trusted, ask anybody from time to time.
+                    \* Try a suspected server only after a timeout.
                     either { await ~fd[i]; } or { await timeout; };
                     leader := i;
                 };
@@ -994,10 +970,10 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
         knownLeader    = [i \in ServerSet |-> Nil];
         sm             = [i \in ServerSet |-> EmptyStateMachine];
         smDomain       = [i \in ServerSet |-> {}];
-        elections      = 0;     \* if they are limited, how many there were
+        elections      = 0;     \* counted only if they are limited
         appendEntriesCh = [i \in ServerSet |-> <<>>];
         becomeLeaderCh  = [i \in ServerSet |-> <<>>];
-        requests       = 0;     \* how many were made
+        requests       = 0;     \* the number so far
         responses      = {};
         clientTimeouts = 0;
 
@@ -1129,9 +1105,7 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
 \* BEGIN TRANSLATION
 \* END TRANSLATION
 
-(***************************************************************************)
-(* Safety: Figure 3 of the paper.                                          *)
-(***************************************************************************)
+(* Safety: Figure 3 of the paper. *)
 
 \* At most one leader per term.
 ElectionSafety ==
@@ -1145,7 +1119,7 @@ LeaderAppendOnly ==
              => /\ Len(log'[i]) >= Len(log[i])
                 /\ SubSeq(log'[i], 1, Len(log[i])) = log[i]]_<<state, currentTerm, log>>
 
-\* A leader does not forget what a follower has.
+\* A leader never lowers matchIndex.
 MatchIndexGrows ==
     [][\A i, j \in ServerSet :
          (state[i] = Leader /\ state'[i] = Leader /\ currentTerm'[i] = currentTerm[i])
@@ -1157,7 +1131,7 @@ LogMatching ==
         \A k \in 1..Lesser(Len(log[i]), Len(log[j])) :
             log[i][k].term = log[j][k].term => SubSeq(log[i], 1, k) = SubSeq(log[j], 1, k)
 
-\* What a server knows to be committed is in the log of every leader of the same or a later term.
+\* A committed entry is in the log of every leader of the same or a later term.
 LeaderCompleteness ==
     \A i, j \in ServerSet :
         (state[j] = Leader /\ currentTerm[j] >= currentTerm[i])
@@ -1170,18 +1144,16 @@ StateMachineSafety ==
         LET both == Lesser(commitIndex[i], commitIndex[j])
         IN SubSeq(log[i], 1, both) = SubSeq(log[j], 1, both)
 
-(***************************************************************************)
-(* Safety: of this system.                                                 *)
-(***************************************************************************)
+(* Further safety properties. *)
 
-\* What is committed has been applied, in order, and nothing else.
+\* Exactly the committed entries have been applied, in order.
 ApplyLogOK ==
     \A i \in ServerSet :
         /\ commitIndex[i] <= Len(log[i])
         /\ <<sm[i], smDomain[i]>> = ApplyLog(log[i], 1, commitIndex[i], EmptyStateMachine, {})
         /\ smDomain[i] = DOMAIN sm[i].data
 
-\* The persistent log is the log. A leader's matchIndex says how far that holds of its own.
+\* The persistent log equals the log. On a leader, it does so up to the leader's own matchIndex.
 plogOK ==
     \A i \in ServerSet :
         plog[i] = IF state[i] = Leader THEN SubSeq(log[i], 1, matchIndex[i][i]) ELSE log[i]
@@ -1191,7 +1163,7 @@ CommittedOnQuorum ==
     \A i \in ServerSet : \A k \in 1..commitIndex[i] :
         IsQuorum({j \in ServerSet : k <= Len(plog[j]) /\ plog[j][k] = log[i][k]})
 
-\* However often a request is in the log, it changes the data once.
+\* A request changes the data once, however often it is logged.
 AppliedOnce ==
     \A i \in ServerSet :
         LET Data(k)    == ApplyLog(log[i], 1, k, EmptyStateMachine, {})[1].data
@@ -1200,8 +1172,7 @@ AppliedOnce ==
         IN \A k, l \in 1..commitIndex[i] :
                (k < l /\ Request(k) = Request(l)) => ~(Changes(k) /\ Changes(l))
 
-\* An answer that a user got is the one that the committed log gives: where the request is in it,
-\* or, if it reads, somewhere.
+\* Every answer matches the committed log: at the request's entry or, for a read, at some index.
 AnswersOK ==
     \A a \in responses : \E i \in ServerSet : \E k \in 0..commitIndex[i] :
         LET applied == ApplyLog(log[i], 1, k, EmptyStateMachine, {})
@@ -1216,8 +1187,8 @@ AnswersOK ==
                        /\ a.value = ValueOf(a.key, applied[1], applied[2])
         IN logged \/ read
 
-\* A put replaces what was put before, whatever ApplyLog makes of the log. A request counts where it
-\* is first, unless its client has gone on to a later one before.
+\* Each key has the value of its last put, stated without ApplyLog. An entry counts if its request is later than all
+\* that its client logged before.
 LastPutWins ==
     \A i \in ServerSet :
         LET IsLater(k, l) ==
@@ -1230,8 +1201,7 @@ LastPutWins ==
                IF Puts(key) = {} THEN key \notin DOMAIN sm[i].data
                ELSE key \in DOMAIN sm[i].data /\ sm[i].data[key] = log[i][Max(Puts(key))].cmd.value
 
-\* A client reads nothing older than what it was told before: in the order of the log, there are data
-\* for the one answer and then for the other.
+\* A client never reads a value older than one it has seen: the log explains its answers in their order.
 ReadsOK ==
     LET Gives(i, k, a) ==
             LET applied == ApplyLog(log[i], 1, k, EmptyStateMachine, {})
@@ -1242,7 +1212,7 @@ ReadsOK ==
                => \E i \in ServerSet : \E k \in 0..commitIndex[i] :
                       Gives(i, k, a) /\ \E l \in k..commitIndex[i] : Gives(i, l, b)
 
-\* Messages are delivered to whom they are for, and are such as these understand.
+\* Every message goes to its addressee, and has a type that the addressee understands.
 MessagesOK ==
     LET ForServers == {RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest,
                        AppendEntriesResponse, ClientPutRequest, ClientGetRequest,
@@ -1252,7 +1222,7 @@ MessagesOK ==
            /\ message.mdest = n
            /\ message.mtype \in (IF n \in ServerSet THEN ForServers ELSE ForClients)
 
-\* What a leader believes of its followers.
+\* A leader's view of its followers' logs is correct.
 LeaderStateOK ==
     \A i, j \in ServerSet :
         (state[i] = Leader /\ i # j)
@@ -1262,26 +1232,22 @@ LeaderStateOK ==
                      => /\ matchIndex[i][j] <= Len(log[j])
                         /\ SubSeq(log[j], 1, matchIndex[i][j]) = SubSeq(log[i], 1, matchIndex[i][j])
 
-(***************************************************************************)
-(* Liveness.                                                               *)
-(***************************************************************************)
+(* Liveness. *)
 
-\* Every request gets an answer. Fails if servers may crash, and, since elections may go on for
-\* ever, with more than one server.
+\* Every request is answered. This fails if servers may crash. It also fails with several servers, because elections
+\* may go on for ever.
 ClientsOK == \A c \in ClientSet : (pc[c] = "receiveResponse") ~> (pc[c] = "clientLoop")
 
 \* Some server becomes leader. Fails with more than one server.
 ElectionLiveness == <>(\E i \in ServerSet : state[i] = Leader)
 
-\* If there is a leader in the end, the others know it and come to have its log.
+\* If there is eventually always a leader, the others recognise it and replicate its log.
 FollowersFollow ==
     <>[](\E i \in ServerSet : state[i] = Leader)
         => []<>(\A i, j \in ServerSet :
                    knownLeader[i] # Nil /\ knownLeader[i] = knownLeader[j] /\ log[i] = log[j])
 
-(***************************************************************************)
-(* Constraints of models.                                                  *)
-(***************************************************************************)
+(* Constraints that bound models. *)
 
 LimitTerm == \A i \in ServerSet : currentTerm[i] <= MaxTerm
 
@@ -1293,13 +1259,10 @@ LimitNodeFailure == Cardinality({i \in ServerSet : ~network[i].enabled}) <= MaxN
 
 LimitNetwork == \A n \in NodeSet : BagCardinality(network[n].bag) <= BufferSize
 
-(***************************************************************************)
-(* Constraints of models that are to reach long behaviours: they leave out *)
-(* behaviours that may be.                                                 *)
-(***************************************************************************)
+(* Constraints that exclude possible behaviours, so that a search reaches longer ones. *)
 
-\* For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
-\* more; server 2, elected by the others, has entries of term 2 that nobody else has.
+\* For InitialTerm and InitialLogs. All servers have the first entry of term 1, and server 1 has a second. Server 2
+\* led term 2, and replicated nothing.
 DivergedTerm == 2
 DivergedLogs ==
     LET Entry(term, number) ==
@@ -1310,30 +1273,30 @@ DivergedLogs ==
                             ELSE IF i = 2 THEN <<Entry(1, 1), Entry(2, 3), Entry(2, 4)>>
                             ELSE <<Entry(1, 1)>>]
 
-\* One archetype of a server at a time is within a loop.
+\* At most one archetype is in an inner loop.
 OneLoop ==
     LET Loops == {"askLoop", "answerLoop", "requestVoteLoop", "appendEntriesLoop", "applyLoop"}
     IN Cardinality({p \in DOMAIN pc : pc[p] \in Loops}) <= 1
 
-\* Of steps: what is sent in a loop is sent at once; nobody receives anything meanwhile.
+\* An action constraint: no message is received while a server is in a loop that sends.
 LoopsAtOnce ==
     (\E p \in DOMAIN pc : pc[p] \in {"askLoop", "requestVoteLoop", "appendEntriesLoop"})
         => \A n \in NodeSet : BagCardinality(network'[n].bag) >= BagCardinality(network[n].bag)
 
-\* Clients ask leaders only.
+\* Clients send requests only to leaders.
 LeadersAsked ==
     \A i \in ServerSet : \A message \in BagToSet(network[i].bag) :
         message.mtype \in {ClientPutRequest, ClientGetRequest} => state[i] = Leader
 
-\* Two servers stand for election, and take turns; the others vote.
+\* Servers 1 and 2 take turns to stand for election. The others only vote.
 TwoCandidates ==
     \A i \in ServerSet : state[i] # Follower => i = IF currentTerm[i] % 2 = 1 THEN 1 ELSE 2
 
-\* Nothing that server 2 says to server 1 arrives, so that server 1 does not hear of its successor. (Wrong
-\* suspicions lose messages.)
+\* Server 1 gets no message from server 2, so it does not hear of its successor. False suspicions drop those
+\* messages.
 DeafServer == \A message \in BagToSet(network[1].bag) : message.msource # 2
 
-\* Of steps: a leader sends a heartbeat when it becomes one, and no other.
+\* An action constraint: a leader sends one heartbeat when it is elected, and no more.
 FewHeartbeats ==
     \A i \in ServerSet :
         LET p == 2 * NumServers + i

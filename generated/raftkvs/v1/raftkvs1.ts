@@ -229,306 +229,306 @@ function exploreFail(iface: ArchetypeInterface): Value {
   return iface.constants[8] as Value;
 }
 
-/** Nil, raftkvs1.tla:50 */
+/** Nil, raftkvs1.tla:37 */
 export function nil(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** ServerSet, raftkvs1.tla:54 */
+/** ServerSet, raftkvs1.tla:41 */
 export function serverSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[0] ??= interval(1, numServers(iface), $54_32));
+  return (iface.memo[0] ??= interval(1, numServers(iface), $41_32));
 }
 
-/** ServerRequestVoteSet, raftkvs1.tla:55 */
+/** ServerRequestVoteSet, raftkvs1.tla:42 */
 export function serverRequestVoteSet(iface: ArchetypeInterface): Value {
   return (iface.memo[1] ??= interval(
-    add(multiply(1, numServers(iface), $55_33), 1, $55_33b),
-    multiply(2, numServers(iface), $55_55),
-    $55_32
+    add(multiply(1, numServers(iface), $42_33), 1, $42_33b),
+    multiply(2, numServers(iface), $42_55),
+    $42_32
   ));
 }
 
-/** ServerAppendEntriesSet, raftkvs1.tla:56 */
+/** ServerAppendEntriesSet, raftkvs1.tla:43 */
 export function serverAppendEntriesSet(iface: ArchetypeInterface): Value {
   return (iface.memo[2] ??= interval(
-    add(multiply(2, numServers(iface), $56_33), 1, $56_33b),
-    multiply(3, numServers(iface), $56_55),
-    $56_32
+    add(multiply(2, numServers(iface), $43_33), 1, $43_33b),
+    multiply(3, numServers(iface), $43_55),
+    $43_32
   ));
 }
 
-/** ServerAdvanceCommitIndexSet, raftkvs1.tla:57 */
+/** ServerAdvanceCommitIndexSet, raftkvs1.tla:44 */
 export function serverAdvanceCommitIndexSet(iface: ArchetypeInterface): Value {
   return (iface.memo[3] ??= interval(
-    add(multiply(3, numServers(iface), $57_33), 1, $57_33b),
-    multiply(4, numServers(iface), $57_55),
-    $57_32
+    add(multiply(3, numServers(iface), $44_33), 1, $44_33b),
+    multiply(4, numServers(iface), $44_55),
+    $44_32
   ));
 }
 
-/** ServerBecomeLeaderSet, raftkvs1.tla:58 */
+/** ServerBecomeLeaderSet, raftkvs1.tla:45 */
 export function serverBecomeLeaderSet(iface: ArchetypeInterface): Value {
   return (iface.memo[4] ??= interval(
-    add(multiply(4, numServers(iface), $58_33), 1, $58_33b),
-    multiply(5, numServers(iface), $58_55),
-    $58_32
+    add(multiply(4, numServers(iface), $45_33), 1, $45_33b),
+    multiply(5, numServers(iface), $45_55),
+    $45_32
   ));
 }
 
-/** ServerCrasherSet, raftkvs1.tla:59 */
+/** ServerCrasherSet, raftkvs1.tla:46 */
 export function serverCrasherSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $59_35)
+  return (iface.memo[5] ??= asBoolean(exploreFail(iface), $46_35)
     ? interval(
-      add(multiply(5, numServers(iface), $59_53), 1, $59_53b),
-      multiply(6, numServers(iface), $59_75),
-      $59_52
+      add(multiply(5, numServers(iface), $46_53), 1, $46_53b),
+      multiply(6, numServers(iface), $46_75),
+      $46_52
     )
     : emptySet);
 }
 
-/** ClientSet, raftkvs1.tla:60 */
+/** ClientSet, raftkvs1.tla:47 */
 export function clientSet(iface: ArchetypeInterface): Value {
   return (iface.memo[6] ??= interval(
-    add(multiply(6, numServers(iface), $60_33), 1, $60_33b),
-    add(multiply(6, numServers(iface), $60_55), numClients(iface), $60_55b),
-    $60_32
+    add(multiply(6, numServers(iface), $47_33), 1, $47_33b),
+    add(multiply(6, numServers(iface), $47_55), numClients(iface), $47_55b),
+    $47_32
   ));
 }
 
 /**
- * NodeSet, raftkvs1.tla:63
- * Who has a mailbox.
+ * NodeSet, raftkvs1.tla:50
+ * The processes that have a mailbox.
  */
 export function nodeSet(iface: ArchetypeInterface): Value {
-  return (iface.memo[7] ??= union(serverSet(iface), clientSet(iface), $63_12));
+  return (iface.memo[7] ??= union(serverSet(iface), clientSet(iface), $50_12));
 }
 
-/** Follower, raftkvs1.tla:67 */
+/** Follower, raftkvs1.tla:54 */
 export function follower(_iface: ArchetypeInterface): Value {
   return 'follower';
 }
 
-/** Candidate, raftkvs1.tla:68 */
+/** Candidate, raftkvs1.tla:55 */
 export function candidate(_iface: ArchetypeInterface): Value {
   return 'candidate';
 }
 
-/** Leader, raftkvs1.tla:69 */
+/** Leader, raftkvs1.tla:56 */
 export function leader(_iface: ArchetypeInterface): Value {
   return 'leader';
 }
 
-/** RequestVoteRequest, raftkvs1.tla:73 */
+/** RequestVoteRequest, raftkvs1.tla:60 */
 export function requestVoteRequest(_iface: ArchetypeInterface): Value {
   return 'rvq';
 }
 
-/** RequestVoteResponse, raftkvs1.tla:74 */
+/** RequestVoteResponse, raftkvs1.tla:61 */
 export function requestVoteResponse(_iface: ArchetypeInterface): Value {
   return 'rvp';
 }
 
-/** AppendEntriesRequest, raftkvs1.tla:75 */
+/** AppendEntriesRequest, raftkvs1.tla:62 */
 export function appendEntriesRequest(_iface: ArchetypeInterface): Value {
   return 'apq';
 }
 
-/** AppendEntriesResponse, raftkvs1.tla:76 */
+/** AppendEntriesResponse, raftkvs1.tla:63 */
 export function appendEntriesResponse(_iface: ArchetypeInterface): Value {
   return 'app';
 }
 
-/** ClientPutRequest, raftkvs1.tla:77 */
+/** ClientPutRequest, raftkvs1.tla:64 */
 export function clientPutRequest(_iface: ArchetypeInterface): Value {
   return 'cpq';
 }
 
-/** ClientPutResponse, raftkvs1.tla:78 */
+/** ClientPutResponse, raftkvs1.tla:65 */
 export function clientPutResponse(_iface: ArchetypeInterface): Value {
   return 'cpp';
 }
 
-/** ClientGetRequest, raftkvs1.tla:79 */
+/** ClientGetRequest, raftkvs1.tla:66 */
 export function clientGetRequest(_iface: ArchetypeInterface): Value {
   return 'cgq';
 }
 
-/** ClientGetResponse, raftkvs1.tla:80 */
+/** ClientGetResponse, raftkvs1.tla:67 */
 export function clientGetResponse(_iface: ArchetypeInterface): Value {
   return 'cgp';
 }
 
-/** ReadIndexRequest, raftkvs1.tla:81 */
+/** ReadIndexRequest, raftkvs1.tla:68 */
 export function readIndexRequest(_iface: ArchetypeInterface): Value {
   return 'riq';
 }
 
-/** ReadIndexResponse, raftkvs1.tla:82 */
+/** ReadIndexResponse, raftkvs1.tla:69 */
 export function readIndexResponse(_iface: ArchetypeInterface): Value {
   return 'rip';
 }
 
-/** Get, raftkvs1.tla:86 */
+/** Get, raftkvs1.tla:73 */
 export function get_(_iface: ArchetypeInterface): Value {
   return 'get';
 }
 
-/** Put, raftkvs1.tla:87 */
+/** Put, raftkvs1.tla:74 */
 export function put(_iface: ArchetypeInterface): Value {
   return 'put';
 }
 
-/** Key1, raftkvs1.tla:89 */
+/** Key1, raftkvs1.tla:76 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, raftkvs1.tla:90 */
+/** Key2, raftkvs1.tla:77 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, raftkvs1.tla:91 */
+/** KeySet, raftkvs1.tla:78 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[8] ??= makeSet([key1(iface), key2(iface)], $91_11));
+  return (iface.memo[8] ??= makeSet([key1(iface), key2(iface)], $78_11));
 }
 
-/** Value1, raftkvs1.tla:92 */
+/** Value1, raftkvs1.tla:79 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
-/** NoValue, raftkvs1.tla:94 */
+/** NoValue, raftkvs1.tla:81 */
 export function noValue(_iface: ArchetypeInterface): Value {
   return '';
 }
 
-/** Lesser, raftkvs1.tla:98 */
+/** Lesser, raftkvs1.tla:85 */
 export function lesser(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return lessThan(a, b, $98_21) ? a : b;
+  return lessThan(a, b, $85_21) ? a : b;
 }
 
-/** Greater, raftkvs1.tla:99 */
+/** Greater, raftkvs1.tla:86 */
 export function greater(_iface: ArchetypeInterface, a: Value, b: Value): Value {
-  return greaterThan(a, b, $99_21) ? a : b;
+  return greaterThan(a, b, $86_21) ? a : b;
 }
 
-/** MinAcc, raftkvs1.tla:102 */
+/** MinAcc, raftkvs1.tla:89 */
 export function minAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $103_8)) {
+    if (equals(s, emptySet, $90_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $104_20);
-    next_s = differenceWith(s, e2, $104_52);
+    const e2 = choose(s, () => true, $91_20);
+    next_s = differenceWith(s, e2, $91_52);
     next_e1 = lesser(iface, e1, e2);
     continue;
   }
 }
 
-/** MaxAcc, raftkvs1.tla:107 */
+/** MaxAcc, raftkvs1.tla:94 */
 export function maxAcc(iface: ArchetypeInterface, s: Value, e1: Value): Value {
   let next_s = s;
   let next_e1 = e1;
   for (;;) {
     const s = next_s;
     const e1 = next_e1;
-    if (equals(s, emptySet, $108_8)) {
+    if (equals(s, emptySet, $95_8)) {
       return e1;
     }
-    const e2 = choose(s, () => true, $109_20);
-    next_s = differenceWith(s, e2, $109_52);
+    const e2 = choose(s, () => true, $96_20);
+    next_s = differenceWith(s, e2, $96_52);
     next_e1 = greater(iface, e1, e2);
     continue;
   }
 }
 
 /**
- * Min, raftkvs1.tla:112
- * Of a set that is not empty.
+ * Min, raftkvs1.tla:99
+ * The least element of a non-empty set.
  */
 export function min(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $112_20);
-  return minAcc(iface, differenceWith(s, e, $112_52), e);
+  const e = choose(s, () => true, $99_20);
+  return minAcc(iface, differenceWith(s, e, $99_52), e);
 }
 
-/** Max, raftkvs1.tla:113 */
+/** Max, raftkvs1.tla:100 */
 export function max(iface: ArchetypeInterface, s: Value): Value {
-  const e = choose(s, () => true, $113_20);
-  return maxAcc(iface, differenceWith(s, e, $113_52), e);
+  const e = choose(s, () => true, $100_20);
+  return maxAcc(iface, differenceWith(s, e, $100_52), e);
 }
 
-/** IsQuorum, raftkvs1.tla:115 */
+/** IsQuorum, raftkvs1.tla:102 */
 export function isQuorum(iface: ArchetypeInterface, s: Value): boolean {
-  return greaterThan(multiply(cardinality(s, $115_16), 2, $115_16b), numServers(iface), $115_16c);
+  return greaterThan(multiply(cardinality(s, $102_16), 2, $102_16b), numServers(iface), $102_16c);
 }
 
-/** LastTerm, raftkvs1.tla:119 */
+/** LastTerm, raftkvs1.tla:106 */
 export function lastTerm(_iface: ArchetypeInterface, xlog: Value): Value {
-  return equals(len(xlog, $119_22), 0, $119_22b)
+  return equals(len(xlog, $106_22), 0, $106_22b)
     ? 0
-    : fieldOf(applyFunction(xlog, len(xlog, $119_53), $119_48), 'term', $119_48b);
+    : fieldOf(applyFunction(xlog, len(xlog, $106_53), $106_48), 'term', $106_48b);
 }
 
-/** TermAt, raftkvs1.tla:121 */
+/** TermAt, raftkvs1.tla:108 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, 0, $121_27) ? 0 : fieldOf(applyFunction(xlog, index, $121_49), 'term', $121_49b);
+  return equals(index, 0, $108_27) ? 0 : fieldOf(applyFunction(xlog, index, $108_49), 'term', $108_49b);
 }
 
 /**
- * EntriesAfter, raftkvs1.tla:124
- * What a leader sends to a follower whose log it believes to agree up to prev.
+ * EntriesAfter, raftkvs1.tla:111
+ * The entries after index prev that go into one AppendEntries request.
  */
 export function entriesAfter(iface: ArchetypeInterface, xlog: Value, prev: Value): Value {
   return subSeq(
     xlog,
-    add(prev, 1, $124_42),
-    lesser(iface, len(xlog, $124_59), add(prev, maxAppendEntries(iface), $124_70)),
-    $124_29
+    add(prev, 1, $111_42),
+    lesser(iface, len(xlog, $111_59), add(prev, maxAppendEntries(iface), $111_70)),
+    $111_29
   );
 }
 
 /**
- * InitialTerm, raftkvs1.tla:127
- * What servers start with. Models may have them start anew with what they wrote before.
+ * InitialTerm, raftkvs1.tla:114
+ * The servers' initial state. A model may override it, to start from a restart.
  */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, raftkvs1.tla:128 */
+/** InitialLogs, raftkvs1.tla:115 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[9] ??= makeFunction(serverSet(iface), () => emptyTuple, $128_16));
+  return (iface.memo[9] ??= makeFunction(serverSet(iface), () => emptyTuple, $115_16));
 }
 
-/** LastAgreed, raftkvs1.tla:133 */
+/** LastAgreed, raftkvs1.tla:120 */
 export function lastAgreed(_iface: ArchetypeInterface, xlog: Value, prev: Value, entries: Value, known: Value): Value {
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $134_16), $134_8)) {
-      return add(prev, known, $134_34);
+    if (equals(known, len(entries, $121_16), $121_8)) {
+      return add(prev, known, $121_34);
     }
-    if (equals(add(prev, known, $135_13), len(xlog, $135_28), $135_13b)) {
-      return add(prev, known, $135_43);
+    if (equals(add(prev, known, $122_13), len(xlog, $122_28), $122_13b)) {
+      return add(prev, known, $122_43);
     }
     if (notEquals(
-      fieldOf(applyFunction(xlog, add(add(prev, known, $136_18), 1, $136_18b), $136_13), 'term', $136_13b),
-      fieldOf(applyFunction(entries, add(known, 1, $136_51), $136_43), 'term', $136_43b),
-      $136_13c
+      fieldOf(applyFunction(xlog, add(add(prev, known, $123_18), 1, $123_18b), $123_13), 'term', $123_13b),
+      fieldOf(applyFunction(entries, add(known, 1, $123_51), $123_43), 'term', $123_43b),
+      $123_13c
     )) {
-      return add(prev, known, $136_72);
+      return add(prev, known, $123_72);
     }
-    next_known = add(known, 1, $137_42);
+    next_known = add(known, 1, $124_42);
     continue;
   }
 }
 
-/** LastOfOtherTerm, raftkvs1.tla:141 */
+/** LastOfOtherTerm, raftkvs1.tla:128 */
 export function lastOfOtherTerm(
   _iface: ArchetypeInterface,
   xlog: Value,
@@ -539,36 +539,35 @@ export function lastOfOtherTerm(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $142_8)) {
+    if (lessOrEqual(index, low, $129_8)) {
       return low;
     }
-    if (notEquals(fieldOf(applyFunction(xlog, index, $143_13), 'term', $143_13b), term, $143_13c)) {
+    if (notEquals(fieldOf(applyFunction(xlog, index, $130_13), 'term', $130_13b), term, $130_13c)) {
       return index;
     }
-    next_index = subtract(index, 1, $144_32);
+    next_index = subtract(index, 1, $131_32);
     continue;
   }
 }
 
 /**
- * AgreementHint, raftkvs1.tla:149
- * How far a log without the leader's entry at prev may agree with the leader's log: not in what
- * it does not have, and not in the term of the entry it has there instead (end of section 5.3).
- * What is committed, up to low, agrees.
+ * AgreementHint, raftkvs1.tla:135
+ * The last index at which a log may match the leader's, after the consistency check failed at `prev`. It skips the
+ * whole conflicting term (end of section 5.3). The entries up to `low` are committed, so they match.
  */
 export function agreementHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, len(xlog, $150_15), $150_8)
-    ? len(xlog, $150_30)
+  return greaterThan(prev, len(xlog, $136_15), $136_8)
+    ? len(xlog, $136_30)
     : lastOfOtherTerm$lazy(
       iface,
       () => xlog,
       prev,
-      lazy(() => fieldOf(applyFunction(xlog, prev, $151_38), 'term', $151_38b)),
+      lazy(() => fieldOf(applyFunction(xlog, prev, $137_38), 'term', $137_38b)),
       low
     );
 }
 
-/** FindMaxAgreeIndexRec, raftkvs1.tla:158 */
+/** FindMaxAgreeIndexRec, raftkvs1.tla:142 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -579,89 +578,89 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $159_8)) {
+    if (equals(index, 0, $143_8)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       setFilter(
         serverSet(iface),
-        (k) => greaterOrEqual(applyFunction(matchIndex, k, $160_41), index, $160_41b),
-        $160_22
+        (k) => greaterOrEqual(applyFunction(matchIndex, k, $144_41), index, $144_41b),
+        $144_22
       )
     )) {
       return index;
     }
-    const ends = setMap(serverSet(iface), (k) => applyFunction(matchIndex, k, $161_23), $161_22);
+    const ends = setMap(serverSet(iface), (k) => applyFunction(matchIndex, k, $145_23), $145_22);
     next_index = max(
       iface,
-      union(literal$1, setFilter(ends, (e) => lessThan(e, index, $162_86), $162_72), $162_63)
+      union(literal$1, setFilter(ends, (e) => lessThan(e, index, $146_86), $146_72), $146_63)
     );
     continue;
   }
 }
 
-/** FindMaxAgreeIndex, raftkvs1.tla:164 */
+/** FindMaxAgreeIndex, raftkvs1.tla:148 */
 export function findMaxAgreeIndex(iface: ArchetypeInterface, logLocal: Value, i: Value, matchIndex: Value): Value {
-  return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, len(logLocal, $165_51));
+  return findMaxAgreeIndexRec(iface, logLocal, i, matchIndex, len(logLocal, $149_51));
 }
 
-/** EmptyStateMachine, raftkvs1.tla:175 */
+/** EmptyStateMachine, raftkvs1.tla:155 */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
   return literal$2;
 }
 
-/** IsNewRequest, raftkvs1.tla:177 */
+/** IsNewRequest, raftkvs1.tla:157 */
 export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $178_19, $178_8)) {
-    const last = applyFunction(sessions, client, $179_22);
-    return greaterThan(fieldOf(cmd, 'session', $180_16), fieldOf(last, 'session', $180_30), $180_16b) ||
-      (equals(fieldOf(cmd, 'session', $181_16), fieldOf(last, 'session', $181_30), $181_16b) &&
-        greaterThan(fieldOf(cmd, 'idx', $181_46), fieldOf(last, 'idx', $181_56), $181_46b));
+  if (inDomain(client, sessions, $158_19, $158_8)) {
+    const last = applyFunction(sessions, client, $159_22);
+    return greaterThan(fieldOf(cmd, 'session', $160_16), fieldOf(last, 'session', $160_30), $160_16b) ||
+      (equals(fieldOf(cmd, 'session', $161_16), fieldOf(last, 'session', $161_30), $161_16b) &&
+        greaterThan(fieldOf(cmd, 'idx', $161_46), fieldOf(last, 'idx', $161_56), $161_46b));
   }
   return true;
 }
 
 /**
- * ApplyLogEntry, raftkvs1.tla:185
- * The pair of the new state machine and the new domain.
+ * ApplyLogEntry, raftkvs1.tla:165
+ * Applies one entry. Returns <<the state machine, its keys>>.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = lazy(() => fieldOf(xentry, 'cmd', $186_18));
-  const found = lazy(() => memberOf(fieldOf(cmd(), 'key', $187_18), xsmDomain, $187_18b));
+  const cmd = lazy(() => fieldOf(xentry, 'cmd', $166_18));
+  const found = lazy(() => memberOf(fieldOf(cmd(), 'key', $167_18), xsmDomain, $167_18b));
   const SessionsWith = (value: Value, ok: Value): Value => mergeFunctions(
     singletonFunction(
-      fieldOf(xentry, 'client', $189_14),
+      fieldOf(xentry, 'client', $169_14),
       record$2(
-        /* session: */ fieldOf(cmd(), 'session', $189_44),
-        /* idx: */ fieldOf(cmd(), 'idx', $189_65),
+        /* session: */ fieldOf(cmd(), 'session', $169_44),
+        /* idx: */ fieldOf(cmd(), 'idx', $169_65),
         /* value: */ value,
         /* ok: */ ok
       )
     ),
-    fieldOf(xsm, 'sessions', $190_20),
-    $189_13
+    fieldOf(xsm, 'sessions', $170_20),
+    $169_13
   );
-  return !isNewRequest$lazy(iface, cmd, fieldOf(xentry, 'client', $191_30), fieldOf(xsm, 'sessions', $191_45))
+  return !isNewRequest$lazy(iface, cmd, fieldOf(xentry, 'client', $171_30), fieldOf(xsm, 'sessions', $171_45))
     ? makeTuple(xsm, xsmDomain)
-    : equals(fieldOf(cmd(), 'type', $193_16), put(iface), $193_16b)
+    : equals(fieldOf(cmd(), 'type', $173_16), put(iface), $173_16b)
       ? makeTuple(
         record$1(
           /* data: */ mergeFunctions(
-            singletonFunction(fieldOf(cmd(), 'key', $194_31), fieldOf(cmd(), 'value', $194_42)),
-            fieldOf(xsm, 'data', $194_56),
-            $194_30
+            singletonFunction(fieldOf(cmd(), 'key', $174_31), fieldOf(cmd(), 'value', $174_42)),
+            fieldOf(xsm, 'data', $174_56),
+            $174_30
           ),
-          /* sessions: */ SessionsWith(fieldOf(cmd(), 'value', $195_43), true)
+          /* sessions: */ SessionsWith(fieldOf(cmd(), 'value', $175_43), true)
         ),
-        found() ? xsmDomain : unionWith(xsmDomain, fieldOf(cmd(), 'key', $196_61), $196_45)
+        found() ? xsmDomain : unionWith(xsmDomain, fieldOf(cmd(), 'key', $176_61), $176_45)
       )
       : makeTuple(
         record$1(
-          /* data: */ fieldOf(xsm, 'data', $197_30),
+          /* data: */ fieldOf(xsm, 'data', $177_30),
           /* sessions: */ SessionsWith(
             found()
-              ? applyFunction(fieldOf(xsm, 'data', $198_57), fieldOf(cmd(), 'key', $198_66), $198_57b)
+              ? applyFunction(fieldOf(xsm, 'data', $178_57), fieldOf(cmd(), 'key', $178_66), $178_57b)
               : noValue(iface),
             found()
           )
@@ -670,7 +669,7 @@ export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Val
       );
 }
 
-/** ApplyLog, raftkvs1.tla:202 */
+/** ApplyLog, raftkvs1.tla:182 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -686,40 +685,40 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $203_8)) {
+    if (greaterThan(start, end, $183_8)) {
       return makeTuple(xsm, xsmDomain);
     }
-    const applied = applyLogEntry(iface, applyFunction(xlog, start, $204_39), xsm, xsmDomain);
-    next_start = add(start, 1, $205_28);
-    next_xsm = applyFunction(applied, 1, $205_44);
-    next_xsmDomain = applyFunction(applied, 2, $205_56);
+    const applied = applyLogEntry(iface, applyFunction(xlog, start, $184_39), xsm, xsmDomain);
+    next_start = add(start, 1, $185_28);
+    next_xsm = applyFunction(applied, 1, $185_44);
+    next_xsmDomain = applyFunction(applied, 2, $185_56);
     continue;
   }
 }
 
 /**
- * ValueOf, raftkvs1.tla:208
- * The value of a key, as a read finds it.
+ * ValueOf, raftkvs1.tla:188
+ * The value that a read of the key returns.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $208_36)
-    ? applyFunction(fieldOf(xsm, 'data', $208_59), key, $208_59b)
+  return memberOf(key, xsmDomain, $188_36)
+    ? applyFunction(fieldOf(xsm, 'data', $188_59), key, $188_59b)
     : noValue(iface);
 }
 
-/** RequestVote, raftkvs1.tla:212 */
+/** RequestVote, raftkvs1.tla:192 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$3(
     /* mtype: */ requestVoteRequest(iface),
     /* mterm: */ term,
     /* mlastLogTerm: */ lastTerm(iface, xlog),
-    /* mlastLogIndex: */ len(xlog, $214_57),
+    /* mlastLogIndex: */ len(xlog, $194_57),
     /* msource: */ source,
     /* mdest: */ dest
   );
 }
 
-/** Vote, raftkvs1.tla:217 */
+/** Vote, raftkvs1.tla:197 */
 export function vote(iface: ArchetypeInterface, term: Value, granted: Value, source: Value, dest: Value): Value {
   return record$4(
     /* mtype: */ requestVoteResponse(iface),
@@ -731,8 +730,8 @@ export function vote(iface: ArchetypeInterface, term: Value, granted: Value, sou
 }
 
 /**
- * AppendEntries, raftkvs1.tla:222
- * entries follow prev in the leader's log.
+ * AppendEntries, raftkvs1.tla:202
+ * `entries` follow index `prev` in the leader's log.
  */
 export function appendEntries(
   iface: ArchetypeInterface,
@@ -757,9 +756,9 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesAnswer, raftkvs1.tla:230
- * mmatchIndex: on success, up to where the logs agree; otherwise, up to where they may agree.
- * mprevLogIndex: where the logs were compared.
+ * AppendEntriesAnswer, raftkvs1.tla:210
+ * mmatchIndex is the last index that matches or, in a rejection, the last that may match. mprevLogIndex is the
+ * request's.
  */
 export function appendEntriesAnswer(
   iface: ArchetypeInterface,
@@ -782,7 +781,7 @@ export function appendEntriesAnswer(
 }
 
 /**
- * ReadIndex, raftkvs1.tla:236
+ * ReadIndex, raftkvs1.tla:216
  * Asks whether the sender is still the leader.
  */
 export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, source: Value, dest: Value): Value {
@@ -795,7 +794,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexAnswer, raftkvs1.tla:240 */
+/** ReadIndexAnswer, raftkvs1.tla:220 */
 export function readIndexAnswer(
   iface: ArchetypeInterface,
   term: Value,
@@ -812,18 +811,18 @@ export function readIndexAnswer(
   );
 }
 
-/** ClientRequest, raftkvs1.tla:244 */
+/** ClientRequest, raftkvs1.tla:224 */
 export function clientRequest(iface: ArchetypeInterface, req: Value, idx: Value, source: Value, dest: Value): Value {
   return record$8(
-    /* mtype: */ equals(fieldOf(req, 'type', $245_19), put(iface), $245_19b)
+    /* mtype: */ equals(fieldOf(req, 'type', $225_19), put(iface), $225_19b)
       ? clientPutRequest(iface)
       : clientGetRequest(iface),
     /* mcmd: */ record$9(
-      /* session: */ fieldOf(req, 'session', $246_29),
+      /* session: */ fieldOf(req, 'session', $226_29),
       /* idx: */ idx,
-      /* type: */ fieldOf(req, 'type', $246_64),
-      /* key: */ fieldOf(req, 'key', $247_25),
-      /* value: */ fieldOf(req, 'value', $247_44)
+      /* type: */ fieldOf(req, 'type', $226_64),
+      /* key: */ fieldOf(req, 'key', $227_25),
+      /* value: */ fieldOf(req, 'value', $227_44)
     ),
     /* msource: */ source,
     /* mdest: */ dest
@@ -831,7 +830,7 @@ export function clientRequest(iface: ArchetypeInterface, req: Value, idx: Value,
 }
 
 /**
- * ClientResponse, raftkvs1.tla:251
+ * ClientResponse, raftkvs1.tla:231
  * Without success, the client should try the server mleaderHint.
  */
 export function clientResponse(
@@ -845,14 +844,14 @@ export function clientResponse(
   dest: Value
 ): Value {
   return record$10(
-    /* mtype: */ equals(fieldOf(cmd, 'type', $252_19), put(iface), $252_19b)
+    /* mtype: */ equals(fieldOf(cmd, 'type', $232_19), put(iface), $232_19b)
       ? clientPutResponse(iface)
       : clientGetResponse(iface),
     /* msuccess: */ success,
     /* mresponse: */ record$11(
-      /* session: */ fieldOf(cmd, 'session', $254_33),
-      /* idx: */ fieldOf(cmd, 'idx', $254_54),
-      /* key: */ fieldOf(cmd, 'key', $255_29),
+      /* session: */ fieldOf(cmd, 'session', $234_33),
+      /* idx: */ fieldOf(cmd, 'idx', $234_54),
+      /* key: */ fieldOf(cmd, 'key', $235_29),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -863,34 +862,34 @@ export function clientResponse(
 }
 
 /**
- * DivergedTerm, raftkvs1.tla:1303
- * For InitialTerm and InitialLogs: all servers have the first entry of term 1, of which server 1 has one
- * more; server 2, elected by the others, has entries of term 2 that nobody else has.
+ * DivergedTerm, raftkvs1.tla:1266
+ * For InitialTerm and InitialLogs. All servers have the first entry of term 1, and server 1 has a second. Server 2
+ * led term 2, and replicated nothing.
  */
 export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
-/** DivergedLogs, raftkvs1.tla:1304 */
+/** DivergedLogs, raftkvs1.tla:1267 */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[10] !== undefined) return iface.memo[10];
   const Entry = (term: Value, number_: Value): Value => record$12(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $1306_40), 1, $1306_40b),
+    /* client: */ add(multiply(6, numServers(iface), $1269_40), 1, $1269_40b),
     /* cmd: */ record$9(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $1308_33)
+      /* value: */ concat('old', toStringOf(number_), $1271_33)
     )
   );
   return (iface.memo[10] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $1309_32)
+    (i) => equals(i, 1, $1272_32)
       ? makeTuple(Entry(1, 1), Entry(1, 2))
-      : equals(i, 2, $1310_37) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
-    $1309_8
+      : equals(i, 2, $1273_37) ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4)) : makeTuple(Entry(1, 1)),
+    $1272_8
   ));
 }
 
@@ -905,24 +904,24 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $142_8)) {
+    if (lessOrEqual(index, low, $129_8)) {
       return low;
     }
-    if (notEquals(fieldOf(applyFunction(xlog(), index, $143_13), 'term', $143_13b), term(), $143_13c)) {
+    if (notEquals(fieldOf(applyFunction(xlog(), index, $130_13), 'term', $130_13b), term(), $130_13c)) {
       return index;
     }
-    next_index = subtract(index, 1, $144_32);
+    next_index = subtract(index, 1, $131_32);
     continue;
   }
 }
 
 /** IsNewRequest, with arguments that are evaluated only when needed. */
 function isNewRequest$lazy(_iface: ArchetypeInterface, cmd: () => Value, client: Value, sessions: Value): boolean {
-  if (inDomain(client, sessions, $178_19, $178_8)) {
-    const last = applyFunction(sessions, client, $179_22);
-    return greaterThan(fieldOf(cmd(), 'session', $180_16), fieldOf(last, 'session', $180_30), $180_16b) ||
-      (equals(fieldOf(cmd(), 'session', $181_16), fieldOf(last, 'session', $181_30), $181_16b) &&
-        greaterThan(fieldOf(cmd(), 'idx', $181_46), fieldOf(last, 'idx', $181_56), $181_46b));
+  if (inDomain(client, sessions, $158_19, $158_8)) {
+    const last = applyFunction(sessions, client, $159_22);
+    return greaterThan(fieldOf(cmd(), 'session', $160_16), fieldOf(last, 'session', $160_30), $160_16b) ||
+      (equals(fieldOf(cmd(), 'session', $161_16), fieldOf(last, 'session', $161_30), $161_16b) &&
+        greaterThan(fieldOf(cmd(), 'idx', $161_46), fieldOf(last, 'idx', $161_56), $161_46b));
   }
   return true;
 }
@@ -962,17 +961,17 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(_iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs1.tla:459
+  // raftkvs1.tla:438
   frame.idx = 1;
-  // raftkvs1.tla:461
+  // raftkvs1.tla:440
   frame.waiting = emptySet;
-  // raftkvs1.tla:462
+  // raftkvs1.tla:441
   frame.reads = emptyTuple;
-  // raftkvs1.tla:463
+  // raftkvs1.tla:442
   frame.asked = emptyTuple;
-  // raftkvs1.tla:464
+  // raftkvs1.tla:443
   frame.round = 0;
-  // raftkvs1.tla:465
+  // raftkvs1.tla:444
   frame.confirmed = emptySet;
 }
 
@@ -986,158 +985,158 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let round = frame.round;
   let confirmed = frame.confirmed;
   let next = frame.next;
-  // raftkvs1.tla:268
-  if (asBoolean(exploreFail(iface), $268_13)) {
-    // raftkvs1.tla:268
+  // raftkvs1.tla:248
+  if (asBoolean(exploreFail(iface), $248_13)) {
+    // raftkvs1.tla:248
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
   }
-  // raftkvs1.tla:472
+  // raftkvs1.tla:451
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs1.tla:473
+      // raftkvs1.tla:452
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs1.tla:475
-      if (equals(fieldOf(m, 'mtype', $475_21), appendEntriesResponse(iface), $475_21b)) {
-        // raftkvs1.tla:283
+      // raftkvs1.tla:454
+      if (equals(fieldOf(m, 'mtype', $454_21), appendEntriesResponse(iface), $454_21b)) {
+        // raftkvs1.tla:263
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $476_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
+        if (greaterThan(fieldOf(m, 'mterm', $455_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
             if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
+            // raftkvs1.tla:268
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
               const matchIndex = iface.readAt(frame.matchIndex, srvId);
               if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
                 if (!iface.writeAt(
                   frame.plog,
                   srvId,
                   record$13(
                     /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
                   )
                 ))
                   return BLOCKED;
               }
             }
-            // raftkvs1.tla:295
+            // raftkvs1.tla:275
             const reads_2 = reads;
             const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
                 ),
-                $295_28
+                $275_28
               ),
               setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
               ),
-              $295_28b
+              $275_28b
             );
-            // raftkvs1.tla:297
+            // raftkvs1.tla:277
             reads = emptyTuple;
-            // raftkvs1.tla:298
+            // raftkvs1.tla:278
             asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $476_32)));
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
+              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $455_32)));
             }
           }
-          // raftkvs1.tla:301
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $476_32))) return BLOCKED;
-          // raftkvs1.tla:302
+          // raftkvs1.tla:281
+          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $455_32))) return BLOCKED;
+          // raftkvs1.tla:282
           if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
+          // raftkvs1.tla:283
           if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
+          // raftkvs1.tla:284
           if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
         }
-        // raftkvs1.tla:477
+        // raftkvs1.tla:456
         const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm_2 === undefined) return BLOCKED;
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $477_25), currentTerm_2, $477_25b) &&
-          equals(state, leader(iface), $477_57)) {
-          // raftkvs1.tla:478
-          const j = lazy(() => fieldOf(m, 'msource', $478_35));
+        if (equals(fieldOf(m, 'mterm', $456_25), currentTerm_2, $456_25b) &&
+          equals(state, leader(iface), $456_57)) {
+          // raftkvs1.tla:457
+          const j = lazy(() => fieldOf(m, 'msource', $457_35));
           const nexts = iface.readAt(frame.nextIndex, srvId);
           if (nexts === undefined) return BLOCKED;
           const matched = iface.readAt(frame.matchIndex, srvId);
           if (matched === undefined) return BLOCKED;
-          // raftkvs1.tla:479
-          if (asBoolean(fieldOf(m, 'msuccess', $479_33), $479_33)) {
-            // raftkvs1.tla:481
+          // raftkvs1.tla:458
+          if (asBoolean(fieldOf(m, 'msuccess', $458_33), $458_33)) {
+            // raftkvs1.tla:460
             if (greaterThan(
-              fieldOf(m, 'mmatchIndex', $481_37),
-              applyFunction(matched, j(), $481_53),
-              $481_37b
+              fieldOf(m, 'mmatchIndex', $460_37),
+              applyFunction(matched, j(), $460_53),
+              $460_37b
             )) {
-              // raftkvs1.tla:482
+              // raftkvs1.tla:461
               if (!iface.writeAt(
                 frame.matchIndex,
                 srvId,
-                except(matched, j(), () => fieldOf(m, 'mmatchIndex', $482_81), $482_58)
+                except(matched, j(), () => fieldOf(m, 'mmatchIndex', $461_81), $461_58)
               ))
                 return BLOCKED;
-              // raftkvs1.tla:483
+              // raftkvs1.tla:462
               if (greaterOrEqual(
-                fieldOf(m, 'mmatchIndex', $483_41),
-                subtract(applyFunction(nexts, j(), $483_58), 1, $483_58b),
-                $483_41b
+                fieldOf(m, 'mmatchIndex', $462_41),
+                subtract(applyFunction(nexts, j(), $462_58), 1, $462_58b),
+                $462_41b
               )) {
-                // raftkvs1.tla:485
+                // raftkvs1.tla:464
                 if (greaterOrEqual(
-                  fieldOf(m, 'mmatchIndex', $485_45),
-                  applyFunction(nexts, j(), $485_62),
-                  $485_45b
+                  fieldOf(m, 'mmatchIndex', $464_45),
+                  applyFunction(nexts, j(), $464_62),
+                  $464_45b
                 )) {
-                  // raftkvs1.tla:486
+                  // raftkvs1.tla:465
                   if (!iface.writeAt(
                     frame.nextIndex,
                     srvId,
-                    except(nexts, j(), () => add(fieldOf(m, 'mmatchIndex', $486_86), 1, $486_86b), $486_65)
+                    except(nexts, j(), () => add(fieldOf(m, 'mmatchIndex', $465_86), 1, $465_86b), $465_65)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs1.tla:488
+                // raftkvs1.tla:467
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (greaterThan(len(log, $488_45), fieldOf(m, 'mmatchIndex', $488_63), $488_45b)) {
-                  // raftkvs1.tla:489
+                if (greaterThan(len(log, $467_45), fieldOf(m, 'mmatchIndex', $467_63), $467_45b)) {
+                  // raftkvs1.tla:468
                   if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                 }
               }
-            } else if (notEquals(asked, emptyTuple, $492_44) && notMemberOf(j(), confirmed, $492_60)) {
-              // raftkvs1.tla:492
-              // raftkvs1.tla:274
+            } else if (notEquals(asked, emptyTuple, $471_44) && notMemberOf(j(), confirmed, $471_60)) {
+              // raftkvs1.tla:471
+              // raftkvs1.tla:254
               const fd = iface.readAt(frame.fd, j());
               if (fd === undefined) return BLOCKED;
-              if (asBoolean(fd, $274_13)) {
-                // raftkvs1.tla:275
+              if (asBoolean(fd, $254_13)) {
+                // raftkvs1.tla:255
                 switch (iface.choose(1, 2)) {
                   case 0: {
-                    // raftkvs1.tla:275
+                    // raftkvs1.tla:255
                     const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                     if (currentTerm_3 === undefined) return BLOCKED;
                     if (!iface.writeAt(frame.net, j(), readIndex(iface, currentTerm_3, round, srvId, j())))
@@ -1147,7 +1146,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   default: {}
                 }
               } else {
-                // raftkvs1.tla:277
+                // raftkvs1.tla:257
                 const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                 if (currentTerm_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, j(), readIndex(iface, currentTerm_3, round, srvId, j())))
@@ -1155,38 +1154,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               }
             }
           } else if (greaterThan(
-            fieldOf(m, 'mprevLogIndex', $497_40),
-            applyFunction(matched, j(), $497_58),
-            $497_40b
+            fieldOf(m, 'mprevLogIndex', $475_40),
+            applyFunction(matched, j(), $475_58),
+            $475_40b
           )) {
-            // raftkvs1.tla:497
-            // raftkvs1.tla:500
+            // raftkvs1.tla:475
+            // raftkvs1.tla:477
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             const prev = lazy(
-              () => greater(iface, fieldOf(m, 'mmatchIndex', $502_52), applyFunction(matched, j(), $502_67))
+              () => greater(iface, fieldOf(m, 'mmatchIndex', $479_52), applyFunction(matched, j(), $479_67))
             );
             const entries = lazy(() => entriesAfter(iface, xlog, prev()));
-            // raftkvs1.tla:505
+            // raftkvs1.tla:482
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
               except(
                 nexts,
                 j(),
-                () => add(add(prev(), len(entries(), $505_85), $505_78), 1, $505_78b),
-                $505_57
+                () => add(add(prev(), len(entries(), $482_85), $482_78), 1, $482_78b),
+                $482_57
               )
             ))
               return BLOCKED;
-            // raftkvs1.tla:274
+            // raftkvs1.tla:254
             const fd = iface.readAt(frame.fd, j());
             if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $274_13)) {
-              // raftkvs1.tla:275
+            if (asBoolean(fd, $254_13)) {
+              // raftkvs1.tla:255
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs1.tla:275
+                  // raftkvs1.tla:255
                   const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                   if (currentTerm_3 === undefined) return BLOCKED;
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
@@ -1202,7 +1201,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 default: {}
               }
             } else {
-              // raftkvs1.tla:277
+              // raftkvs1.tla:257
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
@@ -1216,95 +1215,95 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             }
           }
         }
-      } else if (equals(fieldOf(m, 'mtype', $513_28), appendEntriesRequest(iface), $513_28b)) {
-        // raftkvs1.tla:513
-        // raftkvs1.tla:283
+      } else if (equals(fieldOf(m, 'mtype', $490_28), appendEntriesRequest(iface), $490_28b)) {
+        // raftkvs1.tla:490
+        // raftkvs1.tla:263
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $514_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
+        if (greaterThan(fieldOf(m, 'mterm', $491_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
             if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
+            // raftkvs1.tla:268
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
               const matchIndex = iface.readAt(frame.matchIndex, srvId);
               if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
                 if (!iface.writeAt(
                   frame.plog,
                   srvId,
                   record$13(
                     /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
                   )
                 ))
                   return BLOCKED;
               }
             }
-            // raftkvs1.tla:295
+            // raftkvs1.tla:275
             const reads_2 = reads;
             const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
                 ),
-                $295_28
+                $275_28
               ),
               setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
               ),
-              $295_28b
+              $275_28b
             );
-            // raftkvs1.tla:297
+            // raftkvs1.tla:277
             reads = emptyTuple;
-            // raftkvs1.tla:298
+            // raftkvs1.tla:278
             asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $514_32)));
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
+              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $491_32)));
             }
           }
-          // raftkvs1.tla:301
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $514_32))) return BLOCKED;
-          // raftkvs1.tla:302
+          // raftkvs1.tla:281
+          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $491_32))) return BLOCKED;
+          // raftkvs1.tla:282
           if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
+          // raftkvs1.tla:283
           if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
+          // raftkvs1.tla:284
           if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
         }
-        // raftkvs1.tla:515
+        // raftkvs1.tla:492
         const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm_2 === undefined) return BLOCKED;
-        if (lessThan(fieldOf(m, 'mterm', $515_25), currentTerm_2, $515_25b)) {
-          // raftkvs1.tla:274
-          const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $517_39));
+        if (lessThan(fieldOf(m, 'mterm', $492_25), currentTerm_2, $492_25b)) {
+          // raftkvs1.tla:254
+          const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $494_39));
           if (fd === undefined) return BLOCKED;
-          if (asBoolean(fd, $274_13)) {
-            // raftkvs1.tla:275
+          if (asBoolean(fd, $254_13)) {
+            // raftkvs1.tla:255
             switch (iface.choose(3, 2)) {
               case 0: {
-                // raftkvs1.tla:275
+                // raftkvs1.tla:255
                 const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                 if (currentTerm_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.net,
-                  fieldOf(m, 'msource', $517_39),
+                  fieldOf(m, 'msource', $494_39),
                   appendEntriesAnswer(
                     iface,
                     currentTerm_3,
@@ -1312,7 +1311,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     0,
                     0,
                     srvId,
-                    fieldOf(m, 'msource', $518_90)
+                    fieldOf(m, 'msource', $495_90)
                   )
                 ))
                   return BLOCKED;
@@ -1321,105 +1320,105 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               default: {}
             }
           } else {
-            // raftkvs1.tla:277
+            // raftkvs1.tla:257
             const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_3 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(m, 'msource', $517_39),
-              appendEntriesAnswer(iface, currentTerm_3, false, 0, 0, srvId, fieldOf(m, 'msource', $518_90))
+              fieldOf(m, 'msource', $494_39),
+              appendEntriesAnswer(iface, currentTerm_3, false, 0, 0, srvId, fieldOf(m, 'msource', $495_90))
             ))
               return BLOCKED;
           }
         } else {
-          // raftkvs1.tla:521
+          // raftkvs1.tla:498
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (!notEquals(state, leader(iface), $521_32))
-            failAssertion('assertion failed: state[srvId] # Leader', [state], $521_32);
-          // raftkvs1.tla:522
+          if (!notEquals(state, leader(iface), $498_32))
+            failAssertion('assertion failed: state[srvId] # Leader', [state], $498_32);
+          // raftkvs1.tla:499
           const state_2 = iface.readAt(frame.state, srvId);
           if (state_2 === undefined) return BLOCKED;
-          if (equals(state_2, candidate(iface), $522_29)) {
-            // raftkvs1.tla:522
+          if (equals(state_2, candidate(iface), $499_29)) {
+            // raftkvs1.tla:499
             if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
           }
-          // raftkvs1.tla:523
+          // raftkvs1.tla:500
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
-          if (notEquals(leader_2, fieldOf(m, 'msource', $523_45), $523_29)) {
-            // raftkvs1.tla:523
-            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $523_75))) return BLOCKED;
+          if (notEquals(leader_2, fieldOf(m, 'msource', $500_45), $500_29)) {
+            // raftkvs1.tla:500
+            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $500_75))) return BLOCKED;
           }
-          // raftkvs1.tla:524
+          // raftkvs1.tla:501
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-          // raftkvs1.tla:526
+          // raftkvs1.tla:503
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
-          const prev = fieldOf(m, 'mprevLogIndex', $526_57);
-          const entries = lazy(() => fieldOf(m, 'mentries', $526_84));
-          // raftkvs1.tla:527
-          if (lessOrEqual(prev, len(xlog, $527_41), $527_33) &&
-            equals(termAt(iface, xlog, prev), fieldOf(m, 'mprevLogTerm', $527_75), $527_54)) {
-            // raftkvs1.tla:531
-            const last = add(prev, len(entries(), $532_51), $532_44);
+          const prev = fieldOf(m, 'mprevLogIndex', $503_57);
+          const entries = lazy(() => fieldOf(m, 'mentries', $503_84));
+          // raftkvs1.tla:504
+          if (lessOrEqual(prev, len(xlog, $504_41), $504_33) &&
+            equals(termAt(iface, xlog, prev), fieldOf(m, 'mprevLogTerm', $504_75), $504_54)) {
+            // raftkvs1.tla:507
+            const last = add(prev, len(entries(), $508_51), $508_44);
             const agreed = lastAgreed(iface, xlog, prev, entries(), 0);
-            const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $534_56), last));
-            // raftkvs1.tla:536
-            if (lessThan(agreed, last, $536_41)) {
-              // raftkvs1.tla:537
+            const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $510_56), last));
+            // raftkvs1.tla:512
+            if (lessThan(agreed, last, $512_41)) {
+              // raftkvs1.tla:513
               const new_ = lazy(
                 () => subSeq(
                   entries(),
-                  add(subtract(agreed, prev, $537_69), 1, $537_69b),
-                  len(entries(), $537_88),
-                  $537_53
+                  add(subtract(agreed, prev, $513_69), 1, $513_69b),
+                  len(entries(), $513_88),
+                  $513_53
                 )
               );
-              // raftkvs1.tla:538
-              if (lessThan(agreed, len(xlog, $538_58), $538_49)) {
-                // raftkvs1.tla:539
+              // raftkvs1.tla:514
+              if (lessThan(agreed, len(xlog, $514_58), $514_49)) {
+                // raftkvs1.tla:515
                 if (!iface.writeAt(
                   frame.plog,
                   srvId,
                   record$14(
                     /* cmd: */ logPop(iface),
-                    /* cnt: */ subtract(len(xlog, $539_89), agreed, $539_89b)
+                    /* cnt: */ subtract(len(xlog, $515_89), agreed, $515_89b)
                   )
                 ))
                   return BLOCKED;
               }
-              // raftkvs1.tla:541
+              // raftkvs1.tla:517
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
                 record$13(/* cmd: */ logConcat(iface), /* entries: */ new_())
               ))
                 return BLOCKED;
-              // raftkvs1.tla:542
-              if (!iface.writeAt(frame.log, srvId, concat(subSeq(xlog, 1, agreed, $542_59), new_(), $542_59b)))
+              // raftkvs1.tla:518
+              if (!iface.writeAt(frame.log, srvId, concat(subSeq(xlog, 1, agreed, $518_59), new_(), $518_59b)))
                 return BLOCKED;
             }
-            // raftkvs1.tla:545
+            // raftkvs1.tla:521
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (greaterOrEqual(committed(), idx, $545_41) && greaterThan(committed(), commitIndex, $545_61)) {
-              // raftkvs1.tla:546
-              idx = add(committed(), 1, $546_48);
+            if (greaterOrEqual(committed(), idx, $521_41) && greaterThan(committed(), commitIndex, $521_61)) {
+              // raftkvs1.tla:522
+              idx = add(committed(), 1, $522_48);
             }
-            // raftkvs1.tla:274
-            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $548_51));
+            // raftkvs1.tla:254
+            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $524_51));
             if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $274_13)) {
-              // raftkvs1.tla:275
+            if (asBoolean(fd, $254_13)) {
+              // raftkvs1.tla:255
               switch (iface.choose(4, 2)) {
                 case 0: {
-                  // raftkvs1.tla:275
+                  // raftkvs1.tla:255
                   const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                   if (currentTerm_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.net,
-                    fieldOf(m, 'msource', $548_51),
+                    fieldOf(m, 'msource', $524_51),
                     appendEntriesAnswer(
                       iface,
                       currentTerm_3,
@@ -1427,7 +1426,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $550_69)
+                      fieldOf(m, 'msource', $526_69)
                     )
                   ))
                     return BLOCKED;
@@ -1436,12 +1435,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 default: {}
               }
             } else {
-              // raftkvs1.tla:277
+              // raftkvs1.tla:257
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.net,
-                fieldOf(m, 'msource', $548_51),
+                fieldOf(m, 'msource', $524_51),
                 appendEntriesAnswer(
                   iface,
                   currentTerm_3,
@@ -1449,29 +1448,29 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   last,
                   prev,
                   srvId,
-                  fieldOf(m, 'msource', $550_69)
+                  fieldOf(m, 'msource', $526_69)
                 )
               ))
                 return BLOCKED;
             }
           } else {
-            // raftkvs1.tla:553
+            // raftkvs1.tla:529
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
             const hint = lazy(() => agreementHint(iface, xlog, prev, commitIndex));
-            // raftkvs1.tla:274
-            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $554_51));
+            // raftkvs1.tla:254
+            const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $530_51));
             if (fd === undefined) return BLOCKED;
-            if (asBoolean(fd, $274_13)) {
-              // raftkvs1.tla:275
+            if (asBoolean(fd, $254_13)) {
+              // raftkvs1.tla:255
               switch (iface.choose(5, 2)) {
                 case 0: {
-                  // raftkvs1.tla:275
+                  // raftkvs1.tla:255
                   const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
                   if (currentTerm_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.net,
-                    fieldOf(m, 'msource', $554_51),
+                    fieldOf(m, 'msource', $530_51),
                     appendEntriesAnswer(
                       iface,
                       currentTerm_3,
@@ -1479,7 +1478,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       hint(),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $556_69)
+                      fieldOf(m, 'msource', $532_69)
                     )
                   ))
                     return BLOCKED;
@@ -1488,12 +1487,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 default: {}
               }
             } else {
-              // raftkvs1.tla:277
+              // raftkvs1.tla:257
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.net,
-                fieldOf(m, 'msource', $554_51),
+                fieldOf(m, 'msource', $530_51),
                 appendEntriesAnswer(
                   iface,
                   currentTerm_3,
@@ -1501,180 +1500,180 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   hint(),
                   prev,
                   srvId,
-                  fieldOf(m, 'msource', $556_69)
+                  fieldOf(m, 'msource', $532_69)
                 )
               ))
                 return BLOCKED;
             }
           }
         }
-      } else if (equals(fieldOf(m, 'mtype', $562_28), clientPutRequest(iface), $562_28b) ||
-        equals(fieldOf(m, 'mtype', $562_58), clientGetRequest(iface), $562_58b)) {
-        // raftkvs1.tla:562
-        // raftkvs1.tla:563
+      } else if (equals(fieldOf(m, 'mtype', $538_28), clientPutRequest(iface), $538_28b) ||
+        equals(fieldOf(m, 'mtype', $538_58), clientGetRequest(iface), $538_58b)) {
+        // raftkvs1.tla:538
+        // raftkvs1.tla:539
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (equals(state, leader(iface), $563_25)) {
-          // raftkvs1.tla:564
+        if (equals(state, leader(iface), $539_25)) {
+          // raftkvs1.tla:540
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           const committed = iface.readAt(frame.commitIndex, srvId);
           if (committed === undefined) return BLOCKED;
-          // raftkvs1.tla:565
+          // raftkvs1.tla:541
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (equals(fieldOf(m, 'mtype', $565_33), clientGetRequest(iface), $565_33b) &&
-            equals(termAt(iface, xlog, committed), currentTerm, $565_63)) {
-            // raftkvs1.tla:568
-            reads = append(reads, m, $568_42);
+          if (equals(fieldOf(m, 'mtype', $541_33), clientGetRequest(iface), $541_33b) &&
+            equals(termAt(iface, xlog, committed), currentTerm, $541_63)) {
+            // raftkvs1.tla:544
+            reads = append(reads, m, $544_42);
           } else {
-            // raftkvs1.tla:571
+            // raftkvs1.tla:547
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             const entry = lazy(
               () => record$12(
                 /* term: */ currentTerm_2,
-                /* client: */ fieldOf(m, 'msource', $572_86),
-                /* cmd: */ fieldOf(m, 'mcmd', $572_105)
+                /* client: */ fieldOf(m, 'msource', $548_86),
+                /* cmd: */ fieldOf(m, 'mcmd', $548_105)
               )
             );
             const matched = iface.readAt(frame.matchIndex, srvId);
             if (matched === undefined) return BLOCKED;
-            // raftkvs1.tla:575
-            if (!iface.writeAt(frame.log, srvId, append(xlog, entry(), $575_51))) return BLOCKED;
-            // raftkvs1.tla:576
-            if (equals(numServers(iface), 1, $576_41) ||
+            // raftkvs1.tla:551
+            if (!iface.writeAt(frame.log, srvId, append(xlog, entry(), $551_51))) return BLOCKED;
+            // raftkvs1.tla:552
+            if (equals(numServers(iface), 1, $552_41) ||
               exists(
                 serverSet(iface),
-                (j) => notEquals(j, srvId, $576_80) &&
-                  equals(applyFunction(matched, j, $576_93), len(xlog, $576_106), $576_93b),
-                $576_59
+                (j) => notEquals(j, srvId, $552_80) &&
+                  equals(applyFunction(matched, j, $552_93), len(xlog, $552_106), $552_93b),
+                $552_59
               )) {
-              // raftkvs1.tla:578
+              // raftkvs1.tla:554
               if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
             }
           }
         } else {
-          // raftkvs1.tla:584
-          waiting = unionWith(waiting, m, $584_36);
+          // raftkvs1.tla:560
+          waiting = unionWith(waiting, m, $560_36);
         }
-      } else if (equals(fieldOf(m, 'mtype', $587_28), readIndexRequest(iface), $587_28b)) {
-        // raftkvs1.tla:587
-        // raftkvs1.tla:283
+      } else if (equals(fieldOf(m, 'mtype', $563_28), readIndexRequest(iface), $563_28b)) {
+        // raftkvs1.tla:563
+        // raftkvs1.tla:263
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $588_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
+        if (greaterThan(fieldOf(m, 'mterm', $564_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
             if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
+            // raftkvs1.tla:268
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
               const matchIndex = iface.readAt(frame.matchIndex, srvId);
               if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
                 if (!iface.writeAt(
                   frame.plog,
                   srvId,
                   record$13(
                     /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
                   )
                 ))
                   return BLOCKED;
               }
             }
-            // raftkvs1.tla:295
+            // raftkvs1.tla:275
             const reads_2 = reads;
             const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
                 ),
-                $295_28
+                $275_28
               ),
               setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
               ),
-              $295_28b
+              $275_28b
             );
-            // raftkvs1.tla:297
+            // raftkvs1.tla:277
             reads = emptyTuple;
-            // raftkvs1.tla:298
+            // raftkvs1.tla:278
             asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $588_32)));
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
+              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $564_32)));
             }
           }
-          // raftkvs1.tla:301
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $588_32))) return BLOCKED;
-          // raftkvs1.tla:302
+          // raftkvs1.tla:281
+          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $564_32))) return BLOCKED;
+          // raftkvs1.tla:282
           if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
+          // raftkvs1.tla:283
           if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
+          // raftkvs1.tla:284
           if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
         }
-        // raftkvs1.tla:589
+        // raftkvs1.tla:565
         const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm_2 === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $589_25), currentTerm_2, $589_25b)) {
-          // raftkvs1.tla:590
+        if (equals(fieldOf(m, 'mterm', $565_25), currentTerm_2, $565_25b)) {
+          // raftkvs1.tla:566
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (!notEquals(state, leader(iface), $590_32))
-            failAssertion('assertion failed: state[srvId] # Leader', [state], $590_32);
-          // raftkvs1.tla:591
+          if (!notEquals(state, leader(iface), $566_32))
+            failAssertion('assertion failed: state[srvId] # Leader', [state], $566_32);
+          // raftkvs1.tla:567
           const state_2 = iface.readAt(frame.state, srvId);
           if (state_2 === undefined) return BLOCKED;
-          if (equals(state_2, candidate(iface), $591_29)) {
-            // raftkvs1.tla:591
+          if (equals(state_2, candidate(iface), $567_29)) {
+            // raftkvs1.tla:567
             if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
           }
-          // raftkvs1.tla:592
+          // raftkvs1.tla:568
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
-          if (notEquals(leader_2, fieldOf(m, 'msource', $592_45), $592_29)) {
-            // raftkvs1.tla:592
-            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $592_75))) return BLOCKED;
+          if (notEquals(leader_2, fieldOf(m, 'msource', $568_45), $568_29)) {
+            // raftkvs1.tla:568
+            if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $568_75))) return BLOCKED;
           }
-          // raftkvs1.tla:593
+          // raftkvs1.tla:569
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
-        // raftkvs1.tla:274
-        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $595_35));
+        // raftkvs1.tla:254
+        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $571_35));
         if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $274_13)) {
-          // raftkvs1.tla:275
+        if (asBoolean(fd, $254_13)) {
+          // raftkvs1.tla:255
           switch (iface.choose(6, 2)) {
             case 0: {
-              // raftkvs1.tla:275
+              // raftkvs1.tla:255
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.net,
-                fieldOf(m, 'msource', $595_35),
+                fieldOf(m, 'msource', $571_35),
                 readIndexAnswer(
                   iface,
                   currentTerm_3,
-                  fieldOf(m, 'mround', $596_62),
+                  fieldOf(m, 'mround', $572_62),
                   srvId,
-                  fieldOf(m, 'msource', $596_79)
+                  fieldOf(m, 'msource', $572_79)
                 )
               ))
                 return BLOCKED;
@@ -1683,92 +1682,300 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             default: {}
           }
         } else {
-          // raftkvs1.tla:277
+          // raftkvs1.tla:257
           const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm_3 === undefined) return BLOCKED;
           if (!iface.writeAt(
             frame.net,
-            fieldOf(m, 'msource', $595_35),
+            fieldOf(m, 'msource', $571_35),
             readIndexAnswer(
               iface,
               currentTerm_3,
-              fieldOf(m, 'mround', $596_62),
+              fieldOf(m, 'mround', $572_62),
               srvId,
-              fieldOf(m, 'msource', $596_79)
+              fieldOf(m, 'msource', $572_79)
             )
           ))
             return BLOCKED;
         }
-      } else if (equals(fieldOf(m, 'mtype', $598_28), readIndexResponse(iface), $598_28b)) {
-        // raftkvs1.tla:598
-        // raftkvs1.tla:283
+      } else if (equals(fieldOf(m, 'mtype', $574_28), readIndexResponse(iface), $574_28b)) {
+        // raftkvs1.tla:574
+        // raftkvs1.tla:263
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $599_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
+        if (greaterThan(fieldOf(m, 'mterm', $575_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
           const state = iface.readAt(frame.state, srvId);
           if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
             if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
+            // raftkvs1.tla:268
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
               const matchIndex = iface.readAt(frame.matchIndex, srvId);
               if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
                 if (!iface.writeAt(
                   frame.plog,
                   srvId,
                   record$13(
                     /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
                   )
                 ))
                   return BLOCKED;
               }
             }
-            // raftkvs1.tla:295
+            // raftkvs1.tla:275
             const reads_2 = reads;
             const asked_2 = asked;
             waiting = union(
               union(
                 waiting,
                 setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
                 ),
-                $295_28
+                $275_28
               ),
               setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
               ),
-              $295_28b
+              $275_28b
             );
-            // raftkvs1.tla:297
+            // raftkvs1.tla:277
             reads = emptyTuple;
-            // raftkvs1.tla:298
+            // raftkvs1.tla:278
             asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
+              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $575_32)));
+            }
+          }
+          // raftkvs1.tla:281
+          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $575_32))) return BLOCKED;
+          // raftkvs1.tla:282
+          if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+          // raftkvs1.tla:283
+          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+          // raftkvs1.tla:284
+          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+        }
+        // raftkvs1.tla:576
+        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm_2 === undefined) return BLOCKED;
+        const state = iface.readAt(frame.state, srvId);
+        if (state === undefined) return BLOCKED;
+        if (equals(fieldOf(m, 'mterm', $576_25), currentTerm_2, $576_25b) &&
+          equals(state, leader(iface), $576_57) &&
+          equals(fieldOf(m, 'mround', $576_82), round, $576_82b)) {
+          // raftkvs1.tla:577
+          confirmed = unionWith(confirmed, fieldOf(m, 'msource', $577_54), $577_38);
+        }
+      } else if (equals(fieldOf(m, 'mtype', $580_28), requestVoteRequest(iface), $580_28b)) {
+        // raftkvs1.tla:580
+        // raftkvs1.tla:263
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (greaterThan(fieldOf(m, 'mterm', $581_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
+          const state = iface.readAt(frame.state, srvId);
+          if (state === undefined) return BLOCKED;
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
+            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+            // raftkvs1.tla:268
+            const xlog = iface.readAt(frame.log, srvId);
+            if (xlog === undefined) return BLOCKED;
+            {
+              const matchIndex = iface.readAt(frame.matchIndex, srvId);
+              if (matchIndex === undefined) return BLOCKED;
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
+                if (!iface.writeAt(
+                  frame.plog,
+                  srvId,
+                  record$13(
+                    /* cmd: */ logConcat(iface),
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
+                  )
+                ))
+                  return BLOCKED;
+              }
+            }
+            // raftkvs1.tla:275
+            const reads_2 = reads;
+            const asked_2 = asked;
+            waiting = union(
+              union(
+                waiting,
+                setMap(
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
+                ),
+                $275_28
+              ),
+              setMap(
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
+              ),
+              $275_28b
+            );
+            // raftkvs1.tla:277
+            reads = emptyTuple;
+            // raftkvs1.tla:278
+            asked = emptyTuple;
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
+              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $581_32)));
+            }
+          }
+          // raftkvs1.tla:281
+          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $581_32))) return BLOCKED;
+          // raftkvs1.tla:282
+          if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+          // raftkvs1.tla:283
+          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+          // raftkvs1.tla:284
+          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+        }
+        // raftkvs1.tla:582
+        const xlog = iface.readAt(frame.log, srvId);
+        if (xlog === undefined) return BLOCKED;
+        const upToDate = lazy(
+          () => greaterThan(fieldOf(m, 'mlastLogTerm', $585_39), lastTerm(iface, xlog), $585_39b) ||
+            (equals(fieldOf(m, 'mlastLogTerm', $586_39), lastTerm(iface, xlog), $586_39b) &&
+              greaterOrEqual(fieldOf(m, 'mlastLogIndex', $586_74), len(xlog, $586_93), $586_74b))
+        );
+        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm_2 === undefined) return BLOCKED;
+        const votedFor = iface.readAt(frame.votedFor, srvId);
+        if (votedFor === undefined) return BLOCKED;
+        const grant = equals(fieldOf(m, 'mterm', $587_36), currentTerm_2, $587_36b) &&
+          memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $588_62)], $588_56), $588_36) &&
+          upToDate();
+        // raftkvs1.tla:591
+        if (grant) {
+          // raftkvs1.tla:592
+          if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $592_48))) return BLOCKED;
+          // raftkvs1.tla:593
+          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        }
+        // raftkvs1.tla:254
+        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $595_39));
+        if (fd === undefined) return BLOCKED;
+        if (asBoolean(fd, $254_13)) {
+          // raftkvs1.tla:255
+          switch (iface.choose(7, 2)) {
+            case 0: {
+              // raftkvs1.tla:255
+              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
+              if (currentTerm_3 === undefined) return BLOCKED;
+              if (!iface.writeAt(
+                frame.net,
+                fieldOf(m, 'msource', $595_39),
+                vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $595_89))
+              ))
+                return BLOCKED;
+              break;
+            }
+            default: {}
+          }
+        } else {
+          // raftkvs1.tla:257
+          const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
+          if (currentTerm_3 === undefined) return BLOCKED;
+          if (!iface.writeAt(
+            frame.net,
+            fieldOf(m, 'msource', $595_39),
+            vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $595_89))
+          ))
+            return BLOCKED;
+        }
+      } else if (equals(fieldOf(m, 'mtype', $598_28), requestVoteResponse(iface), $598_28b)) {
+        // raftkvs1.tla:598
+        // raftkvs1.tla:263
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (greaterThan(fieldOf(m, 'mterm', $599_32), currentTerm, $263_13)) {
+          // raftkvs1.tla:264
+          const state = iface.readAt(frame.state, srvId);
+          if (state === undefined) return BLOCKED;
+          if (equals(state, leader(iface), $264_17)) {
+            // raftkvs1.tla:266
+            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+            // raftkvs1.tla:268
+            const xlog = iface.readAt(frame.log, srvId);
+            if (xlog === undefined) return BLOCKED;
+            {
+              const matchIndex = iface.readAt(frame.matchIndex, srvId);
+              if (matchIndex === undefined) return BLOCKED;
+              const written = applyFunction(matchIndex, srvId, $268_52);
+              // raftkvs1.tla:269
+              if (lessThan(written, len(xlog, $269_35), $269_25)) {
+                // raftkvs1.tla:270
+                if (!iface.writeAt(
+                  frame.plog,
+                  srvId,
+                  record$13(
+                    /* cmd: */ logConcat(iface),
+                    /* entries: */ subSeq(xlog, add(written, 1, $271_66), len(xlog, $271_79), $271_53)
+                  )
+                ))
+                  return BLOCKED;
+              }
+            }
+            // raftkvs1.tla:275
+            const reads_2 = reads;
+            const asked_2 = asked;
+            waiting = union(
+              union(
+                waiting,
+                setMap(
+                  interval(1, len(reads_2, $275_62), $275_59),
+                  (k) => applyFunction(reads_2, k, $275_42),
+                  $275_41
+                ),
+                $275_28
+              ),
+              setMap(
+                interval(1, len(asked_2, $276_62), $276_59),
+                (k) => applyFunction(asked_2, k, $276_42),
+                $276_41
+              ),
+              $275_28b
+            );
+            // raftkvs1.tla:277
+            reads = emptyTuple;
+            // raftkvs1.tla:278
+            asked = emptyTuple;
+            // raftkvs1.tla:243
+            if (asBoolean(debug(iface), $243_13)) {
+              // raftkvs1.tla:243
               iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $599_32)));
             }
           }
-          // raftkvs1.tla:301
+          // raftkvs1.tla:281
           if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $599_32))) return BLOCKED;
-          // raftkvs1.tla:302
+          // raftkvs1.tla:282
           if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
+          // raftkvs1.tla:283
           if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
+          // raftkvs1.tla:284
           if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
         }
         // raftkvs1.tla:600
@@ -1777,241 +1984,33 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         if (equals(fieldOf(m, 'mterm', $600_25), currentTerm_2, $600_25b) &&
-          equals(state, leader(iface), $600_57) &&
-          equals(fieldOf(m, 'mround', $600_82), round, $600_82b)) {
+          equals(state, candidate(iface), $600_57)) {
           // raftkvs1.tla:601
-          confirmed = unionWith(confirmed, fieldOf(m, 'msource', $601_54), $601_38);
-        }
-      } else if (equals(fieldOf(m, 'mtype', $604_28), requestVoteRequest(iface), $604_28b)) {
-        // raftkvs1.tla:604
-        // raftkvs1.tla:283
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $605_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$13(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs1.tla:295
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
-                ),
-                $295_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
-              ),
-              $295_28b
-            );
-            // raftkvs1.tla:297
-            reads = emptyTuple;
-            // raftkvs1.tla:298
-            asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $605_32)));
-            }
-          }
-          // raftkvs1.tla:301
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $605_32))) return BLOCKED;
-          // raftkvs1.tla:302
-          if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs1.tla:606
-        const xlog = iface.readAt(frame.log, srvId);
-        if (xlog === undefined) return BLOCKED;
-        const upToDate = lazy(
-          () => greaterThan(fieldOf(m, 'mlastLogTerm', $609_39), lastTerm(iface, xlog), $609_39b) ||
-            (equals(fieldOf(m, 'mlastLogTerm', $610_39), lastTerm(iface, xlog), $610_39b) &&
-              greaterOrEqual(fieldOf(m, 'mlastLogIndex', $610_74), len(xlog, $610_93), $610_74b))
-        );
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const votedFor = iface.readAt(frame.votedFor, srvId);
-        if (votedFor === undefined) return BLOCKED;
-        const grant = equals(fieldOf(m, 'mterm', $611_36), currentTerm_2, $611_36b) &&
-          memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $612_62)], $612_56), $612_36) &&
-          upToDate();
-        // raftkvs1.tla:615
-        if (grant) {
-          // raftkvs1.tla:616
-          if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $616_48))) return BLOCKED;
-          // raftkvs1.tla:617
-          if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-        }
-        // raftkvs1.tla:274
-        const fd = iface.readAt(frame.fd, fieldOf(m, 'msource', $619_39));
-        if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $274_13)) {
-          // raftkvs1.tla:275
-          switch (iface.choose(7, 2)) {
-            case 0: {
-              // raftkvs1.tla:275
-              const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-              if (currentTerm_3 === undefined) return BLOCKED;
-              if (!iface.writeAt(
-                frame.net,
-                fieldOf(m, 'msource', $619_39),
-                vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $619_89))
-              ))
-                return BLOCKED;
-              break;
-            }
-            default: {}
-          }
-        } else {
-          // raftkvs1.tla:277
-          const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm_3 === undefined) return BLOCKED;
-          if (!iface.writeAt(
-            frame.net,
-            fieldOf(m, 'msource', $619_39),
-            vote(iface, currentTerm_3, grant, srvId, fieldOf(m, 'msource', $619_89))
-          ))
-            return BLOCKED;
-        }
-      } else if (equals(fieldOf(m, 'mtype', $622_28), requestVoteResponse(iface), $622_28b)) {
-        // raftkvs1.tla:622
-        // raftkvs1.tla:283
-        const currentTerm = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm === undefined) return BLOCKED;
-        if (greaterThan(fieldOf(m, 'mterm', $623_32), currentTerm, $283_13)) {
-          // raftkvs1.tla:284
-          const state = iface.readAt(frame.state, srvId);
-          if (state === undefined) return BLOCKED;
-          if (equals(state, leader(iface), $284_17)) {
-            // raftkvs1.tla:286
-            if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-            // raftkvs1.tla:288
-            const xlog = iface.readAt(frame.log, srvId);
-            if (xlog === undefined) return BLOCKED;
-            {
-              const matchIndex = iface.readAt(frame.matchIndex, srvId);
-              if (matchIndex === undefined) return BLOCKED;
-              const written = applyFunction(matchIndex, srvId, $288_52);
-              // raftkvs1.tla:289
-              if (lessThan(written, len(xlog, $289_35), $289_25)) {
-                // raftkvs1.tla:290
-                if (!iface.writeAt(
-                  frame.plog,
-                  srvId,
-                  record$13(
-                    /* cmd: */ logConcat(iface),
-                    /* entries: */ subSeq(xlog, add(written, 1, $291_66), len(xlog, $291_79), $291_53)
-                  )
-                ))
-                  return BLOCKED;
-              }
-            }
-            // raftkvs1.tla:295
-            const reads_2 = reads;
-            const asked_2 = asked;
-            waiting = union(
-              union(
-                waiting,
-                setMap(
-                  interval(1, len(reads_2, $295_62), $295_59),
-                  (k) => applyFunction(reads_2, k, $295_42),
-                  $295_41
-                ),
-                $295_28
-              ),
-              setMap(
-                interval(1, len(asked_2, $296_62), $296_59),
-                (k) => applyFunction(asked_2, k, $296_42),
-                $296_41
-              ),
-              $295_28b
-            );
-            // raftkvs1.tla:297
-            reads = emptyTuple;
-            // raftkvs1.tla:298
-            asked = emptyTuple;
-            // raftkvs1.tla:263
-            if (asBoolean(debug(iface), $263_13)) {
-              // raftkvs1.tla:263
-              iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $623_32)));
-            }
-          }
-          // raftkvs1.tla:301
-          if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $623_32))) return BLOCKED;
-          // raftkvs1.tla:302
-          if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-          // raftkvs1.tla:303
-          if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-          // raftkvs1.tla:304
-          if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-        }
-        // raftkvs1.tla:624
-        const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
-        if (currentTerm_2 === undefined) return BLOCKED;
-        const state = iface.readAt(frame.state, srvId);
-        if (state === undefined) return BLOCKED;
-        if (equals(fieldOf(m, 'mterm', $624_25), currentTerm_2, $624_25b) &&
-          equals(state, candidate(iface), $624_57)) {
-          // raftkvs1.tla:625
           const votesResponded = iface.readAt(frame.votesResponded, srvId);
           if (votesResponded === undefined) return BLOCKED;
           if (!iface.writeAt(
             frame.votesResponded,
             srvId,
-            unionWith(votesResponded, fieldOf(m, 'msource', $625_78), $625_50)
+            unionWith(votesResponded, fieldOf(m, 'msource', $601_78), $601_50)
           ))
             return BLOCKED;
-          // raftkvs1.tla:626
-          if (asBoolean(fieldOf(m, 'mvoteGranted', $626_29), $626_29)) {
-            // raftkvs1.tla:627
+          // raftkvs1.tla:602
+          if (asBoolean(fieldOf(m, 'mvoteGranted', $602_29), $602_29)) {
+            // raftkvs1.tla:603
             const votesGranted = iface.readAt(frame.votesGranted, srvId);
             if (votesGranted === undefined) return BLOCKED;
-            const granted = unionWith(votesGranted, fieldOf(m, 'msource', $627_71), $627_45);
-            // raftkvs1.tla:628
+            const granted = unionWith(votesGranted, fieldOf(m, 'msource', $603_71), $603_45);
+            // raftkvs1.tla:604
             if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-            // raftkvs1.tla:629
+            // raftkvs1.tla:605
             if (isQuorum(iface, granted)) {
-              // raftkvs1.tla:629
+              // raftkvs1.tla:605
               if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
             }
           }
         }
       }
-      // raftkvs1.tla:636
+      // raftkvs1.tla:612
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -2022,38 +2021,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs1.tla:640
-      if (!notEquals(waiting, emptySet, $640_23)) return BLOCKED;
-      // raftkvs1.tla:641
+      // raftkvs1.tla:616
+      if (!notEquals(waiting, emptySet, $616_23)) return BLOCKED;
+      // raftkvs1.tla:617
       const hint = iface.readAt(frame.leader, srvId);
       if (hint === undefined) return BLOCKED;
       {
-        // raftkvs1.tla:642
-        if (!notEquals(hint, nil(iface), $642_27)) return BLOCKED;
-        // raftkvs1.tla:643
-        if (notEquals(hint, srvId, $643_25)) {
-          // raftkvs1.tla:643
+        // raftkvs1.tla:618
+        if (!notEquals(hint, nil(iface), $618_27)) return BLOCKED;
+        // raftkvs1.tla:619
+        if (notEquals(hint, srvId, $619_25)) {
+          // raftkvs1.tla:619
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $643_48)) return BLOCKED;
+          if (!!asBoolean(fd, $619_48)) return BLOCKED;
         }
-        // raftkvs1.tla:644
-        const request = choose(waiting, () => true, $644_37);
-        // raftkvs1.tla:645
-        waiting = differenceWith(waiting, request, $645_36);
-        // raftkvs1.tla:646
+        // raftkvs1.tla:620
+        const request = choose(waiting, () => true, $620_37);
+        // raftkvs1.tla:621
+        waiting = differenceWith(waiting, request, $621_36);
+        // raftkvs1.tla:622
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $646_29),
+          fieldOf(request, 'msource', $622_29),
           clientResponse(
             iface,
-            fieldOf(request, 'mcmd', $646_64),
+            fieldOf(request, 'mcmd', $622_64),
             false,
             noValue(iface),
             false,
             hint,
             srvId,
-            fieldOf(request, 'msource', $647_77)
+            fieldOf(request, 'msource', $623_77)
           )
         ))
           return BLOCKED;
@@ -2062,26 +2061,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs1.tla:654
-      if (!(notEquals(reads, emptyTuple, $654_23) && equals(asked, emptyTuple, $654_39))) return BLOCKED;
-      // raftkvs1.tla:655
+      // raftkvs1.tla:630
+      if (!(notEquals(reads, emptyTuple, $630_23) && equals(asked, emptyTuple, $630_39))) return BLOCKED;
+      // raftkvs1.tla:631
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs1.tla:656
-        if (!(equals(arrived, 0, $656_27) ||
-          greaterOrEqual(len(reads, $656_42), maxAppendEntries(iface), $656_42b)))
+        // raftkvs1.tla:632
+        if (!(equals(arrived, 0, $632_27) ||
+          greaterOrEqual(len(reads, $632_42), maxAppendEntries(iface), $632_42b)))
           return BLOCKED;
       }
-      // raftkvs1.tla:658
+      // raftkvs1.tla:634
       asked = reads;
-      // raftkvs1.tla:659
+      // raftkvs1.tla:635
       reads = emptyTuple;
-      // raftkvs1.tla:660
-      round = add(round, 1, $660_26);
-      // raftkvs1.tla:661
-      confirmed = makeSet([srvId], $661_30);
-      // raftkvs1.tla:662
+      // raftkvs1.tla:636
+      round = add(round, 1, $636_26);
+      // raftkvs1.tla:637
+      confirmed = makeSet([srvId], $637_30);
+      // raftkvs1.tla:638
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -2091,38 +2090,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs1.tla:674
-      if (!(notEquals(asked, emptyTuple, $674_23) && isQuorum(iface, confirmed))) return BLOCKED;
+      // raftkvs1.tla:650
+      if (!(notEquals(asked, emptyTuple, $650_23) && isQuorum(iface, confirmed))) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs1.tla:694
-      if (!greaterThan(idx, 1, $694_23)) return BLOCKED;
-      // raftkvs1.tla:695
+      // raftkvs1.tla:669
+      if (!greaterThan(idx, 1, $669_23)) return BLOCKED;
+      // raftkvs1.tla:670
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $695_62), add(from_, maxApply(iface), $695_71));
-        // raftkvs1.tla:696
-        if (lessThan(from_, to, $696_25)) {
-          // raftkvs1.tla:697
+        const to = lesser(iface, subtract(idx, 1, $670_62), add(from_, maxApply(iface), $670_71));
+        // raftkvs1.tla:671
+        if (lessThan(from_, to, $671_25)) {
+          // raftkvs1.tla:672
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $697_62), to, sm, smDomain);
-          // raftkvs1.tla:698
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $698_42))) return BLOCKED;
-          // raftkvs1.tla:699
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $699_48))) return BLOCKED;
-          // raftkvs1.tla:700
+          const applied = applyLog(iface, log, add(from_, 1, $672_62), to, sm, smDomain);
+          // raftkvs1.tla:673
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $673_42))) return BLOCKED;
+          // raftkvs1.tla:674
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $674_48))) return BLOCKED;
+          // raftkvs1.tla:675
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs1.tla:703
-        if (equals(to, subtract(idx, 1, $703_30), $703_25)) {
-          // raftkvs1.tla:703
+        // raftkvs1.tla:678
+        if (equals(to, subtract(idx, 1, $678_30), $678_25)) {
+          // raftkvs1.tla:678
           idx = 1;
         }
       }
@@ -2136,25 +2135,25 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs1.tla:665
-  if (lessOrEqual(next, numServers(iface), $665_24)) {
-    // raftkvs1.tla:268
-    if (asBoolean(exploreFail(iface), $268_13)) {
-      // raftkvs1.tla:268
+  // raftkvs1.tla:641
+  if (lessOrEqual(next, numServers(iface), $641_24)) {
+    // raftkvs1.tla:248
+    if (asBoolean(exploreFail(iface), $248_13)) {
+      // raftkvs1.tla:248
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
     }
-    // raftkvs1.tla:667
-    if (notEquals(next, srvId, $667_25)) {
-      // raftkvs1.tla:274
+    // raftkvs1.tla:643
+    if (notEquals(next, srvId, $643_25)) {
+      // raftkvs1.tla:254
       const fd = iface.readAt(frame.fd, next);
       if (fd === undefined) return BLOCKED;
-      if (asBoolean(fd, $274_13)) {
-        // raftkvs1.tla:275
+      if (asBoolean(fd, $254_13)) {
+        // raftkvs1.tla:255
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs1.tla:275
+            // raftkvs1.tla:255
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, next, readIndex(iface, currentTerm, round, srvId, next)))
@@ -2164,15 +2163,15 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           default: {}
         }
       } else {
-        // raftkvs1.tla:277
+        // raftkvs1.tla:257
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(frame.net, next, readIndex(iface, currentTerm, round, srvId, next)))
           return BLOCKED;
       }
     }
-    // raftkvs1.tla:670
-    next = add(next, 1, $670_29);
+    // raftkvs1.tla:646
+    next = add(next, 1, $646_29);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -2182,19 +2181,19 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs1.tla:677
-  if (notEquals(asked, emptyTuple, $677_24)) {
-    // raftkvs1.tla:268
-    if (asBoolean(exploreFail(iface), $268_13)) {
-      // raftkvs1.tla:268
+  // raftkvs1.tla:653
+  if (notEquals(asked, emptyTuple, $653_24)) {
+    // raftkvs1.tla:248
+    if (asBoolean(exploreFail(iface), $248_13)) {
+      // raftkvs1.tla:248
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
     }
-    // raftkvs1.tla:679
+    // raftkvs1.tla:655
     {
-      const request = lazy(() => head(asked, $680_35));
-      const key = lazy(() => fieldOf(fieldOf(request(), 'mcmd', $681_31), 'key', $681_31b));
+      const request = lazy(() => head(asked, $656_35));
+      const key = lazy(() => fieldOf(fieldOf(request(), 'mcmd', $657_31), 'key', $657_31b));
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
@@ -2202,26 +2201,26 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       const value = lazy(() => valueOf(iface, key(), sm, smDomain));
       const smDomain_2 = iface.readAt(frame.smDomain, srvId);
       if (smDomain_2 === undefined) return BLOCKED;
-      const found = memberOf(key(), smDomain_2, $683_33);
-      // raftkvs1.tla:685
+      const found = memberOf(key(), smDomain_2, $659_33);
+      // raftkvs1.tla:661
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $685_29),
+        fieldOf(request(), 'msource', $661_29),
         clientResponse(
           iface,
-          fieldOf(request(), 'mcmd', $685_64),
+          fieldOf(request(), 'mcmd', $661_64),
           true,
           value(),
           found,
           srvId,
           srvId,
-          fieldOf(request(), 'msource', $686_78)
+          fieldOf(request(), 'msource', $662_78)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs1.tla:688
-    asked = tail(asked, $688_30);
+    // raftkvs1.tla:664
+    asked = tail(asked, $664_30);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -2257,9 +2256,9 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs1.tla:722
+  // raftkvs1.tla:698
   frame.idx = 1;
-  // raftkvs1.tla:723
+  // raftkvs1.tla:699
   frame.term = 0;
 }
 
@@ -2267,54 +2266,54 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   const srvId = frame.srvId;
   let idx = frame.idx;
   let term = frame.term;
-  // raftkvs1.tla:268
-  if (asBoolean(exploreFail(iface), $268_13)) {
-    // raftkvs1.tla:268
+  // raftkvs1.tla:248
+  if (asBoolean(exploreFail(iface), $248_13)) {
+    // raftkvs1.tla:248
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
   }
-  // raftkvs1.tla:728
+  // raftkvs1.tla:704
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!notEquals(state, leader(iface), $728_19)) return BLOCKED;
-  // raftkvs1.tla:729
+  if (!notEquals(state, leader(iface), $704_19)) return BLOCKED;
+  // raftkvs1.tla:705
   const leaderTimeout = iface.read(frame.leaderTimeout);
   if (leaderTimeout === undefined) return BLOCKED;
-  if (!asBoolean(leaderTimeout, $729_19)) return BLOCKED;
-  // raftkvs1.tla:731
+  if (!asBoolean(leaderTimeout, $705_19)) return BLOCKED;
+  // raftkvs1.tla:707
   const netLen = iface.readAt(frame.netLen, srvId);
   if (netLen === undefined) return BLOCKED;
-  if (!equals(netLen, 0, $731_19)) return BLOCKED;
-  // raftkvs1.tla:734
+  if (!equals(netLen, 0, $707_19)) return BLOCKED;
+  // raftkvs1.tla:710
   if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-  // raftkvs1.tla:735
+  // raftkvs1.tla:711
   const currentTerm = iface.readAt(frame.currentTerm, srvId);
   if (currentTerm === undefined) return BLOCKED;
-  term = add(currentTerm, 1, $735_21);
-  // raftkvs1.tla:736
+  term = add(currentTerm, 1, $711_21);
+  // raftkvs1.tla:712
   if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-  // raftkvs1.tla:737
+  // raftkvs1.tla:713
   if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-  // raftkvs1.tla:738
+  // raftkvs1.tla:714
   if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-  // raftkvs1.tla:739
+  // raftkvs1.tla:715
   if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-  // raftkvs1.tla:740
-  if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $740_38))) return BLOCKED;
-  // raftkvs1.tla:741
-  if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $741_36))) return BLOCKED;
-  // raftkvs1.tla:742
-  if (isQuorum(iface, makeSet([srvId], $742_26))) {
-    // raftkvs1.tla:742
+  // raftkvs1.tla:716
+  if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $716_38))) return BLOCKED;
+  // raftkvs1.tla:717
+  if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $717_36))) return BLOCKED;
+  // raftkvs1.tla:718
+  if (isQuorum(iface, makeSet([srvId], $718_26))) {
+    // raftkvs1.tla:718
     if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
   }
-  // raftkvs1.tla:263
-  if (asBoolean(debug(iface), $263_13)) {
-    // raftkvs1.tla:263
+  // raftkvs1.tla:243
+  if (asBoolean(debug(iface), $243_13)) {
+    // raftkvs1.tla:243
     iface.print(makeTuple('election', srvId, term));
   }
-  // raftkvs1.tla:744
+  // raftkvs1.tla:720
   idx = 1;
   frame.idx = idx;
   frame.term = term;
@@ -2325,30 +2324,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   const srvId = frame.srvId;
   let idx = frame.idx;
   const term = frame.term;
-  // raftkvs1.tla:747
-  if (lessOrEqual(idx, numServers(iface), $747_20)) {
-    // raftkvs1.tla:268
-    if (asBoolean(exploreFail(iface), $268_13)) {
-      // raftkvs1.tla:268
+  // raftkvs1.tla:723
+  if (lessOrEqual(idx, numServers(iface), $723_20)) {
+    // raftkvs1.tla:248
+    if (asBoolean(exploreFail(iface), $248_13)) {
+      // raftkvs1.tla:248
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
     }
-    // raftkvs1.tla:749
+    // raftkvs1.tla:725
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $749_21) && equals(state, candidate(iface), $749_36) &&
-      equals(currentTerm, term, $749_64)) {
-      // raftkvs1.tla:274
+    if (notEquals(idx, srvId, $725_21) && equals(state, candidate(iface), $725_36) &&
+      equals(currentTerm, term, $725_64)) {
+      // raftkvs1.tla:254
       const fd = iface.readAt(frame.fd, idx);
       if (fd === undefined) return BLOCKED;
-      if (asBoolean(fd, $274_13)) {
-        // raftkvs1.tla:275
+      if (asBoolean(fd, $254_13)) {
+        // raftkvs1.tla:255
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs1.tla:275
+            // raftkvs1.tla:255
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, idx, requestVote(iface, term, log, srvId, idx))) return BLOCKED;
@@ -2357,14 +2356,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
           default: {}
         }
       } else {
-        // raftkvs1.tla:277
+        // raftkvs1.tla:257
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         if (!iface.writeAt(frame.net, idx, requestVote(iface, term, log, srvId, idx))) return BLOCKED;
       }
     }
-    // raftkvs1.tla:752
-    idx = add(idx, 1, $752_24);
+    // raftkvs1.tla:728
+    idx = add(idx, 1, $728_24);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -2400,7 +2399,7 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs1.tla:771
+  // raftkvs1.tla:748
   frame.heartbeat = false;
 }
 
@@ -2411,36 +2410,36 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   const srvId = frame.srvId;
   let idx = frame.idx;
   let heartbeat = frame.heartbeat;
-  // raftkvs1.tla:268
-  if (asBoolean(exploreFail(iface), $268_13)) {
-    // raftkvs1.tla:268
+  // raftkvs1.tla:248
+  if (asBoolean(exploreFail(iface), $248_13)) {
+    // raftkvs1.tla:248
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
   }
-  // raftkvs1.tla:776
+  // raftkvs1.tla:753
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $776_19)) return BLOCKED;
-  // raftkvs1.tla:777
+  if (!equals(state, leader(iface), $753_19)) return BLOCKED;
+  // raftkvs1.tla:754
   const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
   if (appendEntriesCh === undefined) return BLOCKED;
   heartbeat = appendEntriesCh;
-  // raftkvs1.tla:778
-  if (!asBoolean(heartbeat, $778_18)) {
-    // raftkvs1.tla:781
+  // raftkvs1.tla:755
+  if (!asBoolean(heartbeat, $755_18)) {
+    // raftkvs1.tla:757
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs1.tla:782
+    // raftkvs1.tla:758
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $782_27) ||
-      greaterOrEqual(subtract(len(log, $782_42), commitIndex, $782_42b), maxAppendEntries(iface), $782_42c)))
+    if (!(equals(arrived, 0, $758_27) ||
+      greaterOrEqual(subtract(len(log, $758_42), commitIndex, $758_42b), maxAppendEntries(iface), $758_42c)))
       return BLOCKED;
   }
-  // raftkvs1.tla:785
+  // raftkvs1.tla:761
   idx = 1;
   frame.idx = idx;
   frame.heartbeat = heartbeat;
@@ -2451,50 +2450,50 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   const srvId = frame.srvId;
   let idx = frame.idx;
   let heartbeat = frame.heartbeat;
-  // raftkvs1.tla:788
-  if (lessOrEqual(idx, numServers(iface), $788_20)) {
-    // raftkvs1.tla:268
-    if (asBoolean(exploreFail(iface), $268_13)) {
-      // raftkvs1.tla:268
+  // raftkvs1.tla:764
+  if (lessOrEqual(idx, numServers(iface), $764_20)) {
+    // raftkvs1.tla:248
+    if (asBoolean(exploreFail(iface), $248_13)) {
+      // raftkvs1.tla:248
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
     }
-    // raftkvs1.tla:790
+    // raftkvs1.tla:766
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $790_21) && equals(state, leader(iface), $790_36)) {
-      // raftkvs1.tla:795
+    if (notEquals(idx, srvId, $766_21) && equals(state, leader(iface), $766_36)) {
+      // raftkvs1.tla:769
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       const next = iface.readAt(frame.nextIndex, srvId);
       if (next === undefined) return BLOCKED;
-      const prev = lazy(() => subtract(applyFunction(next, idx, $798_32), 1, $798_32b));
+      const prev = lazy(() => subtract(applyFunction(next, idx, $772_32), 1, $772_32b));
       const matchIndex = iface.readAt(frame.matchIndex, srvId);
       if (matchIndex === undefined) return BLOCKED;
-      const entries = equals(applyFunction(matchIndex, idx, $799_38), prev(), $799_38b)
+      const entries = equals(applyFunction(matchIndex, idx, $773_38), prev(), $773_38b)
         ? entriesAfter(iface, xlog, prev())
         : emptyTuple;
-      // raftkvs1.tla:801
-      if (notEquals(entries, emptyTuple, $801_29)) {
-        // raftkvs1.tla:802
+      // raftkvs1.tla:775
+      if (notEquals(entries, emptyTuple, $775_29)) {
+        // raftkvs1.tla:776
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          except(next, idx, () => add(add(prev(), len(entries, $802_78), $802_71), 1, $802_71b), $802_49)
+          except(next, idx, () => add(add(prev(), len(entries, $776_78), $776_71), 1, $776_71b), $776_49)
         ))
           return BLOCKED;
       }
-      // raftkvs1.tla:804
-      if (asBoolean(heartbeat, $804_29) || notEquals(entries, emptyTuple, $804_42)) {
-        // raftkvs1.tla:274
+      // raftkvs1.tla:778
+      if (asBoolean(heartbeat, $778_29) || notEquals(entries, emptyTuple, $778_42)) {
+        // raftkvs1.tla:254
         const fd = iface.readAt(frame.fd, idx);
         if (fd === undefined) return BLOCKED;
-        if (asBoolean(fd, $274_13)) {
-          // raftkvs1.tla:275
+        if (asBoolean(fd, $254_13)) {
+          // raftkvs1.tla:255
           switch (iface.choose(0, 2)) {
             case 0: {
-              // raftkvs1.tla:275
+              // raftkvs1.tla:255
               const currentTerm = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm === undefined) return BLOCKED;
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
@@ -2510,7 +2509,7 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
             default: {}
           }
         } else {
-          // raftkvs1.tla:277
+          // raftkvs1.tla:257
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
@@ -2524,25 +2523,25 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs1.tla:810
-    idx = add(idx, 1, $810_24);
+    // raftkvs1.tla:784
+    idx = add(idx, 1, $784_24);
     frame.idx = idx;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs1.tla:812
+  // raftkvs1.tla:786
   heartbeat = false;
-  // raftkvs1.tla:814
+  // raftkvs1.tla:788
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $814_17)) {
-    // raftkvs1.tla:815
+  if (equals(state, leader(iface), $788_17)) {
+    // raftkvs1.tla:789
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs1.tla:816
-    if (lessThan(applyFunction(matched, srvId, $816_25), len(xlog, $816_42), $816_25b)) {
-      // raftkvs1.tla:817
+    // raftkvs1.tla:790
+    if (lessThan(applyFunction(matched, srvId, $790_25), len(xlog, $790_42), $790_25b)) {
+      // raftkvs1.tla:791
       if (!iface.writeAt(
         frame.plog,
         srvId,
@@ -2550,15 +2549,15 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
           /* cmd: */ logConcat(iface),
           /* entries: */ subSeq(
             xlog,
-            add(applyFunction(matched, srvId, $818_66), 1, $818_66b),
-            len(xlog, $818_86),
-            $818_53
+            add(applyFunction(matched, srvId, $792_66), 1, $792_66b),
+            len(xlog, $792_86),
+            $792_53
           )
         )
       ))
         return BLOCKED;
-      // raftkvs1.tla:819
-      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, srvId, () => len(xlog, $819_73), $819_46)))
+      // raftkvs1.tla:793
+      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, srvId, () => len(xlog, $793_73), $793_46)))
         return BLOCKED;
     }
   }
@@ -2594,7 +2593,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs1.tla:839
+  // raftkvs1.tla:814
   frame.newCommitIndex = 0;
 }
 
@@ -2604,45 +2603,45 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs1.tla:268
-  if (asBoolean(exploreFail(iface), $268_13)) {
-    // raftkvs1.tla:268
+  // raftkvs1.tla:248
+  if (asBoolean(exploreFail(iface), $248_13)) {
+    // raftkvs1.tla:248
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
   }
-  // raftkvs1.tla:844
+  // raftkvs1.tla:819
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $844_19)) return BLOCKED;
-  // raftkvs1.tla:845
+  if (!equals(state, leader(iface), $819_19)) return BLOCKED;
+  // raftkvs1.tla:820
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs1.tla:847
+    // raftkvs1.tla:822
     if (!isQuorum(
       iface,
       setFilter(
         serverSet(iface),
-        (k) => greaterThan(applyFunction(matched, k, $847_51), committed, $847_51b),
-        $847_32
+        (k) => greaterThan(applyFunction(matched, k, $822_51), committed, $822_51b),
+        $822_32
       )
     ))
       return BLOCKED;
-    // raftkvs1.tla:848
+    // raftkvs1.tla:823
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs1.tla:849
-    if (!greaterThan(agreed, committed, $849_27)) return BLOCKED;
-    // raftkvs1.tla:851
+    // raftkvs1.tla:824
+    if (!greaterThan(agreed, committed, $824_27)) return BLOCKED;
+    // raftkvs1.tla:826
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(fieldOf(applyFunction(xlog, agreed, $851_27), 'term', $851_27b), currentTerm, $851_27c))
+    if (!equals(fieldOf(applyFunction(xlog, agreed, $826_27), 'term', $826_27b), currentTerm, $826_27c))
       return BLOCKED;
-    // raftkvs1.tla:852
+    // raftkvs1.tla:827
     newCommitIndex = agreed;
   }
   frame.newCommitIndex = newCommitIndex;
@@ -2652,74 +2651,74 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs1.tla:859
+  // raftkvs1.tla:834
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $859_20)) {
-    // raftkvs1.tla:268
-    if (asBoolean(exploreFail(iface), $268_13)) {
-      // raftkvs1.tla:268
+  if (lessThan(commitIndex, newCommitIndex, $834_20)) {
+    // raftkvs1.tla:248
+    if (asBoolean(exploreFail(iface), $248_13)) {
+      // raftkvs1.tla:248
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+      if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
     }
-    // raftkvs1.tla:861
+    // raftkvs1.tla:836
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
-      const ownTerm = lazy(() => fieldOf(applyFunction(xlog, newCommitIndex, $863_31), 'term', $863_31b));
+      const ownTerm = lazy(() => fieldOf(applyFunction(xlog, newCommitIndex, $838_31), 'term', $838_31b));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $865_50)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $840_50)));
       const to = lazy(
-        () => lessThan(fieldOf(applyFunction(xlog, far(), $866_29), 'term', $866_29b), ownTerm(), $866_29c)
+        () => lessThan(fieldOf(applyFunction(xlog, far(), $841_29), 'term', $841_29b), ownTerm(), $841_29c)
           ? far()
-          : add(from_, 1, $866_68)
+          : add(from_, 1, $841_68)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $867_46), to(), sm, smDomain);
-      const entry = lazy(() => applyFunction(xlog, to(), $868_29));
-      // raftkvs1.tla:870
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $870_34))) return BLOCKED;
-      // raftkvs1.tla:871
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $871_40))) return BLOCKED;
-      // raftkvs1.tla:872
+      const applied = applyLog(iface, xlog, add(from_, 1, $842_46), to(), sm, smDomain);
+      const entry = lazy(() => applyFunction(xlog, to(), $843_29));
+      // raftkvs1.tla:845
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $845_34))) return BLOCKED;
+      // raftkvs1.tla:846
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $846_40))) return BLOCKED;
+      // raftkvs1.tla:847
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs1.tla:873
-      if (equals(fieldOf(entry(), 'term', $873_25), ownTerm(), $873_25b)) {
-        // raftkvs1.tla:874
+      // raftkvs1.tla:848
+      if (equals(fieldOf(entry(), 'term', $848_25), ownTerm(), $848_25b)) {
+        // raftkvs1.tla:849
         const last = applyFunction(
-          fieldOf(applyFunction(applied, 1, $874_38), 'sessions', $874_38b),
-          fieldOf(entry(), 'client', $874_58),
-          $874_38c
+          fieldOf(applyFunction(applied, 1, $849_38), 'sessions', $849_38b),
+          fieldOf(entry(), 'client', $849_58),
+          $849_38c
         );
-        // raftkvs1.tla:876
+        // raftkvs1.tla:851
         if (equals(
-          fieldOf(last, 'session', $876_33),
-          fieldOf(fieldOf(entry(), 'cmd', $876_48), 'session', $876_48b),
-          $876_33b
+          fieldOf(last, 'session', $851_33),
+          fieldOf(fieldOf(entry(), 'cmd', $851_48), 'session', $851_48b),
+          $851_33b
         ) &&
           equals(
-            fieldOf(last, 'idx', $876_69),
-            fieldOf(fieldOf(entry(), 'cmd', $876_80), 'idx', $876_80b),
-            $876_69b
+            fieldOf(last, 'idx', $851_69),
+            fieldOf(fieldOf(entry(), 'cmd', $851_80), 'idx', $851_80b),
+            $851_69b
           )) {
-          // raftkvs1.tla:877
+          // raftkvs1.tla:852
           if (!iface.writeAt(
             frame.net,
-            fieldOf(entry(), 'client', $877_37),
+            fieldOf(entry(), 'client', $852_37),
             clientResponse(
               iface,
-              fieldOf(entry(), 'cmd', $877_69),
+              fieldOf(entry(), 'cmd', $852_69),
               true,
-              fieldOf(last, 'value', $877_86),
-              fieldOf(last, 'ok', $877_98),
+              fieldOf(last, 'value', $852_86),
+              fieldOf(last, 'ok', $852_98),
               srvId,
               srvId,
-              fieldOf(entry(), 'client', $878_83)
+              fieldOf(entry(), 'client', $853_83)
             )
           ))
             return BLOCKED;
@@ -2762,14 +2761,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs1.tla:268
-  if (asBoolean(exploreFail(iface), $268_13)) {
-    // raftkvs1.tla:268
+  // raftkvs1.tla:248
+  if (asBoolean(exploreFail(iface), $248_13)) {
+    // raftkvs1.tla:248
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $268_34)) return BLOCKED;
+    if (!asBoolean(netEnabled, $248_34)) return BLOCKED;
   }
-  // raftkvs1.tla:903
+  // raftkvs1.tla:879
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -2777,33 +2776,33 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (granted === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs1.tla:905
+    // raftkvs1.tla:881
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (asBoolean(signal, $905_21) && equals(state, candidate(iface), $905_31) && isQuorum(iface, granted)) {
-      // raftkvs1.tla:906
+    if (asBoolean(signal, $881_21) && equals(state, candidate(iface), $881_31) && isQuorum(iface, granted)) {
+      // raftkvs1.tla:882
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
-        makeFunction(serverSet(iface), () => add(len(xlog, $906_62), 1, $906_62b), $906_41)
+        makeFunction(serverSet(iface), () => add(len(xlog, $882_62), 1, $882_62b), $882_41)
       ))
         return BLOCKED;
-      // raftkvs1.tla:907
+      // raftkvs1.tla:883
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        makeFunction(serverSet(iface), (j) => equals(j, srvId, $907_66) ? len(xlog, $907_81) : 0, $907_42)
+        makeFunction(serverSet(iface), (j) => equals(j, srvId, $883_66) ? len(xlog, $883_81) : 0, $883_42)
       ))
         return BLOCKED;
-      // raftkvs1.tla:908
+      // raftkvs1.tla:884
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs1.tla:909
+      // raftkvs1.tla:885
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs1.tla:910
+      // raftkvs1.tla:886
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs1.tla:263
-      if (asBoolean(debug(iface), $263_13)) {
-        // raftkvs1.tla:263
+      // raftkvs1.tla:243
+      if (asBoolean(debug(iface), $243_13)) {
+        // raftkvs1.tla:243
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -2823,14 +2822,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs1.tla:920
+  // raftkvs1.tla:896
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs1.tla:922
+  // raftkvs1.tla:898
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -2851,21 +2850,21 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs1.tla:927
+  // raftkvs1.tla:903
   frame.leader = nil(iface);
-  // raftkvs1.tla:930
+  // raftkvs1.tla:906
   frame.reqIdx = 0;
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs1.tla:934
+  // raftkvs1.tla:910
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs1.tla:935
-  reqIdx = add(reqIdx, 1, $935_23);
+  // raftkvs1.tla:911
+  reqIdx = add(reqIdx, 1, $911_23);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -2875,42 +2874,42 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   let leader_2 = frame.leader;
   const req = frame.req;
   const reqIdx = frame.reqIdx;
-  // raftkvs1.tla:938
-  if (equals(leader_2, nil(iface), $938_17)) {
-    // raftkvs1.tla:939
+  // raftkvs1.tla:914
+  if (equals(leader_2, nil(iface), $914_17)) {
+    // raftkvs1.tla:915
     const i_set = iface.choices.recall() ?? iface.choices.keep(serverSet(iface));
-    const i_count = elementCount(i_set, $939_29);
+    const i_count = elementCount(i_set, $915_29);
     if (i_count === 0) return BLOCKED;
-    const i = elementAt(i_set, iface.choose(0, i_count), $939_29);
-    // raftkvs1.tla:941
+    const i = elementAt(i_set, iface.choose(0, i_count), $915_29);
+    // raftkvs1.tla:917
     switch (iface.choose(1, 2)) {
       case 0: {
-        // raftkvs1.tla:941
+        // raftkvs1.tla:917
         const fd = iface.readAt(frame.fd, i);
         if (fd === undefined) return BLOCKED;
-        if (!!asBoolean(fd, $941_37)) return BLOCKED;
+        if (!!asBoolean(fd, $917_37)) return BLOCKED;
         break;
       }
       default: {
-        // raftkvs1.tla:941
+        // raftkvs1.tla:917
         const timeout = iface.read(frame.timeout);
         if (timeout === undefined) return BLOCKED;
-        if (!asBoolean(timeout, $941_57)) return BLOCKED;
+        if (!asBoolean(timeout, $917_57)) return BLOCKED;
       }
     }
-    // raftkvs1.tla:942
+    // raftkvs1.tla:918
     leader_2 = i;
   }
-  // raftkvs1.tla:945
+  // raftkvs1.tla:921
   if (!iface.write(frame.timeout, true)) return BLOCKED;
-  // raftkvs1.tla:274
+  // raftkvs1.tla:254
   const fd = iface.readAt(frame.fd, leader_2);
   if (fd === undefined) return BLOCKED;
-  if (asBoolean(fd, $274_13)) {
-    // raftkvs1.tla:275
+  if (asBoolean(fd, $254_13)) {
+    // raftkvs1.tla:255
     switch (iface.choose(2, 2)) {
       case 0: {
-        // raftkvs1.tla:275
+        // raftkvs1.tla:255
         if (!iface.writeAt(frame.net, leader_2, clientRequest(iface, req, reqIdx, iface.self, leader_2)))
           return BLOCKED;
         break;
@@ -2918,7 +2917,7 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
       default: {}
     }
   } else {
-    // raftkvs1.tla:277
+    // raftkvs1.tla:257
     if (!iface.writeAt(frame.net, leader_2, clientRequest(iface, req, reqIdx, iface.self, leader_2)))
       return BLOCKED;
   }
@@ -2931,56 +2930,56 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   let req = frame.req;
   let resp = frame.resp;
   const reqIdx = frame.reqIdx;
-  // raftkvs1.tla:949
+  // raftkvs1.tla:925
   switch (iface.choose(0, 3)) {
     case 0: {
-      // raftkvs1.tla:950
+      // raftkvs1.tla:926
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs1.tla:951
+      // raftkvs1.tla:927
       if (notEquals(
-        fieldOf(fieldOf(resp, 'mresponse', $951_21), 'session', $951_21b),
-        fieldOf(req, 'session', $951_46),
-        $951_21c
+        fieldOf(fieldOf(resp, 'mresponse', $927_21), 'session', $927_21b),
+        fieldOf(req, 'session', $927_46),
+        $927_21c
       ) ||
-        notEquals(fieldOf(fieldOf(resp, 'mresponse', $951_61), 'idx', $951_61b), reqIdx, $951_61c)) {
-        // raftkvs1.tla:953
+        notEquals(fieldOf(fieldOf(resp, 'mresponse', $927_61), 'idx', $927_61b), reqIdx, $927_61c)) {
+        // raftkvs1.tla:929
         resp = nil(iface);
-        // raftkvs1.tla:954
+        // raftkvs1.tla:930
         frame.resp = resp;
         return label$AClient_receiveResponse;
       } else {
-        // raftkvs1.tla:956
-        leader_2 = fieldOf(resp, 'mleaderHint', $956_31);
-        // raftkvs1.tla:957
-        if (asBoolean(fieldOf(resp, 'msuccess', $957_25), $957_25)) {
-          // raftkvs1.tla:958
+        // raftkvs1.tla:932
+        leader_2 = fieldOf(resp, 'mleaderHint', $932_31);
+        // raftkvs1.tla:933
+        if (asBoolean(fieldOf(resp, 'msuccess', $933_25), $933_25)) {
+          // raftkvs1.tla:934
           if (!iface.write(
             frame.respCh,
             record$15(
               /* client: */ iface.self,
-              /* session: */ fieldOf(req, 'session', $958_65),
+              /* session: */ fieldOf(req, 'session', $934_65),
               /* idx: */ reqIdx,
-              /* type: */ fieldOf(req, 'type', $959_45),
-              /* key: */ fieldOf(req, 'key', $959_63),
-              /* value: */ fieldOf(fieldOf(resp, 'mresponse', $960_46), 'value', $960_46b),
-              /* ok: */ fieldOf(fieldOf(resp, 'mresponse', $960_75), 'ok', $960_75b)
+              /* type: */ fieldOf(req, 'type', $935_45),
+              /* key: */ fieldOf(req, 'key', $935_63),
+              /* value: */ fieldOf(fieldOf(resp, 'mresponse', $936_46), 'value', $936_46b),
+              /* ok: */ fieldOf(fieldOf(resp, 'mresponse', $936_75), 'ok', $936_75b)
             )
           ))
             return BLOCKED;
-          // raftkvs1.tla:961
+          // raftkvs1.tla:937
           req = nil(iface);
-          // raftkvs1.tla:962
+          // raftkvs1.tla:938
           resp = nil(iface);
           frame.leader = leader_2;
           frame.req = req;
           frame.resp = resp;
           return label$AClient_clientLoop;
         } else {
-          // raftkvs1.tla:964
+          // raftkvs1.tla:940
           resp = nil(iface);
-          // raftkvs1.tla:965
+          // raftkvs1.tla:941
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
@@ -2988,28 +2987,28 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     case 1: {
-      // raftkvs1.tla:969
+      // raftkvs1.tla:945
       const fd = iface.readAt(frame.fd, leader_2);
       if (fd === undefined) return BLOCKED;
-      if (!asBoolean(fd, $969_23)) return BLOCKED;
-      // raftkvs1.tla:970
+      if (!asBoolean(fd, $945_23)) return BLOCKED;
+      // raftkvs1.tla:946
       const netLen = iface.readAt(frame.netLen, iface.self);
       if (netLen === undefined) return BLOCKED;
-      if (!equals(netLen, 0, $970_23)) return BLOCKED;
-      // raftkvs1.tla:971
+      if (!equals(netLen, 0, $946_23)) return BLOCKED;
+      // raftkvs1.tla:947
       leader_2 = nil(iface);
-      // raftkvs1.tla:972
+      // raftkvs1.tla:948
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
     default: {
-      // raftkvs1.tla:974
+      // raftkvs1.tla:950
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $974_23)) return BLOCKED;
-      // raftkvs1.tla:975
+      if (!asBoolean(timeout, $950_23)) return BLOCKED;
+      // raftkvs1.tla:951
       leader_2 = nil(iface);
-      // raftkvs1.tla:976
+      // raftkvs1.tla:952
       frame.leader = leader_2;
       return label$AClient_sendRequest;
     }
@@ -3483,480 +3482,480 @@ function new$context(
   );
 }
 
-const $54_32 = site('raftkvs1.tla', 54, 32, '1..NumServers');
-const $55_32 = site('raftkvs1.tla', 55, 32, '(1 * NumServers + 1)..(2 * NumServers)');
-const $55_33 = site('raftkvs1.tla', 55, 33, '1 * NumServers');
-const $55_33b = site('raftkvs1.tla', 55, 33, '1 * NumServers + 1');
-const $55_55 = site('raftkvs1.tla', 55, 55, '2 * NumServers');
-const $56_32 = site('raftkvs1.tla', 56, 32, '(2 * NumServers + 1)..(3 * NumServers)');
-const $56_33 = site('raftkvs1.tla', 56, 33, '2 * NumServers');
-const $56_33b = site('raftkvs1.tla', 56, 33, '2 * NumServers + 1');
-const $56_55 = site('raftkvs1.tla', 56, 55, '3 * NumServers');
-const $57_32 = site('raftkvs1.tla', 57, 32, '(3 * NumServers + 1)..(4 * NumServers)');
-const $57_33 = site('raftkvs1.tla', 57, 33, '3 * NumServers');
-const $57_33b = site('raftkvs1.tla', 57, 33, '3 * NumServers + 1');
-const $57_55 = site('raftkvs1.tla', 57, 55, '4 * NumServers');
-const $58_32 = site('raftkvs1.tla', 58, 32, '(4 * NumServers + 1)..(5 * NumServers)');
-const $58_33 = site('raftkvs1.tla', 58, 33, '4 * NumServers');
-const $58_33b = site('raftkvs1.tla', 58, 33, '4 * NumServers + 1');
-const $58_55 = site('raftkvs1.tla', 58, 55, '5 * NumServers');
-const $59_35 = site('raftkvs1.tla', 59, 35, 'ExploreFail');
-const $59_52 = site('raftkvs1.tla', 59, 52, '(5 * NumServers + 1)..(6 * NumServers)');
-const $59_53 = site('raftkvs1.tla', 59, 53, '5 * NumServers');
-const $59_53b = site('raftkvs1.tla', 59, 53, '5 * NumServers + 1');
-const $59_75 = site('raftkvs1.tla', 59, 75, '6 * NumServers');
-const $60_32 = site('raftkvs1.tla', 60, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
-const $60_33 = site('raftkvs1.tla', 60, 33, '6 * NumServers');
-const $60_33b = site('raftkvs1.tla', 60, 33, '6 * NumServers + 1');
-const $60_55 = site('raftkvs1.tla', 60, 55, '6 * NumServers');
-const $60_55b = site('raftkvs1.tla', 60, 55, '6 * NumServers + NumClients');
-const $63_12 = site('raftkvs1.tla', 63, 12, 'ServerSet \\cup ClientSet');
-const $91_11 = site('raftkvs1.tla', 91, 11, '{Key1, Key2}');
-const $98_21 = site('raftkvs1.tla', 98, 21, 'a < b');
-const $99_21 = site('raftkvs1.tla', 99, 21, 'a > b');
-const $103_8 = site('raftkvs1.tla', 103, 8, 's = {}');
-const $104_20 = site('raftkvs1.tla', 104, 20, 'CHOOSE e \\in s : TRUE');
-const $104_52 = site('raftkvs1.tla', 104, 52, 's \\ {e2}');
-const $108_8 = site('raftkvs1.tla', 108, 8, 's = {}');
-const $109_20 = site('raftkvs1.tla', 109, 20, 'CHOOSE e \\in s : TRUE');
-const $109_52 = site('raftkvs1.tla', 109, 52, 's \\ {e2}');
-const $112_20 = site('raftkvs1.tla', 112, 20, 'CHOOSE e \\in s : TRUE');
-const $112_52 = site('raftkvs1.tla', 112, 52, 's \\ {e}');
-const $113_20 = site('raftkvs1.tla', 113, 20, 'CHOOSE e \\in s : TRUE');
-const $113_52 = site('raftkvs1.tla', 113, 52, 's \\ {e}');
-const $115_16 = site('raftkvs1.tla', 115, 16, 'Cardinality(s)');
-const $115_16b = site('raftkvs1.tla', 115, 16, 'Cardinality(s) * 2');
-const $115_16c = site('raftkvs1.tla', 115, 16, 'Cardinality(s) * 2 > NumServers');
-const $119_22 = site('raftkvs1.tla', 119, 22, 'Len(xlog)');
-const $119_22b = site('raftkvs1.tla', 119, 22, 'Len(xlog) = 0');
-const $119_48 = site('raftkvs1.tla', 119, 48, 'xlog[Len(xlog)]');
-const $119_48b = site('raftkvs1.tla', 119, 48, 'xlog[Len(xlog)].term');
-const $119_53 = site('raftkvs1.tla', 119, 53, 'Len(xlog)');
-const $121_27 = site('raftkvs1.tla', 121, 27, 'index = 0');
-const $121_49 = site('raftkvs1.tla', 121, 49, 'xlog[index]');
-const $121_49b = site('raftkvs1.tla', 121, 49, 'xlog[index].term');
-const $124_29 = site('raftkvs1.tla', 124, 29, 'SubSeq(xlog, prev + 1, Lesser(Len(xlog), prev + MaxAppendEntries))');
-const $124_42 = site('raftkvs1.tla', 124, 42, 'prev + 1');
-const $124_59 = site('raftkvs1.tla', 124, 59, 'Len(xlog)');
-const $124_70 = site('raftkvs1.tla', 124, 70, 'prev + MaxAppendEntries');
-const $128_16 = site('raftkvs1.tla', 128, 16, '[i \\in ServerSet |-> <<>>]');
-const $134_8 = site('raftkvs1.tla', 134, 8, 'known = Len(entries)');
-const $134_16 = site('raftkvs1.tla', 134, 16, 'Len(entries)');
-const $134_34 = site('raftkvs1.tla', 134, 34, 'prev + known');
-const $135_13 = site('raftkvs1.tla', 135, 13, 'prev + known');
-const $135_13b = site('raftkvs1.tla', 135, 13, 'prev + known = Len(xlog)');
-const $135_28 = site('raftkvs1.tla', 135, 28, 'Len(xlog)');
-const $135_43 = site('raftkvs1.tla', 135, 43, 'prev + known');
-const $136_13 = site('raftkvs1.tla', 136, 13, 'xlog[prev + known + 1]');
-const $136_13b = site('raftkvs1.tla', 136, 13, 'xlog[prev + known + 1].term');
-const $136_13c = site('raftkvs1.tla', 136, 13, 'xlog[prev + known + 1].term # entries[known + 1].term');
-const $136_18 = site('raftkvs1.tla', 136, 18, 'prev + known');
-const $136_18b = site('raftkvs1.tla', 136, 18, 'prev + known + 1');
-const $136_43 = site('raftkvs1.tla', 136, 43, 'entries[known + 1]');
-const $136_43b = site('raftkvs1.tla', 136, 43, 'entries[known + 1].term');
-const $136_51 = site('raftkvs1.tla', 136, 51, 'known + 1');
-const $136_72 = site('raftkvs1.tla', 136, 72, 'prev + known');
-const $137_42 = site('raftkvs1.tla', 137, 42, 'known + 1');
-const $142_8 = site('raftkvs1.tla', 142, 8, 'index <= low');
-const $143_13 = site('raftkvs1.tla', 143, 13, 'xlog[index]');
-const $143_13b = site('raftkvs1.tla', 143, 13, 'xlog[index].term');
-const $143_13c = site('raftkvs1.tla', 143, 13, 'xlog[index].term # term');
-const $144_32 = site('raftkvs1.tla', 144, 32, 'index - 1');
-const $150_8 = site('raftkvs1.tla', 150, 8, 'prev > Len(xlog)');
-const $150_15 = site('raftkvs1.tla', 150, 15, 'Len(xlog)');
-const $150_30 = site('raftkvs1.tla', 150, 30, 'Len(xlog)');
-const $151_38 = site('raftkvs1.tla', 151, 38, 'xlog[prev]');
-const $151_38b = site('raftkvs1.tla', 151, 38, 'xlog[prev].term');
-const $159_8 = site('raftkvs1.tla', 159, 8, 'index = 0');
-const $160_22 = site('raftkvs1.tla', 160, 22, '{k \\in ServerSet : matchIndex[k] >= index}');
-const $160_41 = site('raftkvs1.tla', 160, 41, 'matchIndex[k]');
-const $160_41b = site('raftkvs1.tla', 160, 41, 'matchIndex[k] >= index');
-const $161_22 = site('raftkvs1.tla', 161, 22, '{matchIndex[k] : k \\in ServerSet}');
-const $161_23 = site('raftkvs1.tla', 161, 23, 'matchIndex[k]');
-const $162_63 = site('raftkvs1.tla', 162, 63, '{0} \\cup {e \\in ends : e < index}');
-const $162_72 = site('raftkvs1.tla', 162, 72, '{e \\in ends : e < index}');
-const $162_86 = site('raftkvs1.tla', 162, 86, 'e < index');
-const $165_51 = site('raftkvs1.tla', 165, 51, 'Len(logLocal)');
-const $178_8 = site('raftkvs1.tla', 178, 8, 'client \\in DOMAIN sessions');
-const $178_19 = site('raftkvs1.tla', 178, 19, 'DOMAIN sessions');
-const $179_22 = site('raftkvs1.tla', 179, 22, 'sessions[client]');
-const $180_16 = site('raftkvs1.tla', 180, 16, 'cmd.session');
-const $180_16b = site('raftkvs1.tla', 180, 16, 'cmd.session > last.session');
-const $180_30 = site('raftkvs1.tla', 180, 30, 'last.session');
-const $181_16 = site('raftkvs1.tla', 181, 16, 'cmd.session');
-const $181_16b = site('raftkvs1.tla', 181, 16, 'cmd.session = last.session');
-const $181_30 = site('raftkvs1.tla', 181, 30, 'last.session');
-const $181_46 = site('raftkvs1.tla', 181, 46, 'cmd.idx');
-const $181_46b = site('raftkvs1.tla', 181, 46, 'cmd.idx > last.idx');
-const $181_56 = site('raftkvs1.tla', 181, 56, 'last.idx');
-const $186_18 = site('raftkvs1.tla', 186, 18, 'xentry.cmd');
-const $187_18 = site('raftkvs1.tla', 187, 18, 'cmd.key');
-const $187_18b = site('raftkvs1.tla', 187, 18, 'cmd.key \\in xsmDomain');
-const $189_13 = site('raftkvs1.tla', 189, 13, '(xentry.client :> [session |-> cmd.session, idx |-> cmd.idx, value |-...');
-const $189_14 = site('raftkvs1.tla', 189, 14, 'xentry.client');
-const $189_44 = site('raftkvs1.tla', 189, 44, 'cmd.session');
-const $189_65 = site('raftkvs1.tla', 189, 65, 'cmd.idx');
-const $190_20 = site('raftkvs1.tla', 190, 20, 'xsm.sessions');
-const $191_30 = site('raftkvs1.tla', 191, 30, 'xentry.client');
-const $191_45 = site('raftkvs1.tla', 191, 45, 'xsm.sessions');
-const $193_16 = site('raftkvs1.tla', 193, 16, 'cmd.type');
-const $193_16b = site('raftkvs1.tla', 193, 16, 'cmd.type = Put');
-const $194_30 = site('raftkvs1.tla', 194, 30, '(cmd.key :> cmd.value) @@ xsm.data');
-const $194_31 = site('raftkvs1.tla', 194, 31, 'cmd.key');
-const $194_42 = site('raftkvs1.tla', 194, 42, 'cmd.value');
-const $194_56 = site('raftkvs1.tla', 194, 56, 'xsm.data');
-const $195_43 = site('raftkvs1.tla', 195, 43, 'cmd.value');
-const $196_45 = site('raftkvs1.tla', 196, 45, 'xsmDomain \\cup {cmd.key}');
-const $196_61 = site('raftkvs1.tla', 196, 61, 'cmd.key');
-const $197_30 = site('raftkvs1.tla', 197, 30, 'xsm.data');
-const $198_57 = site('raftkvs1.tla', 198, 57, 'xsm.data');
-const $198_57b = site('raftkvs1.tla', 198, 57, 'xsm.data[cmd.key]');
-const $198_66 = site('raftkvs1.tla', 198, 66, 'cmd.key');
-const $203_8 = site('raftkvs1.tla', 203, 8, 'start > end');
-const $204_39 = site('raftkvs1.tla', 204, 39, 'xlog[start]');
-const $205_28 = site('raftkvs1.tla', 205, 28, 'start + 1');
-const $205_44 = site('raftkvs1.tla', 205, 44, 'applied[1]');
-const $205_56 = site('raftkvs1.tla', 205, 56, 'applied[2]');
-const $208_36 = site('raftkvs1.tla', 208, 36, 'key \\in xsmDomain');
-const $208_59 = site('raftkvs1.tla', 208, 59, 'xsm.data');
-const $208_59b = site('raftkvs1.tla', 208, 59, 'xsm.data[key]');
-const $214_57 = site('raftkvs1.tla', 214, 57, 'Len(xlog)');
-const $245_19 = site('raftkvs1.tla', 245, 19, 'req.type');
-const $245_19b = site('raftkvs1.tla', 245, 19, 'req.type = Put');
-const $246_29 = site('raftkvs1.tla', 246, 29, 'req.session');
-const $246_64 = site('raftkvs1.tla', 246, 64, 'req.type');
-const $247_25 = site('raftkvs1.tla', 247, 25, 'req.key');
-const $247_44 = site('raftkvs1.tla', 247, 44, 'req.value');
-const $252_19 = site('raftkvs1.tla', 252, 19, 'cmd.type');
-const $252_19b = site('raftkvs1.tla', 252, 19, 'cmd.type = Put');
-const $254_33 = site('raftkvs1.tla', 254, 33, 'cmd.session');
-const $254_54 = site('raftkvs1.tla', 254, 54, 'cmd.idx');
-const $255_29 = site('raftkvs1.tla', 255, 29, 'cmd.key');
-const $263_13 = site('raftkvs1.tla', 263, 13, 'Debug');
-const $268_13 = site('raftkvs1.tla', 268, 13, 'ExploreFail');
-const $268_34 = site('raftkvs1.tla', 268, 34, 'netEnabled[i]');
-const $274_13 = site('raftkvs1.tla', 274, 13, 'fd[dest]');
-const $283_13 = site('raftkvs1.tla', 283, 13, 'term > currentTerm[srvId]');
-const $284_17 = site('raftkvs1.tla', 284, 17, 'state[srvId] = Leader');
-const $288_52 = site('raftkvs1.tla', 288, 52, 'matchIndex[srvId][srvId]');
-const $289_25 = site('raftkvs1.tla', 289, 25, 'written < Len(xlog)');
-const $289_35 = site('raftkvs1.tla', 289, 35, 'Len(xlog)');
-const $291_53 = site('raftkvs1.tla', 291, 53, 'SubSeq(xlog, written + 1, Len(xlog))');
-const $291_66 = site('raftkvs1.tla', 291, 66, 'written + 1');
-const $291_79 = site('raftkvs1.tla', 291, 79, 'Len(xlog)');
-const $295_28 = site('raftkvs1.tla', 295, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $295_28b = site('raftkvs1.tla', 295, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $295_41 = site('raftkvs1.tla', 295, 41, '{reads[k] : k \\in 1..Len(reads)}');
-const $295_42 = site('raftkvs1.tla', 295, 42, 'reads[k]');
-const $295_59 = site('raftkvs1.tla', 295, 59, '1..Len(reads)');
-const $295_62 = site('raftkvs1.tla', 295, 62, 'Len(reads)');
-const $296_41 = site('raftkvs1.tla', 296, 41, '{asked[k] : k \\in 1..Len(asked)}');
-const $296_42 = site('raftkvs1.tla', 296, 42, 'asked[k]');
-const $296_59 = site('raftkvs1.tla', 296, 59, '1..Len(asked)');
-const $296_62 = site('raftkvs1.tla', 296, 62, 'Len(asked)');
-const $475_21 = site('raftkvs1.tla', 475, 21, 'm.mtype');
-const $475_21b = site('raftkvs1.tla', 475, 21, 'm.mtype = AppendEntriesResponse');
-const $476_32 = site('raftkvs1.tla', 476, 32, 'm.mterm');
-const $477_25 = site('raftkvs1.tla', 477, 25, 'm.mterm');
-const $477_25b = site('raftkvs1.tla', 477, 25, 'm.mterm = currentTerm[srvId]');
-const $477_57 = site('raftkvs1.tla', 477, 57, 'state[srvId] = Leader');
-const $478_35 = site('raftkvs1.tla', 478, 35, 'm.msource');
-const $479_33 = site('raftkvs1.tla', 479, 33, 'm.msuccess');
-const $481_37 = site('raftkvs1.tla', 481, 37, 'm.mmatchIndex');
-const $481_37b = site('raftkvs1.tla', 481, 37, 'm.mmatchIndex > matched[j]');
-const $481_53 = site('raftkvs1.tla', 481, 53, 'matched[j]');
-const $482_58 = site('raftkvs1.tla', 482, 58, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $482_81 = site('raftkvs1.tla', 482, 81, 'm.mmatchIndex');
-const $483_41 = site('raftkvs1.tla', 483, 41, 'm.mmatchIndex');
-const $483_41b = site('raftkvs1.tla', 483, 41, 'm.mmatchIndex >= nexts[j] - 1');
-const $483_58 = site('raftkvs1.tla', 483, 58, 'nexts[j]');
-const $483_58b = site('raftkvs1.tla', 483, 58, 'nexts[j] - 1');
-const $485_45 = site('raftkvs1.tla', 485, 45, 'm.mmatchIndex');
-const $485_45b = site('raftkvs1.tla', 485, 45, 'm.mmatchIndex >= nexts[j]');
-const $485_62 = site('raftkvs1.tla', 485, 62, 'nexts[j]');
-const $486_65 = site('raftkvs1.tla', 486, 65, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
-const $486_86 = site('raftkvs1.tla', 486, 86, 'm.mmatchIndex');
-const $486_86b = site('raftkvs1.tla', 486, 86, 'm.mmatchIndex + 1');
-const $488_45 = site('raftkvs1.tla', 488, 45, 'Len(log[srvId])');
-const $488_45b = site('raftkvs1.tla', 488, 45, 'Len(log[srvId]) > m.mmatchIndex');
-const $488_63 = site('raftkvs1.tla', 488, 63, 'm.mmatchIndex');
-const $492_44 = site('raftkvs1.tla', 492, 44, 'asked # <<>>');
-const $492_60 = site('raftkvs1.tla', 492, 60, 'j \\notin confirmed');
-const $497_40 = site('raftkvs1.tla', 497, 40, 'm.mprevLogIndex');
-const $497_40b = site('raftkvs1.tla', 497, 40, 'm.mprevLogIndex > matched[j]');
-const $497_58 = site('raftkvs1.tla', 497, 58, 'matched[j]');
-const $502_52 = site('raftkvs1.tla', 502, 52, 'm.mmatchIndex');
-const $502_67 = site('raftkvs1.tla', 502, 67, 'matched[j]');
-const $505_57 = site('raftkvs1.tla', 505, 57, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
-const $505_78 = site('raftkvs1.tla', 505, 78, 'prev + Len(entries)');
-const $505_78b = site('raftkvs1.tla', 505, 78, 'prev + Len(entries) + 1');
-const $505_85 = site('raftkvs1.tla', 505, 85, 'Len(entries)');
-const $513_28 = site('raftkvs1.tla', 513, 28, 'm.mtype');
-const $513_28b = site('raftkvs1.tla', 513, 28, 'm.mtype = AppendEntriesRequest');
-const $514_32 = site('raftkvs1.tla', 514, 32, 'm.mterm');
-const $515_25 = site('raftkvs1.tla', 515, 25, 'm.mterm');
-const $515_25b = site('raftkvs1.tla', 515, 25, 'm.mterm < currentTerm[srvId]');
-const $517_39 = site('raftkvs1.tla', 517, 39, 'm.msource');
-const $518_90 = site('raftkvs1.tla', 518, 90, 'm.msource');
-const $521_32 = site('raftkvs1.tla', 521, 32, 'state[srvId] # Leader');
-const $522_29 = site('raftkvs1.tla', 522, 29, 'state[srvId] = Candidate');
-const $523_29 = site('raftkvs1.tla', 523, 29, 'leader[srvId] # m.msource');
-const $523_45 = site('raftkvs1.tla', 523, 45, 'm.msource');
-const $523_75 = site('raftkvs1.tla', 523, 75, 'm.msource');
-const $526_57 = site('raftkvs1.tla', 526, 57, 'm.mprevLogIndex');
-const $526_84 = site('raftkvs1.tla', 526, 84, 'm.mentries');
-const $527_33 = site('raftkvs1.tla', 527, 33, 'prev <= Len(xlog)');
-const $527_41 = site('raftkvs1.tla', 527, 41, 'Len(xlog)');
-const $527_54 = site('raftkvs1.tla', 527, 54, 'TermAt(xlog, prev) = m.mprevLogTerm');
-const $527_75 = site('raftkvs1.tla', 527, 75, 'm.mprevLogTerm');
-const $532_44 = site('raftkvs1.tla', 532, 44, 'prev + Len(entries)');
-const $532_51 = site('raftkvs1.tla', 532, 51, 'Len(entries)');
-const $534_56 = site('raftkvs1.tla', 534, 56, 'm.mcommitIndex');
-const $536_41 = site('raftkvs1.tla', 536, 41, 'agreed < last');
-const $537_53 = site('raftkvs1.tla', 537, 53, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $537_69 = site('raftkvs1.tla', 537, 69, 'agreed - prev');
-const $537_69b = site('raftkvs1.tla', 537, 69, 'agreed - prev + 1');
-const $537_88 = site('raftkvs1.tla', 537, 88, 'Len(entries)');
-const $538_49 = site('raftkvs1.tla', 538, 49, 'agreed < Len(xlog)');
-const $538_58 = site('raftkvs1.tla', 538, 58, 'Len(xlog)');
-const $539_89 = site('raftkvs1.tla', 539, 89, 'Len(xlog)');
-const $539_89b = site('raftkvs1.tla', 539, 89, 'Len(xlog) - agreed');
-const $542_59 = site('raftkvs1.tla', 542, 59, 'SubSeq(xlog, 1, agreed)');
-const $542_59b = site('raftkvs1.tla', 542, 59, 'SubSeq(xlog, 1, agreed) \\o new');
-const $545_41 = site('raftkvs1.tla', 545, 41, 'committed >= idx');
-const $545_61 = site('raftkvs1.tla', 545, 61, 'committed > commitIndex[srvId]');
-const $546_48 = site('raftkvs1.tla', 546, 48, 'committed + 1');
-const $548_51 = site('raftkvs1.tla', 548, 51, 'm.msource');
-const $550_69 = site('raftkvs1.tla', 550, 69, 'm.msource');
-const $554_51 = site('raftkvs1.tla', 554, 51, 'm.msource');
-const $556_69 = site('raftkvs1.tla', 556, 69, 'm.msource');
-const $562_28 = site('raftkvs1.tla', 562, 28, 'm.mtype');
-const $562_28b = site('raftkvs1.tla', 562, 28, 'm.mtype = ClientPutRequest');
-const $562_58 = site('raftkvs1.tla', 562, 58, 'm.mtype');
-const $562_58b = site('raftkvs1.tla', 562, 58, 'm.mtype = ClientGetRequest');
-const $563_25 = site('raftkvs1.tla', 563, 25, 'state[srvId] = Leader');
-const $565_33 = site('raftkvs1.tla', 565, 33, 'm.mtype');
-const $565_33b = site('raftkvs1.tla', 565, 33, 'm.mtype = ClientGetRequest');
-const $565_63 = site('raftkvs1.tla', 565, 63, 'TermAt(xlog, committed) = currentTerm[srvId]');
-const $568_42 = site('raftkvs1.tla', 568, 42, 'Append(reads, m)');
-const $572_86 = site('raftkvs1.tla', 572, 86, 'm.msource');
-const $572_105 = site('raftkvs1.tla', 572, 105, 'm.mcmd');
-const $575_51 = site('raftkvs1.tla', 575, 51, 'Append(xlog, entry)');
-const $576_41 = site('raftkvs1.tla', 576, 41, 'NumServers = 1');
-const $576_59 = site('raftkvs1.tla', 576, 59, '\\E j \\in ServerSet : j # srvId /\\ matched[j] = Len(xlog)');
-const $576_80 = site('raftkvs1.tla', 576, 80, 'j # srvId');
-const $576_93 = site('raftkvs1.tla', 576, 93, 'matched[j]');
-const $576_93b = site('raftkvs1.tla', 576, 93, 'matched[j] = Len(xlog)');
-const $576_106 = site('raftkvs1.tla', 576, 106, 'Len(xlog)');
-const $584_36 = site('raftkvs1.tla', 584, 36, 'waiting \\cup {m}');
-const $587_28 = site('raftkvs1.tla', 587, 28, 'm.mtype');
-const $587_28b = site('raftkvs1.tla', 587, 28, 'm.mtype = ReadIndexRequest');
-const $588_32 = site('raftkvs1.tla', 588, 32, 'm.mterm');
-const $589_25 = site('raftkvs1.tla', 589, 25, 'm.mterm');
-const $589_25b = site('raftkvs1.tla', 589, 25, 'm.mterm = currentTerm[srvId]');
-const $590_32 = site('raftkvs1.tla', 590, 32, 'state[srvId] # Leader');
-const $591_29 = site('raftkvs1.tla', 591, 29, 'state[srvId] = Candidate');
-const $592_29 = site('raftkvs1.tla', 592, 29, 'leader[srvId] # m.msource');
-const $592_45 = site('raftkvs1.tla', 592, 45, 'm.msource');
-const $592_75 = site('raftkvs1.tla', 592, 75, 'm.msource');
-const $595_35 = site('raftkvs1.tla', 595, 35, 'm.msource');
-const $596_62 = site('raftkvs1.tla', 596, 62, 'm.mround');
-const $596_79 = site('raftkvs1.tla', 596, 79, 'm.msource');
+const $41_32 = site('raftkvs1.tla', 41, 32, '1..NumServers');
+const $42_32 = site('raftkvs1.tla', 42, 32, '(1 * NumServers + 1)..(2 * NumServers)');
+const $42_33 = site('raftkvs1.tla', 42, 33, '1 * NumServers');
+const $42_33b = site('raftkvs1.tla', 42, 33, '1 * NumServers + 1');
+const $42_55 = site('raftkvs1.tla', 42, 55, '2 * NumServers');
+const $43_32 = site('raftkvs1.tla', 43, 32, '(2 * NumServers + 1)..(3 * NumServers)');
+const $43_33 = site('raftkvs1.tla', 43, 33, '2 * NumServers');
+const $43_33b = site('raftkvs1.tla', 43, 33, '2 * NumServers + 1');
+const $43_55 = site('raftkvs1.tla', 43, 55, '3 * NumServers');
+const $44_32 = site('raftkvs1.tla', 44, 32, '(3 * NumServers + 1)..(4 * NumServers)');
+const $44_33 = site('raftkvs1.tla', 44, 33, '3 * NumServers');
+const $44_33b = site('raftkvs1.tla', 44, 33, '3 * NumServers + 1');
+const $44_55 = site('raftkvs1.tla', 44, 55, '4 * NumServers');
+const $45_32 = site('raftkvs1.tla', 45, 32, '(4 * NumServers + 1)..(5 * NumServers)');
+const $45_33 = site('raftkvs1.tla', 45, 33, '4 * NumServers');
+const $45_33b = site('raftkvs1.tla', 45, 33, '4 * NumServers + 1');
+const $45_55 = site('raftkvs1.tla', 45, 55, '5 * NumServers');
+const $46_35 = site('raftkvs1.tla', 46, 35, 'ExploreFail');
+const $46_52 = site('raftkvs1.tla', 46, 52, '(5 * NumServers + 1)..(6 * NumServers)');
+const $46_53 = site('raftkvs1.tla', 46, 53, '5 * NumServers');
+const $46_53b = site('raftkvs1.tla', 46, 53, '5 * NumServers + 1');
+const $46_75 = site('raftkvs1.tla', 46, 75, '6 * NumServers');
+const $47_32 = site('raftkvs1.tla', 47, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
+const $47_33 = site('raftkvs1.tla', 47, 33, '6 * NumServers');
+const $47_33b = site('raftkvs1.tla', 47, 33, '6 * NumServers + 1');
+const $47_55 = site('raftkvs1.tla', 47, 55, '6 * NumServers');
+const $47_55b = site('raftkvs1.tla', 47, 55, '6 * NumServers + NumClients');
+const $50_12 = site('raftkvs1.tla', 50, 12, 'ServerSet \\cup ClientSet');
+const $78_11 = site('raftkvs1.tla', 78, 11, '{Key1, Key2}');
+const $85_21 = site('raftkvs1.tla', 85, 21, 'a < b');
+const $86_21 = site('raftkvs1.tla', 86, 21, 'a > b');
+const $90_8 = site('raftkvs1.tla', 90, 8, 's = {}');
+const $91_20 = site('raftkvs1.tla', 91, 20, 'CHOOSE e \\in s : TRUE');
+const $91_52 = site('raftkvs1.tla', 91, 52, 's \\ {e2}');
+const $95_8 = site('raftkvs1.tla', 95, 8, 's = {}');
+const $96_20 = site('raftkvs1.tla', 96, 20, 'CHOOSE e \\in s : TRUE');
+const $96_52 = site('raftkvs1.tla', 96, 52, 's \\ {e2}');
+const $99_20 = site('raftkvs1.tla', 99, 20, 'CHOOSE e \\in s : TRUE');
+const $99_52 = site('raftkvs1.tla', 99, 52, 's \\ {e}');
+const $100_20 = site('raftkvs1.tla', 100, 20, 'CHOOSE e \\in s : TRUE');
+const $100_52 = site('raftkvs1.tla', 100, 52, 's \\ {e}');
+const $102_16 = site('raftkvs1.tla', 102, 16, 'Cardinality(s)');
+const $102_16b = site('raftkvs1.tla', 102, 16, 'Cardinality(s) * 2');
+const $102_16c = site('raftkvs1.tla', 102, 16, 'Cardinality(s) * 2 > NumServers');
+const $106_22 = site('raftkvs1.tla', 106, 22, 'Len(xlog)');
+const $106_22b = site('raftkvs1.tla', 106, 22, 'Len(xlog) = 0');
+const $106_48 = site('raftkvs1.tla', 106, 48, 'xlog[Len(xlog)]');
+const $106_48b = site('raftkvs1.tla', 106, 48, 'xlog[Len(xlog)].term');
+const $106_53 = site('raftkvs1.tla', 106, 53, 'Len(xlog)');
+const $108_27 = site('raftkvs1.tla', 108, 27, 'index = 0');
+const $108_49 = site('raftkvs1.tla', 108, 49, 'xlog[index]');
+const $108_49b = site('raftkvs1.tla', 108, 49, 'xlog[index].term');
+const $111_29 = site('raftkvs1.tla', 111, 29, 'SubSeq(xlog, prev + 1, Lesser(Len(xlog), prev + MaxAppendEntries))');
+const $111_42 = site('raftkvs1.tla', 111, 42, 'prev + 1');
+const $111_59 = site('raftkvs1.tla', 111, 59, 'Len(xlog)');
+const $111_70 = site('raftkvs1.tla', 111, 70, 'prev + MaxAppendEntries');
+const $115_16 = site('raftkvs1.tla', 115, 16, '[i \\in ServerSet |-> <<>>]');
+const $121_8 = site('raftkvs1.tla', 121, 8, 'known = Len(entries)');
+const $121_16 = site('raftkvs1.tla', 121, 16, 'Len(entries)');
+const $121_34 = site('raftkvs1.tla', 121, 34, 'prev + known');
+const $122_13 = site('raftkvs1.tla', 122, 13, 'prev + known');
+const $122_13b = site('raftkvs1.tla', 122, 13, 'prev + known = Len(xlog)');
+const $122_28 = site('raftkvs1.tla', 122, 28, 'Len(xlog)');
+const $122_43 = site('raftkvs1.tla', 122, 43, 'prev + known');
+const $123_13 = site('raftkvs1.tla', 123, 13, 'xlog[prev + known + 1]');
+const $123_13b = site('raftkvs1.tla', 123, 13, 'xlog[prev + known + 1].term');
+const $123_13c = site('raftkvs1.tla', 123, 13, 'xlog[prev + known + 1].term # entries[known + 1].term');
+const $123_18 = site('raftkvs1.tla', 123, 18, 'prev + known');
+const $123_18b = site('raftkvs1.tla', 123, 18, 'prev + known + 1');
+const $123_43 = site('raftkvs1.tla', 123, 43, 'entries[known + 1]');
+const $123_43b = site('raftkvs1.tla', 123, 43, 'entries[known + 1].term');
+const $123_51 = site('raftkvs1.tla', 123, 51, 'known + 1');
+const $123_72 = site('raftkvs1.tla', 123, 72, 'prev + known');
+const $124_42 = site('raftkvs1.tla', 124, 42, 'known + 1');
+const $129_8 = site('raftkvs1.tla', 129, 8, 'index <= low');
+const $130_13 = site('raftkvs1.tla', 130, 13, 'xlog[index]');
+const $130_13b = site('raftkvs1.tla', 130, 13, 'xlog[index].term');
+const $130_13c = site('raftkvs1.tla', 130, 13, 'xlog[index].term # term');
+const $131_32 = site('raftkvs1.tla', 131, 32, 'index - 1');
+const $136_8 = site('raftkvs1.tla', 136, 8, 'prev > Len(xlog)');
+const $136_15 = site('raftkvs1.tla', 136, 15, 'Len(xlog)');
+const $136_30 = site('raftkvs1.tla', 136, 30, 'Len(xlog)');
+const $137_38 = site('raftkvs1.tla', 137, 38, 'xlog[prev]');
+const $137_38b = site('raftkvs1.tla', 137, 38, 'xlog[prev].term');
+const $143_8 = site('raftkvs1.tla', 143, 8, 'index = 0');
+const $144_22 = site('raftkvs1.tla', 144, 22, '{k \\in ServerSet : matchIndex[k] >= index}');
+const $144_41 = site('raftkvs1.tla', 144, 41, 'matchIndex[k]');
+const $144_41b = site('raftkvs1.tla', 144, 41, 'matchIndex[k] >= index');
+const $145_22 = site('raftkvs1.tla', 145, 22, '{matchIndex[k] : k \\in ServerSet}');
+const $145_23 = site('raftkvs1.tla', 145, 23, 'matchIndex[k]');
+const $146_63 = site('raftkvs1.tla', 146, 63, '{0} \\cup {e \\in ends : e < index}');
+const $146_72 = site('raftkvs1.tla', 146, 72, '{e \\in ends : e < index}');
+const $146_86 = site('raftkvs1.tla', 146, 86, 'e < index');
+const $149_51 = site('raftkvs1.tla', 149, 51, 'Len(logLocal)');
+const $158_8 = site('raftkvs1.tla', 158, 8, 'client \\in DOMAIN sessions');
+const $158_19 = site('raftkvs1.tla', 158, 19, 'DOMAIN sessions');
+const $159_22 = site('raftkvs1.tla', 159, 22, 'sessions[client]');
+const $160_16 = site('raftkvs1.tla', 160, 16, 'cmd.session');
+const $160_16b = site('raftkvs1.tla', 160, 16, 'cmd.session > last.session');
+const $160_30 = site('raftkvs1.tla', 160, 30, 'last.session');
+const $161_16 = site('raftkvs1.tla', 161, 16, 'cmd.session');
+const $161_16b = site('raftkvs1.tla', 161, 16, 'cmd.session = last.session');
+const $161_30 = site('raftkvs1.tla', 161, 30, 'last.session');
+const $161_46 = site('raftkvs1.tla', 161, 46, 'cmd.idx');
+const $161_46b = site('raftkvs1.tla', 161, 46, 'cmd.idx > last.idx');
+const $161_56 = site('raftkvs1.tla', 161, 56, 'last.idx');
+const $166_18 = site('raftkvs1.tla', 166, 18, 'xentry.cmd');
+const $167_18 = site('raftkvs1.tla', 167, 18, 'cmd.key');
+const $167_18b = site('raftkvs1.tla', 167, 18, 'cmd.key \\in xsmDomain');
+const $169_13 = site('raftkvs1.tla', 169, 13, '(xentry.client :> [session |-> cmd.session, idx |-> cmd.idx, value |-...');
+const $169_14 = site('raftkvs1.tla', 169, 14, 'xentry.client');
+const $169_44 = site('raftkvs1.tla', 169, 44, 'cmd.session');
+const $169_65 = site('raftkvs1.tla', 169, 65, 'cmd.idx');
+const $170_20 = site('raftkvs1.tla', 170, 20, 'xsm.sessions');
+const $171_30 = site('raftkvs1.tla', 171, 30, 'xentry.client');
+const $171_45 = site('raftkvs1.tla', 171, 45, 'xsm.sessions');
+const $173_16 = site('raftkvs1.tla', 173, 16, 'cmd.type');
+const $173_16b = site('raftkvs1.tla', 173, 16, 'cmd.type = Put');
+const $174_30 = site('raftkvs1.tla', 174, 30, '(cmd.key :> cmd.value) @@ xsm.data');
+const $174_31 = site('raftkvs1.tla', 174, 31, 'cmd.key');
+const $174_42 = site('raftkvs1.tla', 174, 42, 'cmd.value');
+const $174_56 = site('raftkvs1.tla', 174, 56, 'xsm.data');
+const $175_43 = site('raftkvs1.tla', 175, 43, 'cmd.value');
+const $176_45 = site('raftkvs1.tla', 176, 45, 'xsmDomain \\cup {cmd.key}');
+const $176_61 = site('raftkvs1.tla', 176, 61, 'cmd.key');
+const $177_30 = site('raftkvs1.tla', 177, 30, 'xsm.data');
+const $178_57 = site('raftkvs1.tla', 178, 57, 'xsm.data');
+const $178_57b = site('raftkvs1.tla', 178, 57, 'xsm.data[cmd.key]');
+const $178_66 = site('raftkvs1.tla', 178, 66, 'cmd.key');
+const $183_8 = site('raftkvs1.tla', 183, 8, 'start > end');
+const $184_39 = site('raftkvs1.tla', 184, 39, 'xlog[start]');
+const $185_28 = site('raftkvs1.tla', 185, 28, 'start + 1');
+const $185_44 = site('raftkvs1.tla', 185, 44, 'applied[1]');
+const $185_56 = site('raftkvs1.tla', 185, 56, 'applied[2]');
+const $188_36 = site('raftkvs1.tla', 188, 36, 'key \\in xsmDomain');
+const $188_59 = site('raftkvs1.tla', 188, 59, 'xsm.data');
+const $188_59b = site('raftkvs1.tla', 188, 59, 'xsm.data[key]');
+const $194_57 = site('raftkvs1.tla', 194, 57, 'Len(xlog)');
+const $225_19 = site('raftkvs1.tla', 225, 19, 'req.type');
+const $225_19b = site('raftkvs1.tla', 225, 19, 'req.type = Put');
+const $226_29 = site('raftkvs1.tla', 226, 29, 'req.session');
+const $226_64 = site('raftkvs1.tla', 226, 64, 'req.type');
+const $227_25 = site('raftkvs1.tla', 227, 25, 'req.key');
+const $227_44 = site('raftkvs1.tla', 227, 44, 'req.value');
+const $232_19 = site('raftkvs1.tla', 232, 19, 'cmd.type');
+const $232_19b = site('raftkvs1.tla', 232, 19, 'cmd.type = Put');
+const $234_33 = site('raftkvs1.tla', 234, 33, 'cmd.session');
+const $234_54 = site('raftkvs1.tla', 234, 54, 'cmd.idx');
+const $235_29 = site('raftkvs1.tla', 235, 29, 'cmd.key');
+const $243_13 = site('raftkvs1.tla', 243, 13, 'Debug');
+const $248_13 = site('raftkvs1.tla', 248, 13, 'ExploreFail');
+const $248_34 = site('raftkvs1.tla', 248, 34, 'netEnabled[i]');
+const $254_13 = site('raftkvs1.tla', 254, 13, 'fd[dest]');
+const $263_13 = site('raftkvs1.tla', 263, 13, 'term > currentTerm[srvId]');
+const $264_17 = site('raftkvs1.tla', 264, 17, 'state[srvId] = Leader');
+const $268_52 = site('raftkvs1.tla', 268, 52, 'matchIndex[srvId][srvId]');
+const $269_25 = site('raftkvs1.tla', 269, 25, 'written < Len(xlog)');
+const $269_35 = site('raftkvs1.tla', 269, 35, 'Len(xlog)');
+const $271_53 = site('raftkvs1.tla', 271, 53, 'SubSeq(xlog, written + 1, Len(xlog))');
+const $271_66 = site('raftkvs1.tla', 271, 66, 'written + 1');
+const $271_79 = site('raftkvs1.tla', 271, 79, 'Len(xlog)');
+const $275_28 = site('raftkvs1.tla', 275, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $275_28b = site('raftkvs1.tla', 275, 28, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $275_41 = site('raftkvs1.tla', 275, 41, '{reads[k] : k \\in 1..Len(reads)}');
+const $275_42 = site('raftkvs1.tla', 275, 42, 'reads[k]');
+const $275_59 = site('raftkvs1.tla', 275, 59, '1..Len(reads)');
+const $275_62 = site('raftkvs1.tla', 275, 62, 'Len(reads)');
+const $276_41 = site('raftkvs1.tla', 276, 41, '{asked[k] : k \\in 1..Len(asked)}');
+const $276_42 = site('raftkvs1.tla', 276, 42, 'asked[k]');
+const $276_59 = site('raftkvs1.tla', 276, 59, '1..Len(asked)');
+const $276_62 = site('raftkvs1.tla', 276, 62, 'Len(asked)');
+const $454_21 = site('raftkvs1.tla', 454, 21, 'm.mtype');
+const $454_21b = site('raftkvs1.tla', 454, 21, 'm.mtype = AppendEntriesResponse');
+const $455_32 = site('raftkvs1.tla', 455, 32, 'm.mterm');
+const $456_25 = site('raftkvs1.tla', 456, 25, 'm.mterm');
+const $456_25b = site('raftkvs1.tla', 456, 25, 'm.mterm = currentTerm[srvId]');
+const $456_57 = site('raftkvs1.tla', 456, 57, 'state[srvId] = Leader');
+const $457_35 = site('raftkvs1.tla', 457, 35, 'm.msource');
+const $458_33 = site('raftkvs1.tla', 458, 33, 'm.msuccess');
+const $460_37 = site('raftkvs1.tla', 460, 37, 'm.mmatchIndex');
+const $460_37b = site('raftkvs1.tla', 460, 37, 'm.mmatchIndex > matched[j]');
+const $460_53 = site('raftkvs1.tla', 460, 53, 'matched[j]');
+const $461_58 = site('raftkvs1.tla', 461, 58, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $461_81 = site('raftkvs1.tla', 461, 81, 'm.mmatchIndex');
+const $462_41 = site('raftkvs1.tla', 462, 41, 'm.mmatchIndex');
+const $462_41b = site('raftkvs1.tla', 462, 41, 'm.mmatchIndex >= nexts[j] - 1');
+const $462_58 = site('raftkvs1.tla', 462, 58, 'nexts[j]');
+const $462_58b = site('raftkvs1.tla', 462, 58, 'nexts[j] - 1');
+const $464_45 = site('raftkvs1.tla', 464, 45, 'm.mmatchIndex');
+const $464_45b = site('raftkvs1.tla', 464, 45, 'm.mmatchIndex >= nexts[j]');
+const $464_62 = site('raftkvs1.tla', 464, 62, 'nexts[j]');
+const $465_65 = site('raftkvs1.tla', 465, 65, '[nexts EXCEPT ![j] = m.mmatchIndex + 1]');
+const $465_86 = site('raftkvs1.tla', 465, 86, 'm.mmatchIndex');
+const $465_86b = site('raftkvs1.tla', 465, 86, 'm.mmatchIndex + 1');
+const $467_45 = site('raftkvs1.tla', 467, 45, 'Len(log[srvId])');
+const $467_45b = site('raftkvs1.tla', 467, 45, 'Len(log[srvId]) > m.mmatchIndex');
+const $467_63 = site('raftkvs1.tla', 467, 63, 'm.mmatchIndex');
+const $471_44 = site('raftkvs1.tla', 471, 44, 'asked # <<>>');
+const $471_60 = site('raftkvs1.tla', 471, 60, 'j \\notin confirmed');
+const $475_40 = site('raftkvs1.tla', 475, 40, 'm.mprevLogIndex');
+const $475_40b = site('raftkvs1.tla', 475, 40, 'm.mprevLogIndex > matched[j]');
+const $475_58 = site('raftkvs1.tla', 475, 58, 'matched[j]');
+const $479_52 = site('raftkvs1.tla', 479, 52, 'm.mmatchIndex');
+const $479_67 = site('raftkvs1.tla', 479, 67, 'matched[j]');
+const $482_57 = site('raftkvs1.tla', 482, 57, '[nexts EXCEPT ![j] = prev + Len(entries) + 1]');
+const $482_78 = site('raftkvs1.tla', 482, 78, 'prev + Len(entries)');
+const $482_78b = site('raftkvs1.tla', 482, 78, 'prev + Len(entries) + 1');
+const $482_85 = site('raftkvs1.tla', 482, 85, 'Len(entries)');
+const $490_28 = site('raftkvs1.tla', 490, 28, 'm.mtype');
+const $490_28b = site('raftkvs1.tla', 490, 28, 'm.mtype = AppendEntriesRequest');
+const $491_32 = site('raftkvs1.tla', 491, 32, 'm.mterm');
+const $492_25 = site('raftkvs1.tla', 492, 25, 'm.mterm');
+const $492_25b = site('raftkvs1.tla', 492, 25, 'm.mterm < currentTerm[srvId]');
+const $494_39 = site('raftkvs1.tla', 494, 39, 'm.msource');
+const $495_90 = site('raftkvs1.tla', 495, 90, 'm.msource');
+const $498_32 = site('raftkvs1.tla', 498, 32, 'state[srvId] # Leader');
+const $499_29 = site('raftkvs1.tla', 499, 29, 'state[srvId] = Candidate');
+const $500_29 = site('raftkvs1.tla', 500, 29, 'leader[srvId] # m.msource');
+const $500_45 = site('raftkvs1.tla', 500, 45, 'm.msource');
+const $500_75 = site('raftkvs1.tla', 500, 75, 'm.msource');
+const $503_57 = site('raftkvs1.tla', 503, 57, 'm.mprevLogIndex');
+const $503_84 = site('raftkvs1.tla', 503, 84, 'm.mentries');
+const $504_33 = site('raftkvs1.tla', 504, 33, 'prev <= Len(xlog)');
+const $504_41 = site('raftkvs1.tla', 504, 41, 'Len(xlog)');
+const $504_54 = site('raftkvs1.tla', 504, 54, 'TermAt(xlog, prev) = m.mprevLogTerm');
+const $504_75 = site('raftkvs1.tla', 504, 75, 'm.mprevLogTerm');
+const $508_44 = site('raftkvs1.tla', 508, 44, 'prev + Len(entries)');
+const $508_51 = site('raftkvs1.tla', 508, 51, 'Len(entries)');
+const $510_56 = site('raftkvs1.tla', 510, 56, 'm.mcommitIndex');
+const $512_41 = site('raftkvs1.tla', 512, 41, 'agreed < last');
+const $513_53 = site('raftkvs1.tla', 513, 53, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $513_69 = site('raftkvs1.tla', 513, 69, 'agreed - prev');
+const $513_69b = site('raftkvs1.tla', 513, 69, 'agreed - prev + 1');
+const $513_88 = site('raftkvs1.tla', 513, 88, 'Len(entries)');
+const $514_49 = site('raftkvs1.tla', 514, 49, 'agreed < Len(xlog)');
+const $514_58 = site('raftkvs1.tla', 514, 58, 'Len(xlog)');
+const $515_89 = site('raftkvs1.tla', 515, 89, 'Len(xlog)');
+const $515_89b = site('raftkvs1.tla', 515, 89, 'Len(xlog) - agreed');
+const $518_59 = site('raftkvs1.tla', 518, 59, 'SubSeq(xlog, 1, agreed)');
+const $518_59b = site('raftkvs1.tla', 518, 59, 'SubSeq(xlog, 1, agreed) \\o new');
+const $521_41 = site('raftkvs1.tla', 521, 41, 'committed >= idx');
+const $521_61 = site('raftkvs1.tla', 521, 61, 'committed > commitIndex[srvId]');
+const $522_48 = site('raftkvs1.tla', 522, 48, 'committed + 1');
+const $524_51 = site('raftkvs1.tla', 524, 51, 'm.msource');
+const $526_69 = site('raftkvs1.tla', 526, 69, 'm.msource');
+const $530_51 = site('raftkvs1.tla', 530, 51, 'm.msource');
+const $532_69 = site('raftkvs1.tla', 532, 69, 'm.msource');
+const $538_28 = site('raftkvs1.tla', 538, 28, 'm.mtype');
+const $538_28b = site('raftkvs1.tla', 538, 28, 'm.mtype = ClientPutRequest');
+const $538_58 = site('raftkvs1.tla', 538, 58, 'm.mtype');
+const $538_58b = site('raftkvs1.tla', 538, 58, 'm.mtype = ClientGetRequest');
+const $539_25 = site('raftkvs1.tla', 539, 25, 'state[srvId] = Leader');
+const $541_33 = site('raftkvs1.tla', 541, 33, 'm.mtype');
+const $541_33b = site('raftkvs1.tla', 541, 33, 'm.mtype = ClientGetRequest');
+const $541_63 = site('raftkvs1.tla', 541, 63, 'TermAt(xlog, committed) = currentTerm[srvId]');
+const $544_42 = site('raftkvs1.tla', 544, 42, 'Append(reads, m)');
+const $548_86 = site('raftkvs1.tla', 548, 86, 'm.msource');
+const $548_105 = site('raftkvs1.tla', 548, 105, 'm.mcmd');
+const $551_51 = site('raftkvs1.tla', 551, 51, 'Append(xlog, entry)');
+const $552_41 = site('raftkvs1.tla', 552, 41, 'NumServers = 1');
+const $552_59 = site('raftkvs1.tla', 552, 59, '\\E j \\in ServerSet : j # srvId /\\ matched[j] = Len(xlog)');
+const $552_80 = site('raftkvs1.tla', 552, 80, 'j # srvId');
+const $552_93 = site('raftkvs1.tla', 552, 93, 'matched[j]');
+const $552_93b = site('raftkvs1.tla', 552, 93, 'matched[j] = Len(xlog)');
+const $552_106 = site('raftkvs1.tla', 552, 106, 'Len(xlog)');
+const $560_36 = site('raftkvs1.tla', 560, 36, 'waiting \\cup {m}');
+const $563_28 = site('raftkvs1.tla', 563, 28, 'm.mtype');
+const $563_28b = site('raftkvs1.tla', 563, 28, 'm.mtype = ReadIndexRequest');
+const $564_32 = site('raftkvs1.tla', 564, 32, 'm.mterm');
+const $565_25 = site('raftkvs1.tla', 565, 25, 'm.mterm');
+const $565_25b = site('raftkvs1.tla', 565, 25, 'm.mterm = currentTerm[srvId]');
+const $566_32 = site('raftkvs1.tla', 566, 32, 'state[srvId] # Leader');
+const $567_29 = site('raftkvs1.tla', 567, 29, 'state[srvId] = Candidate');
+const $568_29 = site('raftkvs1.tla', 568, 29, 'leader[srvId] # m.msource');
+const $568_45 = site('raftkvs1.tla', 568, 45, 'm.msource');
+const $568_75 = site('raftkvs1.tla', 568, 75, 'm.msource');
+const $571_35 = site('raftkvs1.tla', 571, 35, 'm.msource');
+const $572_62 = site('raftkvs1.tla', 572, 62, 'm.mround');
+const $572_79 = site('raftkvs1.tla', 572, 79, 'm.msource');
+const $574_28 = site('raftkvs1.tla', 574, 28, 'm.mtype');
+const $574_28b = site('raftkvs1.tla', 574, 28, 'm.mtype = ReadIndexResponse');
+const $575_32 = site('raftkvs1.tla', 575, 32, 'm.mterm');
+const $576_25 = site('raftkvs1.tla', 576, 25, 'm.mterm');
+const $576_25b = site('raftkvs1.tla', 576, 25, 'm.mterm = currentTerm[srvId]');
+const $576_57 = site('raftkvs1.tla', 576, 57, 'state[srvId] = Leader');
+const $576_82 = site('raftkvs1.tla', 576, 82, 'm.mround');
+const $576_82b = site('raftkvs1.tla', 576, 82, 'm.mround = round');
+const $577_38 = site('raftkvs1.tla', 577, 38, 'confirmed \\cup {m.msource}');
+const $577_54 = site('raftkvs1.tla', 577, 54, 'm.msource');
+const $580_28 = site('raftkvs1.tla', 580, 28, 'm.mtype');
+const $580_28b = site('raftkvs1.tla', 580, 28, 'm.mtype = RequestVoteRequest');
+const $581_32 = site('raftkvs1.tla', 581, 32, 'm.mterm');
+const $585_39 = site('raftkvs1.tla', 585, 39, 'm.mlastLogTerm');
+const $585_39b = site('raftkvs1.tla', 585, 39, 'm.mlastLogTerm > LastTerm(xlog)');
+const $586_39 = site('raftkvs1.tla', 586, 39, 'm.mlastLogTerm');
+const $586_39b = site('raftkvs1.tla', 586, 39, 'm.mlastLogTerm = LastTerm(xlog)');
+const $586_74 = site('raftkvs1.tla', 586, 74, 'm.mlastLogIndex');
+const $586_74b = site('raftkvs1.tla', 586, 74, 'm.mlastLogIndex >= Len(xlog)');
+const $586_93 = site('raftkvs1.tla', 586, 93, 'Len(xlog)');
+const $587_36 = site('raftkvs1.tla', 587, 36, 'm.mterm');
+const $587_36b = site('raftkvs1.tla', 587, 36, 'm.mterm = currentTerm[srvId]');
+const $588_36 = site('raftkvs1.tla', 588, 36, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $588_56 = site('raftkvs1.tla', 588, 56, '{Nil, m.msource}');
+const $588_62 = site('raftkvs1.tla', 588, 62, 'm.msource');
+const $592_48 = site('raftkvs1.tla', 592, 48, 'm.msource');
+const $595_39 = site('raftkvs1.tla', 595, 39, 'm.msource');
+const $595_89 = site('raftkvs1.tla', 595, 89, 'm.msource');
 const $598_28 = site('raftkvs1.tla', 598, 28, 'm.mtype');
-const $598_28b = site('raftkvs1.tla', 598, 28, 'm.mtype = ReadIndexResponse');
+const $598_28b = site('raftkvs1.tla', 598, 28, 'm.mtype = RequestVoteResponse');
 const $599_32 = site('raftkvs1.tla', 599, 32, 'm.mterm');
 const $600_25 = site('raftkvs1.tla', 600, 25, 'm.mterm');
 const $600_25b = site('raftkvs1.tla', 600, 25, 'm.mterm = currentTerm[srvId]');
-const $600_57 = site('raftkvs1.tla', 600, 57, 'state[srvId] = Leader');
-const $600_82 = site('raftkvs1.tla', 600, 82, 'm.mround');
-const $600_82b = site('raftkvs1.tla', 600, 82, 'm.mround = round');
-const $601_38 = site('raftkvs1.tla', 601, 38, 'confirmed \\cup {m.msource}');
-const $601_54 = site('raftkvs1.tla', 601, 54, 'm.msource');
-const $604_28 = site('raftkvs1.tla', 604, 28, 'm.mtype');
-const $604_28b = site('raftkvs1.tla', 604, 28, 'm.mtype = RequestVoteRequest');
-const $605_32 = site('raftkvs1.tla', 605, 32, 'm.mterm');
-const $609_39 = site('raftkvs1.tla', 609, 39, 'm.mlastLogTerm');
-const $609_39b = site('raftkvs1.tla', 609, 39, 'm.mlastLogTerm > LastTerm(xlog)');
-const $610_39 = site('raftkvs1.tla', 610, 39, 'm.mlastLogTerm');
-const $610_39b = site('raftkvs1.tla', 610, 39, 'm.mlastLogTerm = LastTerm(xlog)');
-const $610_74 = site('raftkvs1.tla', 610, 74, 'm.mlastLogIndex');
-const $610_74b = site('raftkvs1.tla', 610, 74, 'm.mlastLogIndex >= Len(xlog)');
-const $610_93 = site('raftkvs1.tla', 610, 93, 'Len(xlog)');
-const $611_36 = site('raftkvs1.tla', 611, 36, 'm.mterm');
-const $611_36b = site('raftkvs1.tla', 611, 36, 'm.mterm = currentTerm[srvId]');
-const $612_36 = site('raftkvs1.tla', 612, 36, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $612_56 = site('raftkvs1.tla', 612, 56, '{Nil, m.msource}');
-const $612_62 = site('raftkvs1.tla', 612, 62, 'm.msource');
-const $616_48 = site('raftkvs1.tla', 616, 48, 'm.msource');
-const $619_39 = site('raftkvs1.tla', 619, 39, 'm.msource');
-const $619_89 = site('raftkvs1.tla', 619, 89, 'm.msource');
-const $622_28 = site('raftkvs1.tla', 622, 28, 'm.mtype');
-const $622_28b = site('raftkvs1.tla', 622, 28, 'm.mtype = RequestVoteResponse');
-const $623_32 = site('raftkvs1.tla', 623, 32, 'm.mterm');
-const $624_25 = site('raftkvs1.tla', 624, 25, 'm.mterm');
-const $624_25b = site('raftkvs1.tla', 624, 25, 'm.mterm = currentTerm[srvId]');
-const $624_57 = site('raftkvs1.tla', 624, 57, 'state[srvId] = Candidate');
-const $625_50 = site('raftkvs1.tla', 625, 50, 'votesResponded[srvId] \\cup {m.msource}');
-const $625_78 = site('raftkvs1.tla', 625, 78, 'm.msource');
-const $626_29 = site('raftkvs1.tla', 626, 29, 'm.mvoteGranted');
-const $627_45 = site('raftkvs1.tla', 627, 45, 'votesGranted[srvId] \\cup {m.msource}');
-const $627_71 = site('raftkvs1.tla', 627, 71, 'm.msource');
-const $640_23 = site('raftkvs1.tla', 640, 23, 'waiting # {}');
-const $642_27 = site('raftkvs1.tla', 642, 27, 'hint # Nil');
-const $643_25 = site('raftkvs1.tla', 643, 25, 'hint # srvId');
-const $643_48 = site('raftkvs1.tla', 643, 48, 'fd[hint]');
-const $644_37 = site('raftkvs1.tla', 644, 37, 'CHOOSE r \\in waiting : TRUE');
-const $645_36 = site('raftkvs1.tla', 645, 36, 'waiting \\ {request}');
-const $646_29 = site('raftkvs1.tla', 646, 29, 'request.msource');
-const $646_64 = site('raftkvs1.tla', 646, 64, 'request.mcmd');
-const $647_77 = site('raftkvs1.tla', 647, 77, 'request.msource');
-const $654_23 = site('raftkvs1.tla', 654, 23, 'reads # <<>>');
-const $654_39 = site('raftkvs1.tla', 654, 39, 'asked = <<>>');
-const $656_27 = site('raftkvs1.tla', 656, 27, 'arrived = 0');
-const $656_42 = site('raftkvs1.tla', 656, 42, 'Len(reads)');
-const $656_42b = site('raftkvs1.tla', 656, 42, 'Len(reads) >= MaxAppendEntries');
-const $660_26 = site('raftkvs1.tla', 660, 26, 'round + 1');
-const $661_30 = site('raftkvs1.tla', 661, 30, '{srvId}');
-const $665_24 = site('raftkvs1.tla', 665, 24, 'next <= NumServers');
-const $667_25 = site('raftkvs1.tla', 667, 25, 'next # srvId');
-const $670_29 = site('raftkvs1.tla', 670, 29, 'next + 1');
-const $674_23 = site('raftkvs1.tla', 674, 23, 'asked # <<>>');
-const $677_24 = site('raftkvs1.tla', 677, 24, 'asked # <<>>');
-const $680_35 = site('raftkvs1.tla', 680, 35, 'Head(asked)');
-const $681_31 = site('raftkvs1.tla', 681, 31, 'request.mcmd');
-const $681_31b = site('raftkvs1.tla', 681, 31, 'request.mcmd.key');
-const $683_33 = site('raftkvs1.tla', 683, 33, 'key \\in smDomain[srvId]');
-const $685_29 = site('raftkvs1.tla', 685, 29, 'request.msource');
-const $685_64 = site('raftkvs1.tla', 685, 64, 'request.mcmd');
-const $686_78 = site('raftkvs1.tla', 686, 78, 'request.msource');
-const $688_30 = site('raftkvs1.tla', 688, 30, 'Tail(asked)');
-const $694_23 = site('raftkvs1.tla', 694, 23, 'idx > 1');
-const $695_62 = site('raftkvs1.tla', 695, 62, 'idx - 1');
-const $695_71 = site('raftkvs1.tla', 695, 71, 'from + MaxApply');
-const $696_25 = site('raftkvs1.tla', 696, 25, 'from < to');
-const $697_62 = site('raftkvs1.tla', 697, 62, 'from + 1');
-const $698_42 = site('raftkvs1.tla', 698, 42, 'applied[1]');
-const $699_48 = site('raftkvs1.tla', 699, 48, 'applied[2]');
-const $703_25 = site('raftkvs1.tla', 703, 25, 'to = idx - 1');
-const $703_30 = site('raftkvs1.tla', 703, 30, 'idx - 1');
-const $728_19 = site('raftkvs1.tla', 728, 19, 'state[srvId] # Leader');
-const $729_19 = site('raftkvs1.tla', 729, 19, 'leaderTimeout');
-const $731_19 = site('raftkvs1.tla', 731, 19, 'netLen[srvId] = 0');
-const $735_21 = site('raftkvs1.tla', 735, 21, 'currentTerm[srvId] + 1');
-const $740_38 = site('raftkvs1.tla', 740, 38, '{srvId}');
-const $741_36 = site('raftkvs1.tla', 741, 36, '{srvId}');
-const $742_26 = site('raftkvs1.tla', 742, 26, '{srvId}');
-const $747_20 = site('raftkvs1.tla', 747, 20, 'idx <= NumServers');
-const $749_21 = site('raftkvs1.tla', 749, 21, 'idx # srvId');
-const $749_36 = site('raftkvs1.tla', 749, 36, 'state[srvId] = Candidate');
-const $749_64 = site('raftkvs1.tla', 749, 64, 'currentTerm[srvId] = term');
-const $752_24 = site('raftkvs1.tla', 752, 24, 'idx + 1');
-const $776_19 = site('raftkvs1.tla', 776, 19, 'state[srvId] = Leader');
-const $778_18 = site('raftkvs1.tla', 778, 18, 'heartbeat');
-const $782_27 = site('raftkvs1.tla', 782, 27, 'arrived = 0');
-const $782_42 = site('raftkvs1.tla', 782, 42, 'Len(log[srvId])');
-const $782_42b = site('raftkvs1.tla', 782, 42, 'Len(log[srvId]) - commitIndex[srvId]');
-const $782_42c = site('raftkvs1.tla', 782, 42, 'Len(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $788_20 = site('raftkvs1.tla', 788, 20, 'idx <= NumServers');
-const $790_21 = site('raftkvs1.tla', 790, 21, 'idx # srvId');
-const $790_36 = site('raftkvs1.tla', 790, 36, 'state[srvId] = Leader');
-const $798_32 = site('raftkvs1.tla', 798, 32, 'next[idx]');
-const $798_32b = site('raftkvs1.tla', 798, 32, 'next[idx] - 1');
-const $799_38 = site('raftkvs1.tla', 799, 38, 'matchIndex[srvId][idx]');
-const $799_38b = site('raftkvs1.tla', 799, 38, 'matchIndex[srvId][idx] = prev');
-const $801_29 = site('raftkvs1.tla', 801, 29, 'entries # <<>>');
-const $802_49 = site('raftkvs1.tla', 802, 49, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
-const $802_71 = site('raftkvs1.tla', 802, 71, 'prev + Len(entries)');
-const $802_71b = site('raftkvs1.tla', 802, 71, 'prev + Len(entries) + 1');
-const $802_78 = site('raftkvs1.tla', 802, 78, 'Len(entries)');
-const $804_29 = site('raftkvs1.tla', 804, 29, 'heartbeat');
-const $804_42 = site('raftkvs1.tla', 804, 42, 'entries # <<>>');
-const $810_24 = site('raftkvs1.tla', 810, 24, 'idx + 1');
-const $814_17 = site('raftkvs1.tla', 814, 17, 'state[srvId] = Leader');
-const $816_25 = site('raftkvs1.tla', 816, 25, 'matched[srvId]');
-const $816_25b = site('raftkvs1.tla', 816, 25, 'matched[srvId] < Len(xlog)');
-const $816_42 = site('raftkvs1.tla', 816, 42, 'Len(xlog)');
-const $818_53 = site('raftkvs1.tla', 818, 53, 'SubSeq(xlog, matched[srvId] + 1, Len(xlog))');
-const $818_66 = site('raftkvs1.tla', 818, 66, 'matched[srvId]');
-const $818_66b = site('raftkvs1.tla', 818, 66, 'matched[srvId] + 1');
-const $818_86 = site('raftkvs1.tla', 818, 86, 'Len(xlog)');
-const $819_46 = site('raftkvs1.tla', 819, 46, '[matched EXCEPT ![srvId] = Len(xlog)]');
-const $819_73 = site('raftkvs1.tla', 819, 73, 'Len(xlog)');
-const $844_19 = site('raftkvs1.tla', 844, 19, 'state[srvId] = Leader');
-const $847_32 = site('raftkvs1.tla', 847, 32, '{k \\in ServerSet : matched[k] > committed}');
-const $847_51 = site('raftkvs1.tla', 847, 51, 'matched[k]');
-const $847_51b = site('raftkvs1.tla', 847, 51, 'matched[k] > committed');
-const $849_27 = site('raftkvs1.tla', 849, 27, 'agreed > committed');
-const $851_27 = site('raftkvs1.tla', 851, 27, 'xlog[agreed]');
-const $851_27b = site('raftkvs1.tla', 851, 27, 'xlog[agreed].term');
-const $851_27c = site('raftkvs1.tla', 851, 27, 'xlog[agreed].term = currentTerm[srvId]');
-const $859_20 = site('raftkvs1.tla', 859, 20, 'commitIndex[srvId] < newCommitIndex');
-const $863_31 = site('raftkvs1.tla', 863, 31, 'xlog[newCommitIndex]');
-const $863_31b = site('raftkvs1.tla', 863, 31, 'xlog[newCommitIndex].term');
-const $865_50 = site('raftkvs1.tla', 865, 50, 'from + MaxApply');
-const $866_29 = site('raftkvs1.tla', 866, 29, 'xlog[far]');
-const $866_29b = site('raftkvs1.tla', 866, 29, 'xlog[far].term');
-const $866_29c = site('raftkvs1.tla', 866, 29, 'xlog[far].term < ownTerm');
-const $866_68 = site('raftkvs1.tla', 866, 68, 'from + 1');
-const $867_46 = site('raftkvs1.tla', 867, 46, 'from + 1');
-const $868_29 = site('raftkvs1.tla', 868, 29, 'xlog[to]');
-const $870_34 = site('raftkvs1.tla', 870, 34, 'applied[1]');
-const $871_40 = site('raftkvs1.tla', 871, 40, 'applied[2]');
-const $873_25 = site('raftkvs1.tla', 873, 25, 'entry.term');
-const $873_25b = site('raftkvs1.tla', 873, 25, 'entry.term = ownTerm');
-const $874_38 = site('raftkvs1.tla', 874, 38, 'applied[1]');
-const $874_38b = site('raftkvs1.tla', 874, 38, 'applied[1].sessions');
-const $874_38c = site('raftkvs1.tla', 874, 38, 'applied[1].sessions[entry.client]');
-const $874_58 = site('raftkvs1.tla', 874, 58, 'entry.client');
-const $876_33 = site('raftkvs1.tla', 876, 33, 'last.session');
-const $876_33b = site('raftkvs1.tla', 876, 33, 'last.session = entry.cmd.session');
-const $876_48 = site('raftkvs1.tla', 876, 48, 'entry.cmd');
-const $876_48b = site('raftkvs1.tla', 876, 48, 'entry.cmd.session');
-const $876_69 = site('raftkvs1.tla', 876, 69, 'last.idx');
-const $876_69b = site('raftkvs1.tla', 876, 69, 'last.idx = entry.cmd.idx');
-const $876_80 = site('raftkvs1.tla', 876, 80, 'entry.cmd');
-const $876_80b = site('raftkvs1.tla', 876, 80, 'entry.cmd.idx');
-const $877_37 = site('raftkvs1.tla', 877, 37, 'entry.client');
-const $877_69 = site('raftkvs1.tla', 877, 69, 'entry.cmd');
-const $877_86 = site('raftkvs1.tla', 877, 86, 'last.value');
-const $877_98 = site('raftkvs1.tla', 877, 98, 'last.ok');
-const $878_83 = site('raftkvs1.tla', 878, 83, 'entry.client');
-const $905_21 = site('raftkvs1.tla', 905, 21, 'signal');
-const $905_31 = site('raftkvs1.tla', 905, 31, 'state[srvId] = Candidate');
-const $906_41 = site('raftkvs1.tla', 906, 41, '[j \\in ServerSet |-> Len(xlog) + 1]');
-const $906_62 = site('raftkvs1.tla', 906, 62, 'Len(xlog)');
-const $906_62b = site('raftkvs1.tla', 906, 62, 'Len(xlog) + 1');
-const $907_42 = site('raftkvs1.tla', 907, 42, '[j \\in ServerSet |-> IF j = srvId THEN Len(xlog) ELSE 0]');
-const $907_66 = site('raftkvs1.tla', 907, 66, 'j = srvId');
-const $907_81 = site('raftkvs1.tla', 907, 81, 'Len(xlog)');
-const $935_23 = site('raftkvs1.tla', 935, 23, 'reqIdx + 1');
-const $938_17 = site('raftkvs1.tla', 938, 17, 'leader = Nil');
-const $939_29 = site('raftkvs1.tla', 939, 29, 'ServerSet');
-const $941_37 = site('raftkvs1.tla', 941, 37, 'fd[i]');
-const $941_57 = site('raftkvs1.tla', 941, 57, 'timeout');
-const $951_21 = site('raftkvs1.tla', 951, 21, 'resp.mresponse');
-const $951_21b = site('raftkvs1.tla', 951, 21, 'resp.mresponse.session');
-const $951_21c = site('raftkvs1.tla', 951, 21, 'resp.mresponse.session # req.session');
-const $951_46 = site('raftkvs1.tla', 951, 46, 'req.session');
-const $951_61 = site('raftkvs1.tla', 951, 61, 'resp.mresponse');
-const $951_61b = site('raftkvs1.tla', 951, 61, 'resp.mresponse.idx');
-const $951_61c = site('raftkvs1.tla', 951, 61, 'resp.mresponse.idx # reqIdx');
-const $956_31 = site('raftkvs1.tla', 956, 31, 'resp.mleaderHint');
-const $957_25 = site('raftkvs1.tla', 957, 25, 'resp.msuccess');
-const $958_65 = site('raftkvs1.tla', 958, 65, 'req.session');
-const $959_45 = site('raftkvs1.tla', 959, 45, 'req.type');
-const $959_63 = site('raftkvs1.tla', 959, 63, 'req.key');
-const $960_46 = site('raftkvs1.tla', 960, 46, 'resp.mresponse');
-const $960_46b = site('raftkvs1.tla', 960, 46, 'resp.mresponse.value');
-const $960_75 = site('raftkvs1.tla', 960, 75, 'resp.mresponse');
-const $960_75b = site('raftkvs1.tla', 960, 75, 'resp.mresponse.ok');
-const $969_23 = site('raftkvs1.tla', 969, 23, 'fd[leader]');
-const $970_23 = site('raftkvs1.tla', 970, 23, 'netLen[self] = 0');
-const $974_23 = site('raftkvs1.tla', 974, 23, 'timeout');
-const $1306_40 = site('raftkvs1.tla', 1306, 40, '6 * NumServers');
-const $1306_40b = site('raftkvs1.tla', 1306, 40, '6 * NumServers + 1');
-const $1308_33 = site('raftkvs1.tla', 1308, 33, '"old" \\o ToString(number)');
-const $1309_8 = site('raftkvs1.tla', 1309, 8, '[i \\in ServerSet |-> IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)>> ELSE ...');
-const $1309_32 = site('raftkvs1.tla', 1309, 32, 'i = 1');
-const $1310_37 = site('raftkvs1.tla', 1310, 37, 'i = 2');
+const $600_57 = site('raftkvs1.tla', 600, 57, 'state[srvId] = Candidate');
+const $601_50 = site('raftkvs1.tla', 601, 50, 'votesResponded[srvId] \\cup {m.msource}');
+const $601_78 = site('raftkvs1.tla', 601, 78, 'm.msource');
+const $602_29 = site('raftkvs1.tla', 602, 29, 'm.mvoteGranted');
+const $603_45 = site('raftkvs1.tla', 603, 45, 'votesGranted[srvId] \\cup {m.msource}');
+const $603_71 = site('raftkvs1.tla', 603, 71, 'm.msource');
+const $616_23 = site('raftkvs1.tla', 616, 23, 'waiting # {}');
+const $618_27 = site('raftkvs1.tla', 618, 27, 'hint # Nil');
+const $619_25 = site('raftkvs1.tla', 619, 25, 'hint # srvId');
+const $619_48 = site('raftkvs1.tla', 619, 48, 'fd[hint]');
+const $620_37 = site('raftkvs1.tla', 620, 37, 'CHOOSE r \\in waiting : TRUE');
+const $621_36 = site('raftkvs1.tla', 621, 36, 'waiting \\ {request}');
+const $622_29 = site('raftkvs1.tla', 622, 29, 'request.msource');
+const $622_64 = site('raftkvs1.tla', 622, 64, 'request.mcmd');
+const $623_77 = site('raftkvs1.tla', 623, 77, 'request.msource');
+const $630_23 = site('raftkvs1.tla', 630, 23, 'reads # <<>>');
+const $630_39 = site('raftkvs1.tla', 630, 39, 'asked = <<>>');
+const $632_27 = site('raftkvs1.tla', 632, 27, 'arrived = 0');
+const $632_42 = site('raftkvs1.tla', 632, 42, 'Len(reads)');
+const $632_42b = site('raftkvs1.tla', 632, 42, 'Len(reads) >= MaxAppendEntries');
+const $636_26 = site('raftkvs1.tla', 636, 26, 'round + 1');
+const $637_30 = site('raftkvs1.tla', 637, 30, '{srvId}');
+const $641_24 = site('raftkvs1.tla', 641, 24, 'next <= NumServers');
+const $643_25 = site('raftkvs1.tla', 643, 25, 'next # srvId');
+const $646_29 = site('raftkvs1.tla', 646, 29, 'next + 1');
+const $650_23 = site('raftkvs1.tla', 650, 23, 'asked # <<>>');
+const $653_24 = site('raftkvs1.tla', 653, 24, 'asked # <<>>');
+const $656_35 = site('raftkvs1.tla', 656, 35, 'Head(asked)');
+const $657_31 = site('raftkvs1.tla', 657, 31, 'request.mcmd');
+const $657_31b = site('raftkvs1.tla', 657, 31, 'request.mcmd.key');
+const $659_33 = site('raftkvs1.tla', 659, 33, 'key \\in smDomain[srvId]');
+const $661_29 = site('raftkvs1.tla', 661, 29, 'request.msource');
+const $661_64 = site('raftkvs1.tla', 661, 64, 'request.mcmd');
+const $662_78 = site('raftkvs1.tla', 662, 78, 'request.msource');
+const $664_30 = site('raftkvs1.tla', 664, 30, 'Tail(asked)');
+const $669_23 = site('raftkvs1.tla', 669, 23, 'idx > 1');
+const $670_62 = site('raftkvs1.tla', 670, 62, 'idx - 1');
+const $670_71 = site('raftkvs1.tla', 670, 71, 'from + MaxApply');
+const $671_25 = site('raftkvs1.tla', 671, 25, 'from < to');
+const $672_62 = site('raftkvs1.tla', 672, 62, 'from + 1');
+const $673_42 = site('raftkvs1.tla', 673, 42, 'applied[1]');
+const $674_48 = site('raftkvs1.tla', 674, 48, 'applied[2]');
+const $678_25 = site('raftkvs1.tla', 678, 25, 'to = idx - 1');
+const $678_30 = site('raftkvs1.tla', 678, 30, 'idx - 1');
+const $704_19 = site('raftkvs1.tla', 704, 19, 'state[srvId] # Leader');
+const $705_19 = site('raftkvs1.tla', 705, 19, 'leaderTimeout');
+const $707_19 = site('raftkvs1.tla', 707, 19, 'netLen[srvId] = 0');
+const $711_21 = site('raftkvs1.tla', 711, 21, 'currentTerm[srvId] + 1');
+const $716_38 = site('raftkvs1.tla', 716, 38, '{srvId}');
+const $717_36 = site('raftkvs1.tla', 717, 36, '{srvId}');
+const $718_26 = site('raftkvs1.tla', 718, 26, '{srvId}');
+const $723_20 = site('raftkvs1.tla', 723, 20, 'idx <= NumServers');
+const $725_21 = site('raftkvs1.tla', 725, 21, 'idx # srvId');
+const $725_36 = site('raftkvs1.tla', 725, 36, 'state[srvId] = Candidate');
+const $725_64 = site('raftkvs1.tla', 725, 64, 'currentTerm[srvId] = term');
+const $728_24 = site('raftkvs1.tla', 728, 24, 'idx + 1');
+const $753_19 = site('raftkvs1.tla', 753, 19, 'state[srvId] = Leader');
+const $755_18 = site('raftkvs1.tla', 755, 18, 'heartbeat');
+const $758_27 = site('raftkvs1.tla', 758, 27, 'arrived = 0');
+const $758_42 = site('raftkvs1.tla', 758, 42, 'Len(log[srvId])');
+const $758_42b = site('raftkvs1.tla', 758, 42, 'Len(log[srvId]) - commitIndex[srvId]');
+const $758_42c = site('raftkvs1.tla', 758, 42, 'Len(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $764_20 = site('raftkvs1.tla', 764, 20, 'idx <= NumServers');
+const $766_21 = site('raftkvs1.tla', 766, 21, 'idx # srvId');
+const $766_36 = site('raftkvs1.tla', 766, 36, 'state[srvId] = Leader');
+const $772_32 = site('raftkvs1.tla', 772, 32, 'next[idx]');
+const $772_32b = site('raftkvs1.tla', 772, 32, 'next[idx] - 1');
+const $773_38 = site('raftkvs1.tla', 773, 38, 'matchIndex[srvId][idx]');
+const $773_38b = site('raftkvs1.tla', 773, 38, 'matchIndex[srvId][idx] = prev');
+const $775_29 = site('raftkvs1.tla', 775, 29, 'entries # <<>>');
+const $776_49 = site('raftkvs1.tla', 776, 49, '[next EXCEPT ![idx] = prev + Len(entries) + 1]');
+const $776_71 = site('raftkvs1.tla', 776, 71, 'prev + Len(entries)');
+const $776_71b = site('raftkvs1.tla', 776, 71, 'prev + Len(entries) + 1');
+const $776_78 = site('raftkvs1.tla', 776, 78, 'Len(entries)');
+const $778_29 = site('raftkvs1.tla', 778, 29, 'heartbeat');
+const $778_42 = site('raftkvs1.tla', 778, 42, 'entries # <<>>');
+const $784_24 = site('raftkvs1.tla', 784, 24, 'idx + 1');
+const $788_17 = site('raftkvs1.tla', 788, 17, 'state[srvId] = Leader');
+const $790_25 = site('raftkvs1.tla', 790, 25, 'matched[srvId]');
+const $790_25b = site('raftkvs1.tla', 790, 25, 'matched[srvId] < Len(xlog)');
+const $790_42 = site('raftkvs1.tla', 790, 42, 'Len(xlog)');
+const $792_53 = site('raftkvs1.tla', 792, 53, 'SubSeq(xlog, matched[srvId] + 1, Len(xlog))');
+const $792_66 = site('raftkvs1.tla', 792, 66, 'matched[srvId]');
+const $792_66b = site('raftkvs1.tla', 792, 66, 'matched[srvId] + 1');
+const $792_86 = site('raftkvs1.tla', 792, 86, 'Len(xlog)');
+const $793_46 = site('raftkvs1.tla', 793, 46, '[matched EXCEPT ![srvId] = Len(xlog)]');
+const $793_73 = site('raftkvs1.tla', 793, 73, 'Len(xlog)');
+const $819_19 = site('raftkvs1.tla', 819, 19, 'state[srvId] = Leader');
+const $822_32 = site('raftkvs1.tla', 822, 32, '{k \\in ServerSet : matched[k] > committed}');
+const $822_51 = site('raftkvs1.tla', 822, 51, 'matched[k]');
+const $822_51b = site('raftkvs1.tla', 822, 51, 'matched[k] > committed');
+const $824_27 = site('raftkvs1.tla', 824, 27, 'agreed > committed');
+const $826_27 = site('raftkvs1.tla', 826, 27, 'xlog[agreed]');
+const $826_27b = site('raftkvs1.tla', 826, 27, 'xlog[agreed].term');
+const $826_27c = site('raftkvs1.tla', 826, 27, 'xlog[agreed].term = currentTerm[srvId]');
+const $834_20 = site('raftkvs1.tla', 834, 20, 'commitIndex[srvId] < newCommitIndex');
+const $838_31 = site('raftkvs1.tla', 838, 31, 'xlog[newCommitIndex]');
+const $838_31b = site('raftkvs1.tla', 838, 31, 'xlog[newCommitIndex].term');
+const $840_50 = site('raftkvs1.tla', 840, 50, 'from + MaxApply');
+const $841_29 = site('raftkvs1.tla', 841, 29, 'xlog[far]');
+const $841_29b = site('raftkvs1.tla', 841, 29, 'xlog[far].term');
+const $841_29c = site('raftkvs1.tla', 841, 29, 'xlog[far].term < ownTerm');
+const $841_68 = site('raftkvs1.tla', 841, 68, 'from + 1');
+const $842_46 = site('raftkvs1.tla', 842, 46, 'from + 1');
+const $843_29 = site('raftkvs1.tla', 843, 29, 'xlog[to]');
+const $845_34 = site('raftkvs1.tla', 845, 34, 'applied[1]');
+const $846_40 = site('raftkvs1.tla', 846, 40, 'applied[2]');
+const $848_25 = site('raftkvs1.tla', 848, 25, 'entry.term');
+const $848_25b = site('raftkvs1.tla', 848, 25, 'entry.term = ownTerm');
+const $849_38 = site('raftkvs1.tla', 849, 38, 'applied[1]');
+const $849_38b = site('raftkvs1.tla', 849, 38, 'applied[1].sessions');
+const $849_38c = site('raftkvs1.tla', 849, 38, 'applied[1].sessions[entry.client]');
+const $849_58 = site('raftkvs1.tla', 849, 58, 'entry.client');
+const $851_33 = site('raftkvs1.tla', 851, 33, 'last.session');
+const $851_33b = site('raftkvs1.tla', 851, 33, 'last.session = entry.cmd.session');
+const $851_48 = site('raftkvs1.tla', 851, 48, 'entry.cmd');
+const $851_48b = site('raftkvs1.tla', 851, 48, 'entry.cmd.session');
+const $851_69 = site('raftkvs1.tla', 851, 69, 'last.idx');
+const $851_69b = site('raftkvs1.tla', 851, 69, 'last.idx = entry.cmd.idx');
+const $851_80 = site('raftkvs1.tla', 851, 80, 'entry.cmd');
+const $851_80b = site('raftkvs1.tla', 851, 80, 'entry.cmd.idx');
+const $852_37 = site('raftkvs1.tla', 852, 37, 'entry.client');
+const $852_69 = site('raftkvs1.tla', 852, 69, 'entry.cmd');
+const $852_86 = site('raftkvs1.tla', 852, 86, 'last.value');
+const $852_98 = site('raftkvs1.tla', 852, 98, 'last.ok');
+const $853_83 = site('raftkvs1.tla', 853, 83, 'entry.client');
+const $881_21 = site('raftkvs1.tla', 881, 21, 'signal');
+const $881_31 = site('raftkvs1.tla', 881, 31, 'state[srvId] = Candidate');
+const $882_41 = site('raftkvs1.tla', 882, 41, '[j \\in ServerSet |-> Len(xlog) + 1]');
+const $882_62 = site('raftkvs1.tla', 882, 62, 'Len(xlog)');
+const $882_62b = site('raftkvs1.tla', 882, 62, 'Len(xlog) + 1');
+const $883_42 = site('raftkvs1.tla', 883, 42, '[j \\in ServerSet |-> IF j = srvId THEN Len(xlog) ELSE 0]');
+const $883_66 = site('raftkvs1.tla', 883, 66, 'j = srvId');
+const $883_81 = site('raftkvs1.tla', 883, 81, 'Len(xlog)');
+const $911_23 = site('raftkvs1.tla', 911, 23, 'reqIdx + 1');
+const $914_17 = site('raftkvs1.tla', 914, 17, 'leader = Nil');
+const $915_29 = site('raftkvs1.tla', 915, 29, 'ServerSet');
+const $917_37 = site('raftkvs1.tla', 917, 37, 'fd[i]');
+const $917_57 = site('raftkvs1.tla', 917, 57, 'timeout');
+const $927_21 = site('raftkvs1.tla', 927, 21, 'resp.mresponse');
+const $927_21b = site('raftkvs1.tla', 927, 21, 'resp.mresponse.session');
+const $927_21c = site('raftkvs1.tla', 927, 21, 'resp.mresponse.session # req.session');
+const $927_46 = site('raftkvs1.tla', 927, 46, 'req.session');
+const $927_61 = site('raftkvs1.tla', 927, 61, 'resp.mresponse');
+const $927_61b = site('raftkvs1.tla', 927, 61, 'resp.mresponse.idx');
+const $927_61c = site('raftkvs1.tla', 927, 61, 'resp.mresponse.idx # reqIdx');
+const $932_31 = site('raftkvs1.tla', 932, 31, 'resp.mleaderHint');
+const $933_25 = site('raftkvs1.tla', 933, 25, 'resp.msuccess');
+const $934_65 = site('raftkvs1.tla', 934, 65, 'req.session');
+const $935_45 = site('raftkvs1.tla', 935, 45, 'req.type');
+const $935_63 = site('raftkvs1.tla', 935, 63, 'req.key');
+const $936_46 = site('raftkvs1.tla', 936, 46, 'resp.mresponse');
+const $936_46b = site('raftkvs1.tla', 936, 46, 'resp.mresponse.value');
+const $936_75 = site('raftkvs1.tla', 936, 75, 'resp.mresponse');
+const $936_75b = site('raftkvs1.tla', 936, 75, 'resp.mresponse.ok');
+const $945_23 = site('raftkvs1.tla', 945, 23, 'fd[leader]');
+const $946_23 = site('raftkvs1.tla', 946, 23, 'netLen[self] = 0');
+const $950_23 = site('raftkvs1.tla', 950, 23, 'timeout');
+const $1269_40 = site('raftkvs1.tla', 1269, 40, '6 * NumServers');
+const $1269_40b = site('raftkvs1.tla', 1269, 40, '6 * NumServers + 1');
+const $1271_33 = site('raftkvs1.tla', 1271, 33, '"old" \\o ToString(number)');
+const $1272_8 = site('raftkvs1.tla', 1272, 8, '[i \\in ServerSet |-> IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)>> ELSE ...');
+const $1272_32 = site('raftkvs1.tla', 1272, 32, 'i = 1');
+const $1273_37 = site('raftkvs1.tla', 1273, 37, 'i = 2');
 //# sourceMappingURL=raftkvs1.ts.map

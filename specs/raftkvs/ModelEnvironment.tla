@@ -1,0 +1,132 @@
+-------------------------------------------- MODULE ModelEnvironment ---------------------------------------------
+(* What only models need: bounds, initial states, scenarios, and stand-ins for the host's operators and resources. *)
+EXTENDS RaftMembership
+
+CONSTANTS
+  PerfectDetector,    \* TRUE: failure detectors suspect exactly the crashed servers
+  NumRequests,        \* the total number of requests
+  RequestTypes,       \* a subset of {Get, Put, Delete, CompareAndSet, List, ChangeServer}
+  RequestKeys,        \* a subset of KeySet
+  MaxClientTimeouts,  \* the total number of client timeouts
+  MaxElections,       \* the total number of election timeouts, or 0 for no limit
+  MaxTerm,
+  MaxCommitIndex,
+  MaxNodeFail,
+  BufferSize          \* the most messages in flight to one node
+
+PerServer(value) == [i \in ServerSet |-> value]
+
+(* A configuration file may override the next six definitions. *)
+
+\* TRUE: no server runs version 1.
+AllAreNew == FALSE
+
+\* The last index that a snapshot may replace, or 0 for no snapshots.
+CompactUpTo == 0
+
+\* TRUE: the store may be full at any time, and users may abandon any request.
+RequestsMayFail == FALSE
+
+\* The servers that start with a new data directory.
+EmptiedServers == {}
+
+InitialTerm == 0
+InitialLogs == PerServer(EmptyLog)
+
+(* Values for those overrides, and for Founders. *)
+
+Always       == TRUE
+FirstServer  == {1}
+SecondServer == {2}
+AllServers   == ServerSet
+
+(* The other initial values. *)
+
+InitialPersistentLogs == [i \in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> InitialLogs[i].entries]]
+InitialConfigurations == [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]
+InitialIncarnations   == [i \in ServerSet |-> "directory" \o ToString(i)]
+InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders] ELSE [old |-> Founders, new |-> {}]
+InitialKnownServers   == PerServer([isMember |-> TRUE, isOld |-> ~AllAreNew, cluster |-> Unknown])
+
+(* Requests. *)
+
+Key1   == "key1"
+Key2   == "key2"
+KeySet == {Key1, Key2}
+Value1 == "value1"
+
+\* Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
+ModelRequest(type, key, n) ==
+  LET request == [session |-> 1, nonce |-> 1, type |-> type, key |-> key,
+                  value |-> IF type \in {Put, CompareAndSet} THEN Value1 \o ToString(n) ELSE NoValue]
+  IN CASE type = CompareAndSet -> request @@ [expected |-> <<>>]
+       [] type = List -> [request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]
+       [] type = ChangeServer -> IF n = 1 /\ NumServers \notin Founders
+                                 THEN [value |-> "address", server |-> NumServers] @@ request
+                                 ELSE [value |-> Removed, server |-> 1] @@ request
+       [] OTHER -> request
+
+AsGuest(request) == [request EXCEPT !.session = Nil]
+
+(* The network and the disk, for the mapping macros. *)
+
+\* A node's link after a message is sent to it. A crashed node gets nothing.
+Sent(link, message) == IF link.enabled THEN [link EXCEPT !.bag = @ (+) SetToBag({message})] ELSE link
+
+Received(link, message) == [link EXCEPT !.bag = @ (-) SetToBag({message})]
+
+\* A persistent log after a command. `dropped` counts the entries before its first one.
+Persisted(disk, command) ==
+  CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \o command.entries]
+    [] command.cmd = LogPop    -> [disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]
+    [] command.cmd = LogDrop   -> [dropped |-> disk.dropped + command.cnt,
+                                   entries |-> SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))]
+    [] command.cmd = LogReset  -> [dropped |-> command.dropped, entries |-> <<>>]
+
+(* Stand-ins for the operators that the host implements. *)
+
+ModelFitting(entries) == Len(entries)
+
+\* Sends the data in one part, and the sessions in another.
+ModelPart(xsm, after) ==
+  IF after = <<>>
+  THEN [data |-> xsm.data, sessions |-> <<>>, last |-> <<"data">>, isLast |-> FALSE]
+  ELSE [data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, isLast |-> TRUE]
+
+\* Models list only with the empty prefix.
+ModelListing(cmd, data, xsmDomain) ==
+  LET keys == SelectSeq(<<Key1, Key2>>, LAMBDA k : k \in xsmDomain /\ (k = Key1 => cmd.from # Key2))
+  IN [k \in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]
+
+ModelWithoutKey(f, key) == Without(f, key)
+
+(* Scenarios, for InitialTerm and InitialLogs. A search from empty servers would take too long to reach them. *)
+
+DivergedTerm == 2
+
+\* All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
+DivergedLogs ==
+  LET Entry(term, number) ==
+        [term |-> term, client |-> 6 * NumServers + 1,
+         cmd |-> [session |-> 0, idx |-> number, type |-> Put, key |-> Key1, value |-> "old" \o ToString(number)]]
+  IN [i \in ServerSet |->
+        [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)>>
+                                     ELSE IF i = 2 THEN <<Entry(1, 1), Entry(2, 3), Entry(2, 4)>>
+                                     ELSE <<Entry(1, 1)>>]]
+
+\* Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
+LogsAfterLoss ==
+  [i \in ServerSet |->
+     [EmptyLog EXCEPT !.entries =
+        SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]),
+                 [term |-> 2, client |-> 6 * NumServers + 1,
+                  cmd |-> [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "acknowledged"]]>>,
+               1, IF i = 1 THEN 2 ELSE IF i = 2 THEN 0 ELSE 1)]]
+
+\* Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
+LogsAfterGrowth ==
+  LET grown == [index |-> 1, cluster |-> "lost directory", servers |-> [i \in ServerSet |-> Unknown],
+                incarnations |-> [i \in ServerSet |-> NoIncarnation], voters |-> ServerSet, leaving |-> {}]
+  IN [i \in ServerSet |->
+        IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog, InternalEntry(1, Command(Members) @@ [members |-> grown]))]
+==================================================================================================================

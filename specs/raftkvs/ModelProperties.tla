@@ -1,0 +1,194 @@
+--------------------------------------------- MODULE ModelProperties ---------------------------------------------
+(* The properties beyond Figure 3.
+
+   They read the algorithm's variables, which a module that raftkvs.tla extends cannot see. raftkvs.tla therefore
+   instantiates this module. That binds each constant and variable below to the one of the same name. *)
+EXTENDS Integers, Sequences, FiniteSets, Bags
+
+CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, LogsAfterLoss,
+          Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded,
+          RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
+          ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
+          ClientGetRequest, ClientGetResponse, ClientCommandResponse,
+          Max(_), LastIndex(_), EntryAt(_, _), TermAt(_, _), EntriesFrom(_, _, _), SameUpTo(_, _, _),
+          ApplyLog(_, _, _, _, _), HasQuorum(_, _), LastMembers(_, _), IsMembersEntry(_), LearnerOf(_), IsFailure(_)
+
+VARIABLES state, currentTerm, log, plog, commitIndex, nextIndex, matchIndex, knownLeader, sm, smDomain, snapshot,
+          members, isLearner, network, responses, pc
+
+(* Logs and state machines. *)
+
+\* The result of applying server i's log to its snapshot, up to index `last`.
+Applied(i, last) ==
+  LET before == snapshot[i].sm IN ApplyLog(log[i], snapshot[i].index + 1, last, before, DOMAIN before.data)
+
+\* Exactly the committed entries have been applied, in order.
+ApplyLogOK ==
+  \A i \in ServerSet :
+    /\ commitIndex[i] <= LastIndex(log[i])
+    /\ <<sm[i], smDomain[i]>> = Applied(i, commitIndex[i])
+    /\ smDomain[i] = DOMAIN sm[i].data
+
+\* A snapshot matches the committed log of every server.
+SnapshotsOK ==
+  \A i \in ServerSet :
+    /\ log[i].index = snapshot[i].start.index /\ log[i].term = snapshot[i].start.term
+    /\ snapshot[i].start.index <= snapshot[i].index /\ snapshot[i].index <= commitIndex[i]
+    /\ \A j \in ServerSet :
+         snapshot[i].index \in snapshot[j].index..commitIndex[j] => snapshot[i].sm = Applied(j, snapshot[i].index)[1]
+
+\* The persistent log equals the log. On a leader, it does so up to the leader's own matchIndex.
+plogOK ==
+  \A i \in ServerSet :
+    /\ plog[i].dropped = log[i].index
+    /\ plog[i].entries = IF state[i] = Leader THEN EntriesFrom(log[i], log[i].index + 1, matchIndex[i][i])
+                         ELSE log[i].entries
+
+\* No majority of voters lacks a committed entry on disk.
+CommittedOnQuorum ==
+  \A i \in ServerSet : \A k \in (log[i].index + 1)..commitIndex[i] :
+    ~HasQuorum(members[i], {j \in ServerSet :
+      /\ k > plog[j].dropped
+      /\ k <= plog[j].dropped + Len(plog[j].entries) => plog[j].entries[k - plog[j].dropped] # EntryAt(log[i], k)})
+
+\* A leader's view of its followers' logs is correct.
+LeaderStateOK ==
+  \A i, j \in ServerSet :
+    (state[i] = Leader /\ i # j /\ j \in DOMAIN matchIndex[i])
+      => /\ matchIndex[i][j] < nextIndex[i][j]
+         /\ nextIndex[i][j] <= LastIndex(log[i]) + 1
+         /\ currentTerm[j] = currentTerm[i]
+              => matchIndex[i][j] <= LastIndex(log[j]) /\ SameUpTo(log[i], log[j], matchIndex[i][j])
+
+\* A leader lowers matchIndex only when the follower reports a loss.
+MatchIndexGrows ==
+  [][\A i \in ServerSet : \A j \in DOMAIN matchIndex[i] :
+       (state[i] = Leader /\ state'[i] = Leader /\ currentTerm'[i] = currentTerm[i])
+         => \/ matchIndex'[i][j] >= matchIndex[i][j]
+            \/ \E message \in BagToSet(network[i].bag) :
+                 /\ message.msource = j
+                 /\ message.mtype = AppendEntriesResponse
+                 /\ ~message.msuccess \/ LearnerOf(message) # Unknown]_<<state, currentTerm, matchIndex>>
+
+\* A request changes the data once, however often it is logged.
+AppliedOnce ==
+  \A i \in ServerSet :
+    LET Data(k)    == Applied(i, k)[1].data
+        Changes(k) == Data(k) # Data(k - 1)
+        Request(k) == LET entry == EntryAt(log[i], k) IN <<entry.client, entry.cmd.session, entry.cmd.idx>>
+    IN \A k, l \in (snapshot[i].index + 1)..commitIndex[i] :
+         (k < l /\ Request(k) = Request(l)) => ~(Changes(k) /\ Changes(l))
+
+\* Every message goes to its addressee, and has a type that the addressee understands.
+MessagesOK ==
+  LET ForClients == {ClientPutResponse, ClientGetResponse, ClientCommandResponse}
+      OfVersion1 == {RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
+                     ClientPutRequest, ClientGetRequest, ReadIndexRequest, ReadIndexResponse}
+  IN \A n \in NodeSet : \A message \in BagToSet(network[n].bag) :
+       /\ message.mdest = n
+       /\ (message.mtype \in ForClients) = (n \notin ServerSet)
+       /\ (n \in ServerSet /\ ~AllAreNew) => message.mtype \in OfVersion1
+
+(* Membership and lost data. *)
+
+\* A server uses the last configuration in its log.
+MembersOK == \A i \in ServerSet : members[i] = LastMembers(log[i], snapshot[i].members)
+
+\* A leader has at most one uncommitted configuration of its own.
+OneChangeAtATime ==
+  \A i \in ServerSet : state[i] = Leader =>
+    Cardinality({k \in (commitIndex[i] + 1)..LastIndex(log[i]) :
+                   IsMembersEntry(EntryAt(log[i], k)) /\ TermAt(log[i], k) = currentTerm[i]}) <= 1
+
+\* An added server becomes a voter only when its vote counts. Otherwise the larger majority could elect no leader.
+NewVotersCount == \A i \in ServerSet : \A j \in members[i].voters \ Founders : ~isLearner[j]
+
+\* A learner does not help to commit its own incarnation, unless all voters have that entry.
+AcceptedByOthers ==
+  \A i \in ServerSet : \A j \in members[i].voters :
+    LET k       == members[i].incarnations[j].index
+        holders == {l \in ServerSet : LastIndex(log[l]) >= k}
+    IN (k = members[i].index /\ k <= commitIndex[i])
+         => HasQuorum(members[i], holders \ {j}) \/ members[i].voters \subseteq holders
+
+\* Once a server has committed an entry, no cluster with another name has a majority of its own voters.
+OneCluster ==
+  \A i, j \in ServerSet :
+    (commitIndex[i] > 0 /\ members[j].cluster \notin {Unknown, members[i].cluster})
+      => ~HasQuorum(members[j], {k \in ServerSet : members[k].cluster = members[j].cluster})
+
+\* In the scenario LogsAfterLoss, every leader has the acknowledged write.
+KeptOK ==
+  \A i \in ServerSet : state[i] = Leader =>
+    LastIndex(log[i]) >= 2 /\ (log[i].index < 2 => EntryAt(log[i], 2) = LogsAfterLoss[1].entries[2])
+
+(* Answers. These properties need the whole log, so they are for models without snapshots. *)
+
+\* The value that a read of the key returns.
+ValueOf(key, xsm, xsmDomain) == IF key \in xsmDomain THEN xsm.data[key] ELSE NoValue
+
+\* Every answer matches the committed log: at the request's entry or, for a read, at some index.
+AnswersOK ==
+  \A a \in responses : IsFailure(a) \/ \E i \in ServerSet : \E k \in 0..commitIndex[i] :
+    LET applied == Applied(i, k)
+        logged  == /\ k > 0
+                   /\ EntryAt(log[i], k).client = a.client
+                   /\ EntryAt(log[i], k).cmd.type = a.type
+                   /\ EntryAt(log[i], k).cmd.key = a.key
+                   /\ a.type # Get
+                   /\ LET last == applied[1].sessions[a.client]
+                      IN last.session = a.session /\ last.idx = a.idx /\ last.ok = a.ok
+        read    == /\ a.type = Get
+                   /\ a.ok = (a.key \in applied[2])
+                   /\ a.value = ValueOf(a.key, applied[1], applied[2])
+        listed  == /\ a.type = List
+                   /\ {a.found[n][1] : n \in 1..Len(a.found)} = applied[2]
+                   /\ \A n \in 1..Len(a.found) : a.found[n][2] = applied[1].data[a.found[n][1]]
+    IN IF a.type = List THEN listed ELSE logged \/ read
+
+\* A refused or abandoned request is in no log, unless its client is in doubt.
+FailuresOK ==
+  \A a \in responses : (IsFailure(a) /\ a.failure # SessionEnded /\ ~a.isInDoubt) =>
+    \A i \in ServerSet : \A k \in 1..LastIndex(log[i]) :
+      LET entry == EntryAt(log[i], k)
+      IN (entry.client = a.client /\ entry.cmd.type # OpenSession) => entry.cmd.idx # a.idx
+
+\* Each key has the value of its last put, stated without ApplyLog. An entry counts if its request is later than all
+\* that its client logged before. This is for models that only put and get.
+LastPutWins ==
+  \A i \in ServerSet :
+    LET Entry(k) == EntryAt(log[i], k)
+        IsLater(k, l) ==
+          \/ Entry(k).cmd.session > Entry(l).cmd.session
+          \/ Entry(k).cmd.session = Entry(l).cmd.session /\ Entry(k).cmd.idx > Entry(l).cmd.idx
+        Counts(k) == \A l \in 1..(k - 1) : Entry(l).client = Entry(k).client => IsLater(k, l)
+        Puts(key) == {k \in 1..commitIndex[i] : Entry(k).cmd.type = Put /\ Entry(k).cmd.key = key /\ Counts(k)}
+    IN \A key \in KeySet :
+         IF Puts(key) = {} THEN key \notin DOMAIN sm[i].data
+         ELSE key \in DOMAIN sm[i].data /\ sm[i].data[key] = Entry(Max(Puts(key))).cmd.value
+
+\* A client never reads a value older than one it has seen: the log explains its answers in their order.
+ReadsOK ==
+  LET Gives(i, k, a) ==
+        LET applied == Applied(i, k)
+        IN a.ok = (a.key \in applied[2]) /\ a.value = ValueOf(a.key, applied[1], applied[2])
+  IN \A a, b \in {answer \in responses : ~IsFailure(answer)} :
+       (/\ a.client = b.client /\ a.session = b.session /\ a.idx < b.idx
+        /\ a.key = b.key /\ a.type \in {Put, Get} /\ b.type = Get)
+         => \E i \in ServerSet : \E k \in 0..commitIndex[i] :
+              Gives(i, k, a) /\ \E l \in k..commitIndex[i] : Gives(i, l, b)
+
+(* Liveness. *)
+
+\* Every request is answered. This fails if servers may crash. It also fails with several servers, because elections
+\* may go on for ever.
+ClientsOK == \A c \in ClientSet : (pc[c] = "receiveResponse") ~> (pc[c] = "clientLoop")
+
+\* Some server becomes leader. This fails with several servers.
+ElectionLiveness == <>(\E i \in ServerSet : state[i] = Leader)
+
+\* If there is eventually always a leader, the others recognise it and replicate its log.
+FollowersFollow ==
+  <>[](\E i \in ServerSet : state[i] = Leader)
+    => []<>(\A i, j \in ServerSet : knownLeader[i] # Nil /\ knownLeader[i] = knownLeader[j] /\ log[i] = log[j])
+==================================================================================================================
