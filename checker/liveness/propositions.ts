@@ -1,6 +1,7 @@
 import type { Model, State } from '../model/index.ts';
 import { withHooks } from '../model/index.ts';
 import type { StateGraph } from '../search/state-graph.ts';
+import type { Value } from '../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { Leaf, Term } from './terms.ts';
 
@@ -58,6 +59,8 @@ export class Propositions {
   private readonly model: Pick<Model, 'context'>;
   private readonly ofStates: Verdicts[] = [];
   private readonly ofEdges: Verdicts[] = [];
+  private readonly before: Value[] = [];
+  private readonly after: Value[] = [];
   private lastId = -1;
   private lastState: State = [];
 
@@ -116,7 +119,7 @@ export class Propositions {
     const known = verdicts.get(edge);
     if (known !== undefined) return known;
     const before = this.stateAt(id);
-    const after = this.graph.stateAt(this.graph.edgeTargets[edge] ?? 0);
+    const after = this.graph.stateAt(this.graph.edgeTargets[edge] ?? 0, this.after);
     let value: boolean;
     try {
       value = this.evaluate(leaf, id, before, after);
@@ -138,7 +141,7 @@ export class Propositions {
   /** Caches the last state, because consecutive calls usually need the same one. */
   private stateAt(id: number): State {
     if (id !== this.lastId) {
-      this.lastState = this.graph.stateAt(id);
+      this.lastState = this.graph.stateAt(id, this.before);
       this.lastId = id;
     }
     return this.lastState;

@@ -46,8 +46,8 @@ const HEADER_HOMES = 1;
 const HEADER_GAP = 2;
 const HEADER_WORDS = 3;
 
-/** Of pairs that are this near, 99 % have the same high word. A million fingerprints usually include one. */
-const NEAR = 1 << 26;
+/** Most pairs that are this near have the same high word. A hundred thousand fingerprints usually include one. */
+const NEAR = 2 ** 31 - 1;
 
 const FIRST_HOMES = 1 << 14;
 /** Extra slots after the last home, for probes that run past it. */

@@ -128,10 +128,10 @@ export class GraphBuilder {
       edgeCount: this.#edgeCount.toArray(),
       edgeTargets: this.#targets.array,
       edgeSteps: this.#steps.array,
-      stateAt: (id) => {
+      stateAt: (id, into) => {
         const block = blocks[Math.floor(id / STATES_PER_BLOCK)];
         if (block === undefined || id >= stateCount) throw new RangeError(`there is no state ${id}`);
-        return block.at(id % STATES_PER_BLOCK);
+        return block.at(id % STATES_PER_BLOCK, into);
       },
     };
   }

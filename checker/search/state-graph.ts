@@ -37,7 +37,8 @@ export interface StateGraph {
    */
   readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
   /** The caller must not modify the result. */
-  stateAt(id: number): State;
+  /** May unpack the state into `into`. */
+  stateAt(id: number, into?: State[number][]): State;
 }
 
 /** The ids on the path of parents from an initial state to `id`, inclusive. */

@@ -199,13 +199,18 @@ export class ActionCompiler {
     if (core.kind === 'primitive' && core.operator === '\\/')
       return code.compute(core.args.map((part) => this.guard(part, scope)).join(' || '));
     if (core.kind !== 'quantifier' || core.quantifier !== '\\E') return boolOf(core, scope);
-    const holds = cached(core, scope, () => {
-      const result = code.declare('false');
-      forAll(rangesOf(core.bounds, scope), scope, (inner) =>
-        code.add(`if (${this.guard(core.body, inner)}) ${result} = true;`),
-      );
-      return bool(result);
-    });
+    const holds = cached(
+      core,
+      scope,
+      () => {
+        const result = code.declare('false');
+        forAll(rangesOf(core.bounds, scope), scope, (inner) =>
+          code.add(`if (${this.guard(core.body, inner)}) ${result} = true;`),
+        );
+        return bool(result);
+      },
+      'guard',
+    );
     return (holds as Scalar).text;
   }
 }

@@ -18,6 +18,7 @@ import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText 
 import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
 import { noNames } from './scope.ts';
 import { variableOf } from './subject.ts';
+import { MOST_COMPARED } from './variables.ts';
 
 type Application = Extract<Core, { kind: 'apply' }>;
 type FunctionDefinition = Extract<CoreDefinition, { kind: 'function' }>;
@@ -86,7 +87,7 @@ export function application({ operator, args }: Application, scope: Scope): Oper
   const binding = bindingOf(operator, scope);
   if (binding?.type !== 'closure') return force(binding, scope);
   const evaluate = subject.constantDefinitions.get(operator);
-  if (evaluate !== undefined && !isArithmetic(valueOf(binding.definition as CoreDefinition), scope))
+  if (evaluate !== undefined && !isFoldable(valueOf(binding.definition as CoreDefinition), scope))
     return code.once(operator, () =>
       constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)),
     );
@@ -107,15 +108,17 @@ function costOf(core: Core, scope: Scope): number {
 
 const arithmetic: ReadonlySet<string> = new Set(['+', '-', '-.', '*', '..']);
 
-/** True for a constant such as `0..N - 1`, which folds to literals. */
-function isArithmetic(core: CoreArgument, scope: Scope): boolean {
+/** True for a constant such as `0..N - 1` or `{"a", "b"}`, which folds to literals. */
+function isFoldable(core: CoreArgument, scope: Scope): boolean {
+  if (core.kind === 'set')
+    return core.elements.length <= MOST_COMPARED && core.elements.every((each) => isFoldable(each, scope));
   if (core.kind !== 'apply') return core.kind === 'integer' || core.kind === 'string' || core.kind === 'name';
   const { operator, args } = core;
   if (operator.kind === 'standard')
-    return arithmetic.has(operator.name) && args.every((argument) => isArithmetic(argument, scope));
+    return arithmetic.has(operator.name) && args.every((argument) => isFoldable(argument, scope));
   if (operator.kind !== 'operator' || operator.recursive || args.length > 0) return false;
   const body = scope.subject.analysis.definitions.get(operator)?.body;
-  return body !== undefined && isArithmetic(body, scope);
+  return body !== undefined && isFoldable(body, scope);
 }
 
 export function isOperator(argument: CoreArgument): argument is Exclude<CoreArgument, Core> {
@@ -204,10 +207,15 @@ export function recursiveElement(f: Core, key: Core, scope: Scope): Scalar | und
       const inputs = inputsOf(f, outer);
       if (inputs === undefined) return bail(outer);
       // Without its cache, a function such as Fibonacci's takes exponential time.
-      return memoised([...inputs.words, element.text], undefined, outer, () => {
-        outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
-        return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
-      });
+      return memoised(
+        [...inputs.words, element.text],
+        { computation: outer.subject.rows.heap.newComputation() },
+        outer,
+        () => {
+          outer.code.bailIf(`!${isMember(element, domainOf(definition), outer)}`);
+          return outer.compile(definition.body, bindKey(definition.bounds, element, outer));
+        },
+      );
     },
   );
 }

@@ -19,6 +19,7 @@ import {
   literal,
   pinned,
   pushAll,
+  setOf,
   toWord,
   word,
   wordOf,
@@ -89,7 +90,7 @@ function costly(core: Core, scope: Scope): Operand {
     case 'tuple':
       return tuple(words(core.elements), scope);
     case 'set':
-      return word(scope.code.declare(`popSet(heap, ${pushAll(words(core.elements), scope)})`));
+      return setOf(words(core.elements), scope);
     case 'record': {
       const fields = core.fields.toSorted((a, b) => tla.compare(a.name, b.name));
       const domain = literal(tla.makeSet(fields.map((field) => field.name)), scope).text;

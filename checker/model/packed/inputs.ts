@@ -15,6 +15,11 @@ import { partsOf, read } from './variables.ts';
 export interface Inputs {
   readonly words: readonly string[];
   readonly cost: number;
+  /**
+   * How the expression's free names get their values from the words. Two uses of an expression with the same wiring
+   * are the same function of their words. Undefined if it depends on a variable of this JavaScript function.
+   */
+  readonly wiring: string | undefined;
 }
 
 const NODE_COST = 2;
@@ -40,16 +45,26 @@ const stepOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED',
 export function inputsOf(core: CoreArgument, scope: Scope): Inputs | undefined {
   const finder = new InputFinder();
   const cost = finder.visit(core, scope);
-  return finder.isKnown
-    ? { words: [...finder.words].filter((text) => !isLiteral(text) && !scope.code.isPersistent(text)), cost }
-    : undefined;
+  if (!finder.isKnown) return undefined;
+  return { words: finder.words, cost, wiring: finder.isShareable ? finder.wiring.join() : undefined };
+}
+
+const numbers = new WeakMap<object, number>();
+let lastNumber = 0;
+
+/** Names an object in a wiring. */
+export function numberOf(object: object): number {
+  if (!numbers.has(object)) numbers.set(object, (lastNumber += 1));
+  return numbers.get(object) as number;
 }
 
 class InputFinder {
-  readonly words = new Set<string>();
+  readonly words: string[] = [];
+  readonly wiring: (string | number)[] = [];
+  isShareable = true;
   isKnown = true;
-  /** The costs of the definitions visited so far, by the state that they read. */
-  private readonly costs = new Map<Scope['state'], Map<object, number>>();
+  /** The definitions visited so far, by the state that they read, with their costs and their starts in the wiring. */
+  private readonly visited = new Map<Scope['state'], Map<object, { cost: number; readonly start: number }>>();
 
   /** Returns the cost. */
   visit(core: CoreArgument, scope: Scope): number {
@@ -97,9 +112,11 @@ class InputFinder {
   }
 
   private binding(binding: Binding | undefined, scope: Scope): number {
+    this.wiring.push(binding?.type ?? 'unbound');
     if (binding === undefined) return 0;
     switch (binding.type) {
       case 'thunk': {
+        this.wiring.push(numberOf(binding.core));
         const forced = scope.code.lookUp(binding) as Operand | undefined;
         return forced === undefined
           ? this.body(binding, [binding.core], binding.scope)
@@ -109,19 +126,33 @@ class InputFinder {
         const { definition, names } = binding;
         const parts =
           'symbol' in definition ? definitionChildren(definition satisfies CoreDefinition) : [definition];
+        this.wiring.push(numberOf(definition));
         return this.body(binding, parts, { ...scope, names });
       }
       case 'interval':
-        this.words.add(binding.low).add(binding.high);
-        return 0;
+        return this.add([binding.low, binding.high], scope);
       case 'spread':
-        for (const part of partsOf(binding, scope)) this.words.add(part);
-        for (const { index, word } of binding.updates) this.words.add(index).add(word);
-        return 0;
+        this.wiring.push(numberOf(binding.storage));
+        return this.add(
+          [...partsOf(binding, scope), ...binding.updates.flatMap(({ index, word }) => [index, word])],
+          scope,
+        );
       default:
-        this.words.add(wordText(binding));
-        return 0;
+        return this.add([wordText(binding)], scope);
     }
+  }
+
+  /** Returns the cost. */
+  private add(texts: readonly string[], { code }: Scope): number {
+    for (const text of texts) {
+      if (code.isPersistent(text)) this.isShareable = false;
+      else if (isLiteral(text)) this.wiring.push(text);
+      else
+        this.wiring.push(
+          `$${this.words.includes(text) ? this.words.indexOf(text) : this.words.push(text) - 1}`,
+        );
+    }
+    return 0;
   }
 
   private variable(variable: ModelVariable, scope: Scope): void {
@@ -131,15 +162,13 @@ class InputFinder {
   }
 
   private body(key: object, parts: readonly CoreArgument[], scope: Scope): number {
-    const costs = this.costs.get(scope.state) ?? new Map<object, number>();
-    this.costs.set(scope.state, costs);
-    if (!costs.has(key)) {
-      costs.set(key, RECURSION_COST);
-      costs.set(
-        key,
-        parts.reduce((sum, part) => sum + this.visit(part, scope), 0),
-      );
-    }
-    return costs.get(key) as number;
+    const visited = this.visited.get(scope.state) ?? new Map();
+    this.visited.set(scope.state, visited);
+    const known = visited.get(key);
+    const entry = known ?? { cost: RECURSION_COST, start: this.wiring.length };
+    visited.set(key, entry);
+    this.wiring.push(`@${entry.start}`);
+    if (known === undefined) entry.cost = parts.reduce((sum, part) => sum + this.visit(part, scope), 0);
+    return entry.cost;
   }
 }

@@ -3,7 +3,19 @@ import type { Core, CoreBound, CorePattern } from '../../../compiler/internals.t
 import { isPatternTuple } from '../../../compiler/internals.ts';
 import { MOST_TABULATED } from '../../../runtime/tla/functions/function-literals.ts';
 import { HEAD, ITEMS, KIND_BITS, SEQUENCE, SET } from '../words/word.ts';
-import { bail, bool, boolOf, int, lazy, lazyOf, toLazy, toWord, word, wordOf } from './operands.ts';
+import {
+  bail,
+  bool,
+  boolOf,
+  elementsOf,
+  int,
+  lazy,
+  lazyOf,
+  toLazy,
+  toWord,
+  word,
+  wordOf,
+} from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import { withName } from './scope.ts';
 
@@ -31,8 +43,10 @@ export function rangesOf(bounds: readonly CoreBound[], scope: Scope, most = MOST
 
 /** Prepares a set for `forEach`. */
 export function iterable(set: Operand, scope: Scope, most = MOST_VISITED): Operand {
-  if (set.type !== 'interval')
-    return word(scope.code.compute(`listed(heap, ${toLazy(set, scope)}, ${most})`));
+  if (set.type !== 'interval') {
+    const text = toLazy(set, scope);
+    return word(elementsOf(text, scope) ? text : scope.code.compute(`listed(heap, ${text}, ${most})`));
+  }
   if (!(Number(set.high) - Number(set.low) < most)) scope.code.bailIf(`${set.high} - ${set.low} >= ${most}`);
   return set;
 }
@@ -92,7 +106,7 @@ type Loop = (body: (element: Scalar) => void) => void;
 function searchOf(core: Core, scope: Scope): Loop {
   const { code } = scope;
   const operand = scope.compile(core, scope);
-  if (operand.type === 'interval') {
+  if (operand.type === 'interval' || elementsOf(toLazy(operand, scope), scope)) {
     const items = iterable(operand, scope);
     return (body) => forEach(items, scope, body);
   }

@@ -1,11 +1,24 @@
 /** The tests `=` and `\in`, specialised by what is known of their operands. */
 import type { Core, DefinitionSymbol } from '../../../compiler/internals.ts';
+import { Int, Nat } from '../../../runtime/tla/index.ts';
+import { unpack } from '../words/packing.ts';
 import { BASE, HEAD, MODEL_VALUE, SEQUENCE, SET, STRING } from '../words/word.ts';
 import { shortCircuit } from './logic.ts';
 import { bind, forAll, forEach, rangesOf } from './loops.ts';
-import { bool, boolOf, isLiteral, toBool, toLazy, toWord, word, wordOf } from './operands.ts';
-import type { Operand, Scalar, Scope } from './scope.ts';
-import { elementAt } from './variables.ts';
+import {
+  bool,
+  boolOf,
+  elementsOf,
+  isLiteral,
+  lazyOf,
+  toBool,
+  toLazy,
+  toWord,
+  word,
+  wordOf,
+} from './operands.ts';
+import type { Operand, Scalar, Scope, Spread } from './scope.ts';
+import { MOST_COMPARED, elementAt } from './variables.ts';
 
 /** `a = b`. Values that cannot be compared make it throw, unless it `isTotal`, as UNCHANGED is. */
 export function areEqual(a: Operand, b: Operand, scope: Scope, isTotal = false): string {
@@ -44,9 +57,40 @@ export function isMember(element: Operand, set: Core, scope: Scope): string {
     );
     return result;
   }
+  if (element.type === 'spread' && (set.kind === 'functionSet' || set.kind === 'recordSet')) {
+    const tests = [
+      () => fitsByElements(element, set, scope),
+      () => isMember(word(toWord(element, scope)), set, scope),
+    ];
+    return shortCircuit(tests, true, scope).text;
+  }
   const byParts =
     set.onDemand === true ? isMemberByParts(word(toWord(element, scope)), set, scope) : undefined;
   return byParts ?? contains(scope.compile(set, scope), element, scope);
+}
+
+/** Tests a type such as `[S -> T]` without building the function. If the result is false, the usual test decides. */
+function fitsByElements(
+  f: Spread,
+  set: Extract<Core, { kind: 'functionSet' | 'recordSet' }>,
+  scope: Scope,
+): string {
+  const { keys, domain } = f.storage;
+  const hasAt = (index: string, range: Core): string => isMember(elementAt(f, index, scope), range, scope);
+  if (set.kind === 'recordSet') {
+    if (set.fields.length !== keys.length || set.fields.some(({ name }) => !keys.includes(name)))
+      return 'false';
+    const tests = set.fields.map(
+      ({ name, value }) =>
+        () =>
+          hasAt(String(keys.indexOf(name)), value),
+    );
+    return shortCircuit(tests, false, scope).text;
+  }
+  const indices = { type: 'interval', low: '0', high: String(keys.length - 1) } as const;
+  const hasDomain = (): string => `(${lazyOf(set.domain, scope)} === ${domain})`;
+  const inRange = (): string => holdsForAll(indices, scope, (index) => hasAt(index.text, set.range));
+  return shortCircuit([hasDomain, inRange], false, scope).text;
 }
 
 /** Tests a set that is marked `onDemand` without building it. Undefined for a kind of set that must be built. */
@@ -120,22 +164,39 @@ function isInSome(
 
 /** True if the set has all elements of a packed set, or all values of a packed function. */
 export function hasAll(collection: Operand, set: Core, scope: Scope): string {
+  return holdsForAll(collection, scope, (item) => isMember(item, set, scope));
+}
+
+function holdsForAll(items: Operand, scope: Scope, test: (item: Scalar) => string): string {
   const { code } = scope;
   const result = code.declare('true');
   code.labelled((exit) =>
-    forEach(collection, scope, (item) =>
-      code.add(`if (!${isMember(item, set, scope)}) { ${result} = false; ${exit} }`),
-    ),
+    forEach(items, scope, (item) => code.add(`if (!${test(item)}) { ${result} = false; ${exit} }`)),
   );
   return result;
 }
 
 export function contains(set: Operand, element: Operand, scope: Scope): string {
   const text = toWord(element, scope);
-  if (set.type !== 'interval') return scope.code.compute(`has(heap, ${toLazy(set, scope)}, ${text})`);
+  if (set.type !== 'interval') {
+    const whole = toLazy(set, scope);
+    return scope.code.compute(
+      [...quickTests(whole, text, scope), `has(heap, ${whole}, ${text})`].join(' || '),
+    );
+  }
   const isWithin = `${text} >= ${set.low} && ${text} <= ${set.high}`;
   const slowly = `has(heap, interval(heap, ${set.low}, ${set.high}), ${text})`;
   return scope.code.compute(
     element.type === 'int' ? isWithin : `${text} < ${BASE} ? ${isWithin} : ${slowly}`,
   );
+}
+
+/** Conditions under which a literal set certainly has the element. */
+function quickTests(set: string, element: string, scope: Scope): readonly string[] {
+  const elements = elementsOf(set, scope);
+  if (elements !== undefined)
+    return elements.length > MOST_COMPARED ? [] : elements.map((each) => `${element} === ${each}`);
+  const value = isLiteral(set) && unpack(scope.subject.rows.heap, Number(set));
+  if (value === Int) return [`${element} < ${BASE}`];
+  return value === Nat ? [`${element} >= 0 && ${element} < ${BASE}`] : [];
 }

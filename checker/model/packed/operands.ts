@@ -2,9 +2,9 @@
 import type { Core } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { pack } from '../words/packing.ts';
-import { interval } from '../words/sets.ts';
+import { interval, popSet } from '../words/sets.ts';
 import type { Word } from '../words/word.ts';
-import { ABSENT, BASE, FALSE, LAZY, TRUE } from '../words/word.ts';
+import { ABSENT, BASE, FALSE, LAZY, MODEL_VALUE, SET, STRING, TRUE } from '../words/word.ts';
 import type { Operand, Scalar, Scope, Spread } from './scope.ts';
 import { entryOf } from './storage.ts';
 
@@ -27,6 +27,25 @@ export function pinned(value: Word, { subject: { rows } }: Scope): Scalar {
   const text = String(rows.heap.pin(value));
   if (value < BASE) return int(text);
   return rows.heap.kindOf(value) === LAZY ? lazy(text) : word(text);
+}
+
+/** The elements of a literal set that is packed. */
+export function elementsOf(set: string, { subject }: Scope): readonly Word[] | undefined {
+  const { heap } = subject.rows;
+  if (!isLiteral(set) || heap.kindOf(Number(set)) !== SET) return undefined;
+  return Array.from({ length: heap.sizeOf(Number(set)) }, (_, index) => heap.itemOf(Number(set), index));
+}
+
+/** The set of these words. It is built now if they are literals that can be compared. */
+export function setOf(words: readonly string[], scope: Scope): Scalar {
+  const { heap } = scope.subject.rows;
+  const kinds = new Set(words.map((text) => (isLiteral(text) ? heap.kindOf(Number(text)) : LAZY)));
+  kinds.delete(MODEL_VALUE);
+  if (kinds.size > 1 || Math.max(...kinds) > STRING)
+    return word(scope.code.declare(`popSet(heap, ${pushAll(words, scope)})`));
+  const start = heap.top;
+  for (const text of words) heap.push(Number(text));
+  return pinned(popSet(heap, start), scope);
 }
 
 /** Leaves the evaluation to the generated code, if it ever gets here. The result is never used. */

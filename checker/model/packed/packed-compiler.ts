@@ -54,6 +54,7 @@ export class PackedCompiler implements PackedCode {
       ),
       constantDefinitions: constantDefinitionsOf(parts, machine),
       procSet: parts.population.procSet,
+      caches: new Map(),
     };
   }
 

@@ -6,10 +6,12 @@ import { packLazily } from '../words/lazy.ts';
 import { BASE, SEQUENCE, STRING } from '../words/word.ts';
 import { cached } from './caching.ts';
 import { closureOf, invoke, isOperator } from './calls.ts';
-import { forEach, forMatching } from './loops.ts';
+import { elementOf } from './functions.ts';
+import { forEach, forMatching, iterable } from './loops.ts';
 import {
   bail,
   bool,
+  boolOf,
   int,
   intOf,
   isLiteral,
@@ -19,13 +21,14 @@ import {
   pushAll,
   toBool,
   toLazy,
+  toWord,
   word,
   wordOf,
 } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 
 type Application = Extract<Core, { kind: 'apply' }>;
-type FastPath = (args: readonly [Core, Core, Core], scope: Scope) => Operand;
+type FastPath = (args: readonly [Core, Core, Core, Core], scope: Scope) => Operand;
 
 /** Larger results bail out, so the generated code decides whether they overflow. */
 function small(expression: string, { code }: Scope): Scalar {
@@ -114,6 +117,18 @@ const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
     forSelected(args, scope, (item) => `heap.push(${item});`);
     return word(scope.code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${start})`));
   },
+  foldSet: ([operator, base, set], scope) =>
+    fold(operator, base, scope.compile(set, scope), scope, (item) => item),
+  foldFunctionOnSet: ([operator, base, f, set], scope) => {
+    const whole = scope.compile(f, scope);
+    if (whole.type !== 'spread') scope.code.bailIf(`!isPackedFunction(heap, ${toLazy(whole, scope)})`);
+    return fold(operator, base, scope.compile(set, scope), scope, (key) => elementOf(whole, key.text, scope));
+  },
+  assertThat: ([condition, message], scope) => {
+    lazyOf(message, scope);
+    scope.code.bailIf(`!${boolOf(condition, scope)}`);
+    return bool('true');
+  },
   // A word does not know whether its set was written as 1..2 or as {1, 2}.
   toStringOf: (args, scope) => {
     scope.code.bailIf(`heap.kindOf(${lazyOf(args[0], scope)}) > ${STRING}`);
@@ -187,13 +202,35 @@ export function equalPrefixes(sides: readonly Core[], scope: Scope): string | un
   return scope.code.compute(`arePrefixesEqual(heap, ${words.join(', ')})`);
 }
 
+function fold(
+  operator: CoreArgument,
+  base: Core,
+  set: Operand,
+  scope: Scope,
+  valueOf: (item: Scalar) => Scalar,
+): Scalar {
+  const { code } = scope;
+  const closure = closureOf(operator as Exclude<CoreArgument, Core>, scope);
+  const result = code.declare(wordOf(base, scope));
+  forEach(iterable(set, scope), scope, (item) => {
+    const operands = [valueOf(item), word(code.declare(result))];
+    code.add(`${result} = ${toWord(invoke(closure, operands, scope), scope)};`);
+  });
+  return word(result);
+}
+
 /** Counts the matches of a filter without collecting them. */
 function count(filter: Core, scope: Scope, loop: (statement: () => string) => void): Operand {
-  return cached(filter, scope, () => {
-    const result = scope.code.declare('0');
-    loop(() => `${result}++;`);
-    return int(result);
-  });
+  return cached(
+    filter,
+    scope,
+    () => {
+      const result = scope.code.declare('0');
+      loop(() => `${result}++;`);
+      return int(result);
+    },
+    'count',
+  );
 }
 
 function forSelected(

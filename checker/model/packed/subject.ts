@@ -1,8 +1,17 @@
 import type { Core, ModelAnalysis, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
-import type { RowLayout } from '../rows/index.ts';
+import type { CachePolicy, RowLayout } from '../rows/index.ts';
+import type { TripleCache } from '../words/triple-cache.ts';
 import type { Storage } from './storage.ts';
+
+/** The caches of one expression. Each is absent if it is unlikely to pay. */
+export interface Caches {
+  /** A small table that stays in the CPU's cache. */
+  readonly recent: TripleCache | undefined;
+  /** MEMO objects, which last until the next garbage collection. */
+  readonly all: { readonly computation: number; readonly policy?: CachePolicy } | undefined;
+}
 
 /** The model that is being compiled. */
 export interface Subject {
@@ -17,6 +26,7 @@ export interface Subject {
   /** Constant definitions, by symbol. The generated code evaluates each at most once, even if it prints or reads a file. */
   readonly constantDefinitions: ReadonlyMap<object, () => Value>;
   readonly procSet: Value;
+  readonly caches: Map<unknown, Caches>;
 }
 
 /** The variable that an expression names. */

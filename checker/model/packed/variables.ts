@@ -44,8 +44,8 @@ export function indexOfKey({ storage: { keys, domain } }: Spread, key: string, s
   return index;
 }
 
-/** A key is compared inline with this many elements of a domain at most. */
-const MOST_COMPARED = 6;
+/** A key is compared inline with this many elements of a set at most. */
+export const MOST_COMPARED = 6;
 
 export function elementAt(spread: Spread, index: string, scope: Scope): Scalar {
   const text = spread.updates.reduce(

@@ -12,6 +12,8 @@ import { ImageSums } from './image-sums.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
 
+const RECENT_ROWS = 1 << 15;
+
 interface RowImage {
   readonly permutation: WordPermutation;
   /** By slot of the image: the slot that it comes from. */
@@ -29,6 +31,8 @@ export class RowSymmetry {
   private readonly images: readonly RowImage[];
   private readonly sums: ImageSums;
   private readonly candidate: Fingerprint = { low: 0, high: 0 };
+  /** Four numbers for each row: its own fingerprint, and that of its class. */
+  private readonly recent = new Int32Array(4 * RECENT_ROWS);
 
   /** `others` are all images but the identity. */
   constructor(rows: RowLayout, others: readonly SymmetricImage[]) {
@@ -48,7 +52,25 @@ export class RowSymmetry {
     );
   }
 
+  /** Most successors were generated a moment ago, in the very same image. */
   fingerprint(row: Row, into: Fingerprint): void {
+    const { recent } = this;
+    this.rows.fingerprint(row, into);
+    const at = (into.low & (RECENT_ROWS - 1)) << 2;
+    if (recent[at] === into.low && recent[at + 1] === into.high) {
+      into.low = recent[at + 2] as number;
+      into.high = recent[at + 3] as number;
+      return;
+    }
+    const { low, high } = into;
+    this.leastFingerprint(row, into);
+    recent[at] = low;
+    recent[at + 1] = high;
+    recent[at + 2] = into.low;
+    recent[at + 3] = into.high;
+  }
+
+  private leastFingerprint(row: Row, into: Fingerprint): void {
     const { candidate } = this;
     const sums = this.sums.of(row);
     let first = 0;

@@ -4,10 +4,22 @@ import { BAILOUT } from './bailout.ts';
 import type { Heap } from './heap.ts';
 import type { RuntimeOperator } from './lazy.ts';
 import { callRuntime, canonical, runtimeOperator } from './lazy.ts';
-import { equal, indexIn, order } from './order.ts';
+import { equal, hintOf, indexIn, order } from './order.ts';
 import { pack, popCollection, unpack } from './packing.ts';
 import type { Word } from './word.ts';
-import { BASE, FUNCTION, LIST, SEQUENCE, SET } from './word.ts';
+import {
+  ABSENT,
+  BASE,
+  FUNCTION,
+  HEAD,
+  ITEMS,
+  KIND_BITS,
+  KIND_MASK,
+  LINK,
+  LIST,
+  SEQUENCE,
+  SET,
+} from './word.ts';
 
 const runtime = {
   apply: runtimeOperator((f, key) => tla.applyFunction(f, key)),
@@ -44,7 +56,24 @@ function indexOfKey(heap: Heap, f: Word, key: Word): number {
   return kind === SEQUENCE && key > 0 && key <= heap.sizeOf(f) ? key - 1 : -1;
 }
 
+/** This is the most frequent call of packed code, so it is kept small enough to be inlined. */
 export function apply(heap: Heap, f: Word, key: Word): Word {
+  if (f >= BASE) {
+    const { cells } = heap;
+    const head = cells[f + HEAD] as number;
+    let index = key - 1;
+    if ((head & KIND_MASK) === FUNCTION) {
+      const keys = cells[f + LINK] as Word;
+      index = hintOf(keys, key);
+      if (index < head >> KIND_BITS && cells[keys + ITEMS + index] === key)
+        return cells[f + ITEMS + index] as Word;
+    } else if ((head & KIND_MASK) === SEQUENCE && index >= 0 && index < head >> KIND_BITS)
+      return cells[f + ITEMS + index] as Word;
+  }
+  return applySlowly(heap, f, key);
+}
+
+function applySlowly(heap: Heap, f: Word, key: Word): Word {
   const index = indexOfKey(heap, f, key);
   return index >= 0 ? heap.itemOf(f, index) : slowly(heap, runtime.apply, f, key);
 }
@@ -52,7 +81,8 @@ export function apply(heap: Heap, f: Word, key: Word): Word {
 /** The key must be in the domain. */
 export function except(heap: Heap, f: Word, key: Word, value: Word): Word {
   heap.lastUser = undefined;
-  return heap.updates.get(f, key, value) || heap.updates.set(f, key, value, updated(heap, f, key, value));
+  const known = heap.updates.get(f, key, value);
+  return known !== ABSENT ? known : heap.updates.set(f, key, value, updated(heap, f, key, value));
 }
 
 function updated(heap: Heap, f: Word, key: Word, value: Word): Word {

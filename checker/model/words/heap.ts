@@ -66,8 +66,8 @@ export class Heap extends Arena {
   /** For sets that are not packed. */
   readonly memberships = new PairCache();
   /** Results of EXCEPT, by function, key and value. */
-  readonly updates = new TripleCache();
-  /** Called before each garbage collection, to mark the words that a cache holds. */
+  readonly updates = new TripleCache(12);
+  /** Called before each garbage collection, to mark or drop the words that a cache holds. */
   readonly markers: (() => void)[] = [];
   /** The pinned sets `1..n`, by n. */
   readonly ranges: Int32Array;
@@ -170,7 +170,9 @@ export class Heap extends Arena {
     return (this.computations += 1);
   }
 
+  /** Packed code calls this when it starts, since its caches may hand out any word. */
   resetCeiling(): void {
+    this.lastUser = undefined;
     this.ceiling = this.allocated + CELLS_PER_RUN;
   }
 

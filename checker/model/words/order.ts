@@ -14,8 +14,7 @@ export function equal(heap: Heap, a: Word, b: Word): boolean {
 function requireComparable(heap: Heap, a: Word, b: Word): void {
   const kind = heap.kindOf(a);
   const other = heap.kindOf(b);
-  if (kind === other ? kind > STRING : kind !== MODEL_VALUE && other !== MODEL_VALUE)
-    structuralOrder(heap, a, b);
+  if (kind === other ? kind > STRING : kind !== MODEL_VALUE && other !== MODEL_VALUE) order(heap, a, b);
 }
 
 /** Negative, zero or positive, as the runtime's `compare`. */
@@ -80,22 +79,38 @@ export function search(heap: Heap, words: Int32Array, from: number, count: numbe
   return ~low;
 }
 
-/** The index at which each element was last found, by a hash of it and its set. A hint is verified, so it may be stale. */
-const hints = new Uint8Array(1 << 13);
+const HINTS = 1 << 13;
+const hints = new Uint8Array(HINTS);
+
+/** The index at which the element was last found in the SET. It may be stale, so verify it. */
+export function hintOf(set: Word, element: Word): number {
+  return hints[(element ^ (set << 4)) & (HINTS - 1)] as number;
+}
+
+export function isAtHint(heap: Heap, set: Word, element: Word): boolean {
+  const hint = hintOf(set, element);
+  return hint < heap.sizeOf(set) && heap.itemOf(set, hint) === element;
+}
+
+function noteHint(set: Word, element: Word, index: number): number {
+  return (hints[(element ^ (set << 4)) & (HINTS - 1)] = index);
+}
 
 /** The index of an element of a SET, or -1. Never throws. */
 export function indexIn(heap: Heap, set: Word, element: Word): number {
-  const slot = (element ^ (set << 4)) & (hints.length - 1);
-  const hint = hints[slot] as number;
-  return hint < heap.sizeOf(set) && heap.itemOf(set, hint) === element
-    ? hint
-    : scan(heap, set, element, slot);
+  return isAtHint(heap, set, element) ? hintOf(set, element) : scan(heap, set, element);
 }
 
-function scan(heap: Heap, set: Word, element: Word, slot: number): number {
+function scan(heap: Heap, set: Word, element: Word): number {
   const { cells } = heap;
   const first = set + ITEMS;
   for (let at = first, end = first + heap.sizeOf(set); at < end; at += 1)
-    if (cells[at] === element) return (hints[slot] = at - first);
+    if (cells[at] === element) return noteHint(set, element, at - first);
   return -1;
+}
+
+/** `search` in a SET. Throws if the element cannot be compared with its neighbours. */
+export function searchIn(heap: Heap, set: Word, element: Word): number {
+  const index = search(heap, heap.cells, set + ITEMS, heap.sizeOf(set), element);
+  return index < 0 ? index : noteHint(set, element, index);
 }

@@ -4,10 +4,10 @@ import { unionOfMembers } from '../../../runtime/tla/sets/operators.ts';
 import { domain, isPackedFunction, pushMerged } from './functions.ts';
 import type { Heap } from './heap.ts';
 import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator } from './lazy.ts';
-import { indexIn, order, search } from './order.ts';
+import { indexIn, isAtHint, order, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
-import { BASE, FALSE, ITEMS, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
+import { BASE, FALSE, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
 
 const runtime = {
   has: runtimeOperator((set, element) => tla.memberOf(element, set)),
@@ -50,16 +50,14 @@ export function has(heap: Heap, set: Word, element: Word): boolean {
       (heap.memberships.get(set, element) ||
         heap.memberships.set(set, element, boxHas(heap, set, element) ? TRUE : FALSE)) === TRUE
     );
-  if (indexIn(heap, set, element) >= 0) return true;
+  if (isAtHint(heap, set, element)) return true;
   const size = heap.sizeOf(set);
   const kind = heap.kindOf(element);
   const isComparable =
     size === 0 ||
     kind === MODEL_VALUE ||
     (kind <= STRING && kind === heap.kindOf(heap.itemOf(set, size - 1)));
-  // Searching throws if the element cannot be compared with its neighbours.
-  if (!isComparable) search(heap, heap.cells, set + ITEMS, size, element);
-  return false;
+  return (isComparable ? indexIn(heap, set, element) : searchIn(heap, set, element)) >= 0;
 }
 
 function boxHas(heap: Heap, set: Word, element: Word): boolean {
@@ -108,9 +106,10 @@ export function union(heap: Heap, a: Word, b: Word): Word {
 /** `set \cup {element}` */
 export function insert(heap: Heap, set: Word, element: Word): Word {
   if (heap.kindOf(set) !== SET) return union(heap, set, setOf(heap, element));
-  if (indexIn(heap, set, element) >= 0) return set;
+  if (isAtHint(heap, set, element)) return set;
   const size = heap.sizeOf(set);
-  const index = ~search(heap, heap.cells, set + ITEMS, size, element);
+  const index = ~searchIn(heap, set, element);
+  if (index < 0) return set;
   const start = heap.top;
   heap.pushItems(set, 0, index);
   heap.push(element);

@@ -1,24 +1,29 @@
 import type { Word } from './word.ts';
+import { ABSENT } from './word.ts';
 
-const ENTRY_BITS = 12;
-
-/** A `PairCache` for an operation on three words. */
+/** Recent results of one operation on three words. A newer entry replaces an older one. */
 export class TripleCache {
-  private readonly entries = new Int32Array(4 << ENTRY_BITS);
+  private readonly entries: Int32Array;
+  private readonly shift: number;
 
-  /** Returns 0 if the result is unknown. */
-  get(a: Word, b: Word, c: Word): number {
-    const { entries } = this;
-    const at = entryOf(a, b, c);
-    return entries[at] === a && entries[at + 1] === b && entries[at + 2] === c
-      ? (entries[at + 3] as number)
-      : 0;
+  /** The cache has `2 ** bits` entries. */
+  constructor(bits: number) {
+    this.entries = new Int32Array(4 << bits).fill(ABSENT);
+    this.shift = 32 - bits;
   }
 
-  /** Returns the result, which must not be 0. */
-  set(a: Word, b: Word, c: Word, result: number): number {
+  /** Returns ABSENT if the result is unknown. */
+  get(a: Word, b: Word, c: Word): Word {
     const { entries } = this;
-    const at = entryOf(a, b, c);
+    const at = (hashOf(a, b, c) >>> this.shift) << 2;
+    return entries[at] === a && entries[at + 1] === b && entries[at + 2] === c
+      ? (entries[at + 3] as Word)
+      : ABSENT;
+  }
+
+  set(a: Word, b: Word, c: Word, result: Word): Word {
+    const { entries } = this;
+    const at = (hashOf(a, b, c) >>> this.shift) << 2;
     entries[at] = a;
     entries[at + 1] = b;
     entries[at + 2] = c;
@@ -26,10 +31,10 @@ export class TripleCache {
   }
 
   clear(): void {
-    this.entries.fill(0);
+    this.entries.fill(ABSENT);
   }
 }
 
-function entryOf(a: Word, b: Word, c: Word): number {
-  return 4 * (Math.imul(a ^ (b << 9) ^ (c << 17), 0x9e3779b1) >>> (32 - ENTRY_BITS));
+function hashOf(a: Word, b: Word, c: Word): number {
+  return Math.imul(a ^ (b << 9) ^ (c << 17), 0x9e3779b1);
 }

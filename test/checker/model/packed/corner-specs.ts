@@ -8,7 +8,7 @@ const tla = String.raw;
 export function withAction(action: string, definitions = '', config = ''): SpecTexts {
   return {
     spec: tla`---- MODULE Spec ----
-EXTENDS Integers, Sequences, FiniteSets, TLC
+EXTENDS Integers, Sequences, FiniteSets, TLC, FiniteSetsExt, Functions
 CONSTANTS m, A_1, B_1
 VARIABLES x, y, z
 Move == x' = (x + 1) % 3 /\ y' = y
@@ -145,6 +145,44 @@ B(G(_, _)) == G(FALSE, 1 \div x = 1)`,
   'searches that list a set in several rounds': withValues(
     tla`CHOOSE s \in SUBSET (x..7) : Cardinality(s) = 4 + y; \E s, t \in SUBSET (x..5) : Cardinality(s \cap t) = 4 + y; Cardinality({s \in SUBSET (x..5) : y \in s});
       LET S == SUBSET (x..6) IN <<\E s \in S : y \in s, {Cardinality(s) : s \in S}>>; \A g \in [1..x -> {}] : FALSE`,
+  ),
+  'uses of one operator that share its cache, or must not': withValues(
+    tla`<<T(x, y, x), T(x, y, y), T(y, x, x), T(x, x, x), T(x, 1, y), T(x, 2, y), T(x, y, x)'>>;
+      LET a == x \div 2  b == x * 2 IN <<U(a, b, a), U(a, b, b), U(b, a, a)>>; <<U(0, x + 1, 0), U(0, x + 2, 0), U(0, x + 1, 0)'>>;
+      <<V(LAMBDA i : i + x), V(LAMBDA i : i - x), V(LAMBDA i : i + x)'>>; <<W(0..x), W(x..2), W({x}), W(K), W(L)>>;
+      <<Cardinality(F(x)), F(x), Cardinality({i \in 0..3 : i > x})>>`,
+    tla`T(a, b, c) == {<<a, b, c, i>> : i \in 0..2}
+U(a, b, c) == {IF i = 0 THEN <<a, b>> ELSE <<c, i>> : i \in 0..2 \ {5}}
+V(G(_)) == {<<G(i)>> : i \in 0..2}
+W(S) == {<<i, y>> : i \in S}
+F(a) == {i \in 0..3 : i > a}
+K == {i \in 0..3 : i > 1}
+L == {i \in 0..3 : i > 2}`,
+  ),
+  'literal sets': withValues(
+    tla`x \in {0, 2}; x \in {"a", m}; x \in {m}; m \in {1, m}; x \in {1, "a"}; {1, "a"}; {TRUE, m}; x - 1 \in Nat; x - 1 \in Int; "a" \in Nat; m \in Int;
+      2 ^ (29 + x) \in Nat; (x = 1) \in BOOLEAN; x \in BOOLEAN; \E i \in {} : TRUE; \E i \in Two : i > x; \E i \in 1 : TRUE; {i + x : i \in Two}`,
+    'Two == {2, 1, 2}',
+  ),
+  folds: withValues(
+    tla`FoldSet(LAMBDA i, s : Append(s, i + x), <<>>, {2, y}); FoldSet(-, x, 0..y); FoldSet(LAMBDA i, s : s \cup (0..i), {}, x..2); FoldSet(+, 0, x);
+      FoldFunctionOnSet(-, 0, <<x, y, 5>>, 1..(x + 2)); FoldFunctionOnSet(+, 0, 1, 1..x); FoldSet(LAMBDA i, n : FoldSet(+, n, {i, x}), y, {1, 2})`,
+  ),
+  ...Object.fromEntries(
+    [
+      tla`g \in [1..2 -> 0..1]`,
+      tla`g \in [{1, 2} -> Nat \ {2}] \/ g \in [1..3 -> Nat]`,
+      tla`g \in [1..2 -> {"a"}]`,
+      tla`r \in [a : 0..1, b : {0}] \/ r \in [a : Nat] \/ r \in [a : Nat, c : Nat]`,
+      tla`r \in [{"a", "b"} -> 0..g[1]]`,
+    ].map((type) => [
+      `the type ${type}`,
+      withAlgorithm(
+        tla`variables g = <<0, 0>>, r = [a |-> 0, b |-> 0];
+process P \in 1..2 begin p: while g[self] < 2 do g[self] := g[self] + 1; r.a := g[1] end while; end process;`,
+        type,
+      ),
+    ]),
   ),
   'repeated successors': withAction(
     tla`(z' = 0 /\ [Move]_<<x, y>> /\ (x' = 1 \/ y' = 1)) \/ (Move /\ (x' = 1 \/ y' = 1) /\ z' = 1) \/ (Move /\ \E i, j \in 0..x : i > 0 /\ z' = 0 /\ \A k \in 1..2 : x' = 0 \/ y' = 0)`,
