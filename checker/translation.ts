@@ -1,6 +1,7 @@
 /** An algorithm and its translation are two descriptions of one system. The checker reads one of them, and says so where they may differ. */
 import { Source, parseModule, spanText } from '../compiler/internals.ts';
 import type { Diagnostic, Span } from '../compiler/internals.ts';
+import { plainCrc32 } from '../runtime/crc32.ts';
 import type { BuiltModel } from './model/index.ts';
 import { placeText } from './report/report.ts';
 import { placeOf } from './trace/index.ts';
@@ -63,10 +64,5 @@ function doubtAbout(translation: Span, isFair: boolean): string | undefined {
 
 /** As in pcal.trans: the CRC-32 of the lines without their ends. */
 function checksumOf(text: string): number {
-  let crc = ~0;
-  for (const byte of new TextEncoder().encode(text.replace(/[\r\n]/g, ''))) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
-  }
-  return ~crc >>> 0;
+  return plainCrc32(new TextEncoder().encode(text.replace(/[\r\n]/g, '')));
 }

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
+import { plainCrc32 } from '../../crc32.ts';
 import { ByteView } from '../../tla/codec/byte-view.ts';
 import { integerSize, writeInteger } from './bytes.ts';
-import { checksum } from './checksum.ts';
 
 /**
  * A frame is a header followed by a body. The header has three little-endian 32-bit numbers: the body's length, the
@@ -172,4 +172,9 @@ export class FrameBuilder {
     this.start = 0;
     this.position = begun.length;
   }
+}
+
+/** Most frames are so small that calling zlib would cost more than computing the sum. */
+function checksum(bytes: Buffer, start: number, end: number): number {
+  return end - start < 256 ? plainCrc32(bytes, start, end) : crc32(bytes.subarray(start, end));
 }

@@ -1,8 +1,3 @@
-import { crc32 } from 'node:zlib';
-
-/** At this length and above, zlib is faster. */
-const libraryBytes = 256;
-
 /** Four tables of 256 entries: the CRC-32 of each byte followed by 0 to 3 zero bytes. */
 const tables = buildTables();
 
@@ -20,12 +15,8 @@ function buildTables(): Int32Array {
   return result;
 }
 
-/**
- * The unsigned CRC-32 of the range [start, end). Most frames are so small that calling zlib would cost more than
- * computing the sum.
- */
-export function checksum(bytes: Buffer, start: number, end: number): number {
-  if (end - start >= libraryBytes) return crc32(bytes.subarray(start, end));
+/** The unsigned CRC-32 of the range [start, end), without zlib, which browsers lack. */
+export function plainCrc32(bytes: Uint8Array, start = 0, end = bytes.length): number {
   let code = -1;
   let at = start;
   for (; at + 4 <= end; at += 4) {
