@@ -5,6 +5,7 @@ import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions } from './check.ts';
 import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
+import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
 import type { CheckReport } from './report/report.ts';
@@ -55,7 +56,8 @@ export async function check(options: CheckFilesOptions): Promise<CheckReport> {
 
 function sourceIn(path: string): Source {
   const decoded = decodeText(readFileSync(path));
-  if ('problem' in decoded) throw new Error(`cannot read ${path}: ${decoded.problem}`);
+  if ('problem' in decoded)
+    throw new CheckerError('FILE_NOT_TEXT', `cannot read ${path}: ${decoded.problem}`);
   return new Source(basename(path), decoded.text);
 }
 

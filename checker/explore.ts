@@ -1,3 +1,4 @@
+import { CheckerError } from './errors.ts';
 import { checkProperties } from './liveness/index.ts';
 import type { CheckedModel, LivenessResult } from './liveness/index.ts';
 import type { TlcStatistics, Model, TemporalProperty } from './model/index.ts';
@@ -35,14 +36,14 @@ export interface ExploreOptions {
 }
 
 /** A search that keeps the state graph, as liveness checking does, cannot be saved or resumed. */
-export class NotSaveable extends Error {
+export class NotSaveable extends CheckerError {
   constructor(properties: readonly string[]) {
     const why =
       properties.length === 0 ? 'the graph is to be written' : `of the properties ${properties.join(', ')}`;
     super(
+      'CHECKPOINT_UNSUPPORTED',
       `a search that keeps the graph of all states cannot be saved or resumed; here it is kept because ${why}`,
     );
-    this.name = 'NotSaveable';
   }
 }
 

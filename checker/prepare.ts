@@ -4,6 +4,7 @@ import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
 import type { Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
+import { CheckerError } from './errors.ts';
 import { identityOf } from './host.ts';
 import { buildModel } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
@@ -107,12 +108,11 @@ function overridesOf({ invariants, properties, constants, bigIntegers, seed }: S
 }
 
 /** A spec or its configuration is invalid. The message holds the rendered diagnostics. */
-export class SpecProblem extends Error {
+export class SpecProblem extends CheckerError {
   readonly diagnostics: readonly Diagnostic[];
 
   constructor(diagnostics: readonly Diagnostic[]) {
-    super(renderDiagnostics(diagnostics, { color: false }));
-    this.name = 'SpecProblem';
+    super('SPEC_INVALID', renderDiagnostics(diagnostics, { color: false }));
     this.diagnostics = diagnostics;
   }
 }

@@ -1,6 +1,7 @@
 import type { ModelImpurities, Span } from '../../compiler/internals.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { CheckerError } from '../errors.ts';
 import type { Formula } from './formula.ts';
 
 /**
@@ -218,12 +219,11 @@ export interface ViolatedAssumption {
 }
 
 /** A step could not be evaluated, or its `assert` failed. `cause` is the TlaEvaluationError or TlaAssertionError. */
-export class StepFailure extends Error {
+export class StepFailure extends CheckerError {
   readonly step: number;
 
   constructor(step: number, cause: Error) {
-    super(cause.message, { cause });
-    this.name = 'StepFailure';
+    super('STEP_FAILED', cause.message, { cause });
     this.step = step;
   }
 }

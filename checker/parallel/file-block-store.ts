@@ -1,18 +1,19 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { CheckerError } from '../errors.ts';
 import type { BlockStore } from '../search/index.ts';
 
 /** States could not be spilled, because the disk is full or not writable. */
-export class BlockStoreFailure extends Error {
+export class BlockStoreFailure extends CheckerError {
   constructor(path: string, cause: unknown) {
     super(
+      'SPILL_FAILED',
       `waiting states cannot be kept in ${path}: ${cause instanceof Error ? cause.message : String(cause)}`,
       {
         cause,
       },
     );
-    this.name = 'BlockStoreFailure';
   }
 }
 

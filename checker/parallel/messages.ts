@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Site } from '../../runtime/tla/index.ts';
+import type { CheckerErrorCode } from '../errors.ts';
 import type { StateMessage } from '../model/index.ts';
 import type { CounterData, FingerprintMemory } from '../search/index.ts';
 import type { ControlMemory } from './control.ts';
@@ -80,7 +81,7 @@ export type WorkerMessage =
       readonly name: string;
       readonly message: string;
       readonly stack: string;
-      readonly isForeseen: boolean;
+      readonly code: CheckerErrorCode;
     };
 
 /** Starts a worker's search. */

@@ -2,16 +2,18 @@ import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import type { WorkerOptions } from 'node:worker_threads';
+import { CheckerError } from '../errors.ts';
+import type { CheckerErrorCode } from '../errors.ts';
 
-/** A worker thread ended before its work was done. */
-export class WorkerFailure extends Error {
-  /** True if memory or disk space ran out. Any other failure is a bug. */
-  readonly isForeseen: boolean;
-
-  constructor(worker: number, message: string, options?: ErrorOptions & { readonly isForeseen?: boolean }) {
-    super(`worker ${worker} failed: ${message}`, options);
-    this.name = 'WorkerFailure';
-    this.isForeseen = options?.isForeseen ?? false;
+/** A worker thread ended before its work was done. `code` is that of the thread's own error, if it has one. */
+export class WorkerFailure extends CheckerError {
+  constructor(
+    worker: number,
+    message: string,
+    options?: ErrorOptions & { readonly isForeseen?: boolean; readonly code?: CheckerErrorCode },
+  ) {
+    const code = options?.code ?? (options?.isForeseen === true ? 'OUT_OF_MEMORY' : 'WORKER_FAILED');
+    super(code, `worker ${worker} failed: ${message}`, options);
   }
 }
 

@@ -37,8 +37,8 @@ export class WorkerHandle {
       },
     });
     this.done = new Promise((resolve, reject) => {
-      const fail = (message: string, cause?: unknown, isForeseen = false): void => {
-        this.failure ??= new WorkerFailure(worker, message, { cause, isForeseen });
+      const fail = (message: string, options?: ConstructorParameters<typeof WorkerFailure>[2]): void => {
+        this.failure ??= new WorkerFailure(worker, message, options);
         reject(this.failure);
         this.#asked?.reject(this.failure);
       };
@@ -47,10 +47,12 @@ export class WorkerHandle {
         else if (message.kind === 'printed') this.#print(message.line);
         else if (message.kind === 'warned') warn(() => message.message, message.at);
         else if (message.kind === 'failed')
-          fail(`${message.name}: ${message.message}`, message.stack, message.isForeseen);
+          fail(`${message.name}: ${message.message}`, { cause: message.stack, code: message.code });
         else this.#asked?.resolve(message);
       });
-      this.thread.on('error', (error: Error) => fail(error.message, error, isHeapFull(error)));
+      this.thread.on('error', (error: Error) =>
+        fail(error.message, { cause: error, isForeseen: isHeapFull(error) }),
+      );
       this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
     });
     // Avoid an unhandled rejection. The search polls `failure` until it awaits `done`.

@@ -3,15 +3,15 @@ import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
 import { listenToWarnings } from '../model/index.ts';
-import { OutOfMemory, isAllocationFailure } from '../search/index.ts';
+import { isAllocationFailure } from '../search/index.ts';
 import { Control } from './control.ts';
-import { BlockStoreFailure } from './file-block-store.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { TaskMessage, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
 import { modelOf } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
+import { CheckerError } from '../errors.ts';
 import { processSurroundings } from './process-surroundings.ts';
 
 /**
@@ -21,9 +21,9 @@ import { processSurroundings } from './process-surroundings.ts';
 
 function failureOf(error: unknown): WorkerMessage {
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error));
-  const isForeseen =
-    error instanceof OutOfMemory || error instanceof BlockStoreFailure || isAllocationFailure(error);
-  return { kind: 'failed', name, message, stack: stack ?? message, isForeseen };
+  const otherwise = isAllocationFailure(error) ? 'OUT_OF_MEMORY' : 'WORKER_FAILED';
+  const code = error instanceof CheckerError ? error.code : otherwise;
+  return { kind: 'failed', name, message, stack: stack ?? message, code };
 }
 
 /** Garbage is collected between slices of this many successors. */

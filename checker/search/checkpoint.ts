@@ -1,3 +1,4 @@
+import { CheckerError } from '../errors.ts';
 import type { Model, StateCollector } from '../model/index.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { Frontier } from './explorer.ts';
@@ -24,10 +25,9 @@ export interface Checkpoint {
 }
 
 /** The checkpoint belongs to another specification, configuration or kind of search. */
-export class CheckpointMismatch extends Error {
+export class CheckpointMismatch extends CheckerError {
   constructor(what: string) {
-    super(`the checkpoint does not fit: ${what}`);
-    this.name = 'CheckpointMismatch';
+    super('CHECKPOINT_MISMATCH', `the checkpoint does not fit: ${what}`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { CheckerError } from '../errors.ts';
 import type { Model, State } from '../model/index.ts';
 import { retracing } from '../model/tlc-statistics.ts';
 import { StepFailure } from '../model/model.ts';
@@ -8,10 +9,9 @@ import type { StatePath, Verdict } from './outcome.ts';
  * Evaluating the model again gave different states. Either the spec's operators are not deterministic, or the checker
  * has a bug.
  */
-export class NondeterministicModel extends Error {
+export class NondeterministicModel extends CheckerError {
   constructor(what: string) {
-    super(`the specification gave other states when it was evaluated again: ${what}`);
-    this.name = 'NondeterministicModel';
+    super('NOT_REPRODUCIBLE', `the specification gave other states when it was evaluated again: ${what}`);
   }
 }
 

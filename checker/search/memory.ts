@@ -1,11 +1,11 @@
+import { CheckerError } from '../errors.ts';
 import type { Verdict } from './outcome.ts';
 import type { Spill } from './state-deque.ts';
 
 /** The search needs more memory than the process can get. This is not a bug. */
-export class OutOfMemory extends Error {
+export class OutOfMemory extends CheckerError {
   constructor(what: string, options?: ErrorOptions) {
-    super(`out of memory: ${what}`, options);
-    this.name = 'OutOfMemory';
+    super('OUT_OF_MEMORY', `out of memory: ${what}`, options);
   }
 }
 

@@ -1,8 +1,9 @@
+import { CheckerError } from '../errors.ts';
+
 /** A checkpoint, which is a sequence of byte arrays ("pieces"), is malformed or truncated. */
-export class DamagedCheckpoint extends Error {
+export class DamagedCheckpoint extends CheckerError {
   constructor(what: string) {
-    super(`the checkpoint cannot be read: ${what}`);
-    this.name = 'DamagedCheckpoint';
+    super('CHECKPOINT_DAMAGED', `the checkpoint cannot be read: ${what}`);
   }
 }
 

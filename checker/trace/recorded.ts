@@ -1,4 +1,5 @@
 import type { Value } from '../../runtime/tla/index.ts';
+import { CheckerError } from '../errors.ts';
 import type { ViolationKind } from './trace.ts';
 
 /** A trace read from a file, with only the data that replay needs. */
@@ -30,9 +31,8 @@ export type RecordedEnd =
   | { readonly kind: 'failure'; readonly step: RecordedStep | undefined };
 
 /** A file is not a valid trace. The message gives the path of the bad field. */
-export class TraceFormatError extends Error {
+export class TraceFormatError extends CheckerError {
   constructor(message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.name = 'TraceFormatError';
+    super('TRACE_INVALID', message, options);
   }
 }

@@ -10,6 +10,7 @@ import type { Value } from './value.ts';
 
 /** The text is not a TLA+ value in TLC's notation. `offset` locates the error, in UTF-16 units. */
 export class TlaParseError extends Error {
+  readonly code = 'syntax';
   readonly offset: number;
 
   constructor(message: string, offset: number, options?: ErrorOptions) {

@@ -1,6 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
+import { CheckerError } from '../../errors.ts';
 
 /** The checksum that a log has in place of a long value. */
 export class Digest {
@@ -133,13 +134,12 @@ export interface Log {
 }
 
 /** Logs or assumptions that cannot be used. The message gives the place, the cause and the remedy. */
-export class LogProblem extends Error {
+export class LogProblem extends CheckerError {
   /** A line, or the name of a file or an option. */
   readonly place: LogPlace | string;
 
   constructor(place: LogPlace | string, message: string) {
-    super(`${typeof place === 'string' ? place : placeText(place)}: ${message}`);
-    this.name = 'LogProblem';
+    super('LOG_INVALID', `${typeof place === 'string' ? place : placeText(place)}: ${message}`);
     this.place = place;
   }
 }
