@@ -139,9 +139,9 @@ const sharingZones = [
 ];
 
 const internalsZone = {
-  target: ['./cli', './playground'],
-  from: './compiler/internals.ts',
-  message: 'only checker may import compiler/internals.ts',
+  target: './playground',
+  from: ['./compiler/internals.ts', './checker/internals.ts'],
+  message: 'only checker and cli may import internals.ts',
 };
 
 const doorRules = Object.entries(doors).flatMap(([library, folders]) => [

@@ -16,6 +16,7 @@ export default defineConfig({
   cacheDir: 'tmp/vite',
   resolve: {
     alias: [
+      { find: 'mpcal-ts/runtime/generated', replacement: at('./runtime/generated.ts') },
       { find: 'mpcal-ts/runtime', replacement: at('./runtime/index.ts') },
       { find: 'mpcal-ts/checker', replacement: at('./checker/index.ts') },
       { find: 'mpcal-ts/testing', replacement: at('./runtime/testing/index.ts') },

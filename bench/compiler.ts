@@ -22,7 +22,7 @@ import {
   resolveSpec,
   Source,
   treeDepthProblem,
-} from '../compiler/index.ts';
+} from '../compiler/internals.ts';
 import { shapes } from './compiler/shapes.ts';
 import type { Shape } from './compiler/shapes.ts';
 

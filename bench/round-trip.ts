@@ -24,7 +24,8 @@ const warmUpRounds = 10;
 const rounds = 41;
 
 const [, , dist = 'dist', clientAddress] = process.argv;
-const built = (entry: string): string => pathToFileURL(resolve(dist, entry, 'index.js')).href;
+const built = (folder: string, file = 'index'): string =>
+  pathToFileURL(resolve(dist, folder, `${file}.js`)).href;
 const rt = (await import(built('runtime'))) as typeof Runtime;
 
 async function compiledEcho(): Promise<Record<'AClient' | 'AServer', Runtime.MPCalArchetype>> {
@@ -32,7 +33,10 @@ async function compiledEcho(): Promise<Record<'AClient' | 'AServer', Runtime.MPC
   const spec = new Source('echo.tla', readFileSync(new URL('./net/echo.tla', import.meta.url), 'utf8'));
   const { value } = compile(spec, { fileName: 'echo.ts', findModule: () => undefined });
   if (value === undefined) throw new Error('bench/net/echo.tla does not compile');
-  const code = typescript.transpile(value.typescript.replaceAll('mpcal-ts/runtime', built('runtime')), {
+  const linked = value.typescript.replace(/mpcal-ts\/runtime(?:\/(\w+))?/gu, (_, file?: string) =>
+    built('runtime', file),
+  );
+  const code = typescript.transpile(linked, {
     target: typescript.ScriptTarget.ES2022,
     removeComments: true,
   });

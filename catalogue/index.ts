@@ -15,7 +15,7 @@ export interface StandardOperator {
   readonly name: string;
   /** The arity of each parameter: `[0, 1]` for `SelectSeq(s, Test(_))`. */
   readonly params: readonly (0 | 1 | 2)[];
-  /** The export of `mpcal-ts/runtime` that implements it. */
+  /** The export of `mpcal-ts/runtime/generated` that implements it. */
   readonly function: string;
   /** `boolean` if the function always returns a JavaScript boolean. */
   readonly result: 'boolean' | 'value';

@@ -1,10 +1,12 @@
 /** `mpcal-ts/checker` in a browser or a web worker: everything that needs neither files nor threads. */
 export { Source, renderDiagnostics } from '../compiler/internals.ts';
+/** @deprecated Use the option `onPrint`. */
 export { setOutputHook } from '../runtime/tla/index.ts';
 export { checkModel } from './check.ts';
 export { SpecProblem, prepareModel } from './prepare.ts';
 export type { CheckOptions, Checked } from './check.ts';
 export type { PreparedModel, SpecTexts } from './prepare.ts';
+export { CheckerError } from './errors.ts';
 export { memorySurroundings } from './memory-surroundings.ts';
 export { initialConfigText, requirementsOf } from './model/index.ts';
 export { placeText, reportToJson } from './report/report.ts';

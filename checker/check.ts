@@ -30,9 +30,9 @@ export interface CheckOptions {
   /** Storage for the frontier when memory runs low: `spill` for one thread, `workerSpill` for several. */
   readonly spill?: SearchOptions['spill'];
   readonly workerSpill?: ParallelOptions['spill'];
-  /** See `startWorkers`. */
+  /** Threads that the command line has started early. Other callers leave it out. */
   readonly pool?: WorkerPool | undefined;
-  /** @deprecated Use `pool`. */
+  /** @deprecated Use `workers` alone. */
   readonly crew?: WorkerPool | undefined;
   /** Expressions to show in every state of a counterexample. */
   readonly traceExpressions?: readonly string[];

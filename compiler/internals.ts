@@ -1,80 +1,19 @@
-/** The checker's door to the compiler: the public API, plus the lowered tree and the emitter of models. The package does not export it. */
-export * from './index.ts';
+/** All phases, for the checker and the command line. The package does not export this file, so it may change. */
+export * from './source/index.ts';
+export * from './diagnostics/index.ts';
+export * from './syntax/index.ts';
+export * from './resolve/index.ts';
+export type { Symbol as SpecSymbol } from './resolve/index.ts';
+export * from './analyze/index.ts';
+export * from './lower/index.ts';
+export type { DefinitionSymbol, OperatorSymbol } from './lower/index.ts';
+export * from './emit/index.ts';
+export { formatSpec, print, treeToJson } from './print/index.ts';
+export * from './pluscal/index.ts';
 
-export { checkWithUnits, definitionOf } from './model.ts';
-export type { CheckedModel } from './model.ts';
-export { closest, countHint, errorAt, nameHint, inSourceOrder, warningAt } from './diagnostics/index.ts';
-export {
-  emitModelProgram,
-  hasEffects,
-  impureDefinitions,
-  isSlotBeside,
-  modelLayout,
-  modelSections,
-  programCounter,
-  readyToEmit,
-  impureUses,
-  slotOf,
-  reachableOperators,
-  stepExpressions,
-  stepsWithin,
-  variablesBeside,
-} from './emit/index.ts';
-export type {
-  ModelAnalysis,
-  ModelDeclaration,
-  ImpureUse,
-  ModelExpression,
-  ModelImpurities,
-  ModelLayout,
-  ModelPlace,
-  ModelProgram,
-  ModelProgramRequest,
-  ModelSection,
-  ModelVariable,
-  NotedChoice,
-  Transition,
-  TransitionRange,
-} from './emit/index.ts';
-export {
-  anyCore,
-  coreChildren,
-  definitionChildren,
-  definitionUsedBy,
-  isPatternTuple,
-  Levels,
-  mapArgument,
-  mapChildren,
-  mapCore,
-  mapDefinition,
-  mapSpec,
-  patternSymbols,
-  stateDependencies,
-  freshCopy,
-  specialised,
-  substituted,
-} from './lower/index.ts';
-export type {
-  Core,
-  CoreArgument,
-  CoreBound,
-  CoreDefinition,
-  CoreLet,
-  CoreOperatorDefinition,
-  CorePattern,
-  DefinitionSymbol,
-  LoweredOperator,
-  Replace,
-} from './lower/index.ts';
-export { levelOf, translatedName } from './resolve/index.ts';
-export type {
-  BoundNameSymbol,
-  ConstantSymbol,
-  FormulaLevel,
-  OperatorDefinitionSymbol,
-  Symbol as SpecSymbol,
-} from './resolve/index.ts';
-export type { OperatorSymbol } from './lower/index.ts';
-export type { Name, OperatorDefinition } from './syntax/index.ts';
-export type { LoweredArchetype, LoweredInstance } from './lower/index.ts';
+export * from './compile.ts';
+export * from './constants.ts';
+export * from './evaluation.ts';
+export * from './model.ts';
+export { depthProblem as treeDepthProblem } from './depth.ts';
 export { builtInModules } from '../catalogue/index.ts';

@@ -6,7 +6,6 @@ import {
   prepareModel,
   renderDiagnostics,
   renderTrace,
-  setOutputHook,
 } from '../checker/browser.ts';
 import type { CheckReport } from '../checker/browser.ts';
 import type { CheckRequest, CheckStatus } from './messages.ts';
@@ -33,10 +32,10 @@ function reasons({ explanation }: CheckReport): readonly string[] {
 async function check({ spec, config, files }: CheckRequest): Promise<CheckStatus> {
   const name = /-{4,}\s*MODULE\s+(\w+)/.exec(spec)?.[1] ?? 'Spec';
   const printed: string[] = [];
-  setOutputHook((line) => {
+  const onPrint = (line: string): void => {
     if (printed.length < MOST_PRINTED_LINES) printed.push(line);
     else printed[MOST_PRINTED_LINES] = 'Further output is not shown.';
-  });
+  };
   const { value, diagnostics } = prepareModel({
     source: new Source(`${name}.tla`, spec),
     config: new Source(`${name}.cfg`, config),
@@ -50,6 +49,7 @@ async function check({ spec, config, files }: CheckRequest): Promise<CheckStatus
   if (value === undefined)
     return { kind: 'failed', verdict: 'The spec cannot be checked', details: problems, states: [] };
   const { report } = await checkModel(value, {
+    onPrint,
     onProgress: (progress) =>
       send({ kind: 'running', verdict: 'Checking…', details: [counts(progress)], states: [] }),
   });

@@ -1,47 +1,74 @@
 /**
- * `mpcal-ts/runtime`, imported by generated code and host programs. It exports TLA+ values and operators (tla/), the
- * kernel that runs archetypes (kernel/), the network (net/), and resources (resources/). Add an export to the index.ts
- * of its folder.
+ * `mpcal-ts/runtime`: the API of host programs. docs/api.md explains each name, in the same order. Compiled specs import
+ * generated.ts instead.
  */
-export * from './tla/index.ts';
-// These replace the exports of the same names above, which trust their arguments.
-export {
-  canonicalFunction,
-  interval,
-  makeFunction,
-  makeFunctionFromEntries,
-  makeFunctionMany,
-  makeRecord,
-  makeRecordFromObject,
-  makeRecursiveFunction,
-  makeSet,
-  makeTuple,
-  makeTupleFrom,
-  modelValue,
-  recordMaker,
-  recordShape,
-  singletonFunction,
-} from './tla/host/constructors.ts';
-export {
-  append,
-  appendTo,
-  bagAdd,
-  bagOfAll,
-  cons,
-  except,
-  exceptPath,
-  insertAt,
-  pointwise,
-  pointwiseWith,
-  replaceAll,
-  replaceAt,
-  setMap,
-  setMapMany,
-  snoc,
-  unionWith,
-} from './tla/host/operators.ts';
-export * from './kernel/index.ts';
-export * from './net/index.ts';
-export * from './resources/index.ts';
-export { clocksFeature } from './tracing/index.ts';
+
+// Building values. Unlike those of generated code, these functions check their arguments.
+export { makeRecordFromObject, makeSet, makeTuple, makeTupleFrom } from './tla/host/constructors.ts';
+export { interval, makeFunction, makeFunctionFromEntries } from './tla/host/constructors.ts';
+export { modelValue, recordMaker, recordShape } from './tla/host/constructors.ts';
+export { append, except } from './tla/host/operators.ts';
+export { defaultInitValue, emptySet, emptyTuple, requireValue, withoutKey } from './tla/index.ts';
+export type { Value } from './tla/index.ts';
+
+// Reading values.
+export { applyFunction, changesBetween, compare, domain, fieldOf, sameValue } from './tla/index.ts';
+export { asBoolean, asFunction, asInteger, asSet, asString, asTuple } from './tla/index.ts';
+export { isBoolean, isInteger, isModelValue, isString } from './tla/index.ts';
+export { isFunctionLike, isRecord, isSet, isTuple } from './tla/index.ts';
+export { ModelValue, RecordShape, TlaFunctionLike, TlaRecord, TlaSet, TlaTuple } from './tla/index.ts';
+export { decodeValue, encodeValue, parseTlaValue, toTlaString, ValueMap } from './tla/index.ts';
+
+// Contexts.
+export { newMPCalContext, newMPCalContextWithoutArchetype, nodeEnvironment } from './kernel/index.ts';
+export { defineConstantOperator, defineConstantValue, ensureMPCalContextConfigs } from './kernel/index.ts';
+export { ensureArchetypeRefParam, ensureArchetypeValueParam } from './kernel/index.ts';
+export { Scheduler, withChooser, withDurability, withScheduler, withTracing } from './kernel/index.ts';
+export type { ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig } from './kernel/index.ts';
+export type {
+  Chooser,
+  Clock,
+  ConstantOperator,
+  Environment,
+  SchedulerOptions,
+  Timer,
+} from './kernel/index.ts';
 export type { TracingOptions } from './tracing/index.ts';
+export { setOutputHook, setRandomSource, setSurroundings, setWarningHook } from './tla/index.ts';
+export type { Surroundings } from './tla/index.ts';
+
+// Resources, and the contract for new ones.
+export * from './resources/index.ts';
+export { DurableStore, Resource, VariableResource } from './kernel/index.ts';
+export type { Attempt, Carrier, CommitScope, Outlet, Verdict } from './kernel/index.ts';
+export type { DurableParticipant, Storage, StorageOperation, WriteBatch } from './kernel/index.ts';
+
+// The network.
+export { formatAddress, Hub, parseAddress, startHub, tcpTransport } from './net/index.ts';
+export { clocksFeature } from './tracing/index.ts';
+export type { Address, DropCause, HubOptions, MonitorServerOptions, NetworkCounters } from './net/index.ts';
+export type { Connection, ConnectionHandler, Listener, Transport } from './net/index.ts';
+export type {
+  ChannelOptions,
+  Inbox,
+  Letter,
+  MessageOrigin,
+  OutgoingChannel,
+  Registration,
+} from './net/index.ts';
+
+// Errors.
+export { ArchetypeError, ContextConfigError, DeadlockError, DurabilityError } from './kernel/index.ts';
+export { UnsupportedOperation } from './kernel/index.ts';
+export { NetworkError } from './net/index.ts';
+export type { NetworkErrorCode } from './net/index.ts';
+export {
+  TlaAssertionError,
+  TlaCodecError,
+  TlaEvaluationError,
+  TlaParseError,
+  TlaValueError,
+} from './tla/index.ts';
+export type { Site } from './tla/index.ts';
+
+export * from './deprecated.ts';

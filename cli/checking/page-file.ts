@@ -1,4 +1,5 @@
-import { diagramPage, pageMark } from '../../checker/index.ts';
+import { diagramPage } from '../../checker/index.ts';
+import { pageMark } from '../../checker/internals.ts';
 import type { Diagram } from '../../checker/index.ts';
 import { InputProblem } from '../failures.ts';
 import { isAbsentOrMarked, isFolder, probeOutput, writeAtomically, writing } from '../files.ts';

@@ -1,4 +1,5 @@
-import { nothingClaimed, renderTrace } from '../../checker/index.ts';
+import { renderTrace } from '../../checker/index.ts';
+import { nothingClaimed } from '../../checker/internals.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
 import { columns } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { hasOwnConfig } from '../../checker/index.ts';
+import { hasOwnConfig } from '../../checker/internals.ts';
 import type { SpecTexts } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { InputProblem } from '../failures.ts';

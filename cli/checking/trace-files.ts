@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { diagramOfTrace, traceToItf, traceToModule, writtenBy } from '../../checker/index.ts';
+import { diagramOfTrace, traceToItf, traceToModule } from '../../checker/index.ts';
+import { writtenBy } from '../../checker/internals.ts';
 import type { CheckReport } from '../../checker/index.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { probeOutput, readText, refuseOutput, writeAtomically, writing } from '../files.ts';

@@ -6,7 +6,7 @@ import {
   parseModule,
   treeDepthProblem,
   treeToJson,
-} from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
 import type { Command } from '../command.ts';
 import { readText } from '../files.ts';
 import { pathOf, printDiagnostics, shownPath } from '../inputs.ts';

@@ -1,6 +1,6 @@
 import { parseConfig } from '../../checker/config/index.ts';
-import { Source } from '../../compiler/index.ts';
-import type { Diagnostic, GivenConstants } from '../../compiler/index.ts';
+import { Source } from '../../compiler/internals.ts';
+import type { Diagnostic, GivenConstants } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { UsageError } from '../failures.ts';
 import { readText } from '../files.ts';

@@ -1,4 +1,4 @@
-import { diagnosticsToJson, renderDiagnostics, renderExcerpt } from '../../compiler/index.ts';
+import { diagnosticsToJson, renderDiagnostics, renderExcerpt } from '../../compiler/internals.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Outcome } from './session.ts';

@@ -8,14 +8,14 @@ import {
   parseUnits,
   renderBriefly,
   Source,
-} from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
 import type {
   Diagnostic,
   ExpressionScope,
   GivenConstants,
   ScopedExpression,
   Span,
-} from '../../compiler/index.ts';
+} from '../../compiler/internals.ts';
 import * as runtime from '../../runtime/tla/index.ts';
 import type { Site, TlaEvaluationError, Value } from '../../runtime/tla/index.ts';
 import { readText } from '../files.ts';

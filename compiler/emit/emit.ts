@@ -30,7 +30,7 @@ export interface EmittedModule {
 
 /**
  * Emits a spec's TypeScript module. It has a function for each critical section and constant-level operator, and a
- * descriptor and a factory for each archetype. It imports only `mpcal-ts/runtime`. Returns diagnostics instead if an
+ * descriptor and a factory for each archetype. It imports only `mpcal-ts/runtime/generated`. Returns diagnostics instead if an
  * archetype or procedure uses a construct that cannot run.
  */
 export function emitTypeScript(

@@ -29,7 +29,7 @@ export interface ExpressionSurroundings {
 
 export interface StandaloneExpression {
   /**
-   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime`; it returns a function of `iface`
+   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime/generated`; it returns a function of `iface`
    * that evaluates the expression. Of `iface` it uses `constants`, `constantOperators` and `memo` only.
    */
   readonly source: string;

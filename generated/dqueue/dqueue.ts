@@ -4,13 +4,13 @@
 import {
   BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, defineConstantOperator,
   defineConstantValue, differenceWith, elementAt, elementCount, emptySet, ensureArchetypeRefParam,
-  ensureArchetypeValueParam, equals, fail, newMPCalContext, recordShape, site, unchecked,
-} from 'mpcal-ts/runtime';
+  ensureArchetypeValueParam, equals, fail, interval, makeFunction, makeRecord, makeTuple,
+  newMPCalContext, recordShape, setMapMany, site,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const { interval, makeFunction, makeRecord, makeTuple, setMapMany } = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of dqueue. */
 export const mpcalModule: MPCalModule = {

@@ -2,15 +2,14 @@
 // Comments and the names of sites ($line_column) give positions in locksvc.tla.
 
 import {
-  BLOCKED, Frame, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
+  BLOCKED, Frame, append, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
   ensureArchetypeRefParam, ensureArchetypeValueParam, equals, fail, failAssertion, fieldOf, head,
-  newMPCalContext, notEquals, recordShape, site, tail, unchecked, union,
-} from 'mpcal-ts/runtime';
+  interval, makeRecord, makeSet, newMPCalContext, notEquals, recordShape, site, tail, union,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const { append, interval, makeRecord, makeSet } = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of locksvc. */
 export const mpcalModule: MPCalModule = {

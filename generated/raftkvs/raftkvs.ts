@@ -2,23 +2,20 @@
 // Comments and the names of sites ($line_column) give positions in raftkvs.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, applyFunction, asBoolean, bagDifference, bagSum, cardinality, choose,
-  concat, countWhere, defaultInitValue, defineConstantOperator, defineConstantValue, difference,
-  differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple, ensureArchetypeRefParam,
-  ensureArchetypeValueParam, equals, exists, fail, failAssertion, fieldOf, forAll, greaterOrEqual,
-  greaterThan, head, inDomain, inInterval, intersection, lazy, len, lessOrEqual, lessThan, memberOf,
-  mergeFunctions, multiply, negate, newMPCalContext, notEquals, notMemberOf, recordShape, selectSeq,
-  setFilter, setOnDemand, setToBag, site, subSeq, subsetOf, subtract, tail, toStringOf, unchecked,
-  union,
-} from 'mpcal-ts/runtime';
+  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, bagDifference, bagSum, cardinality,
+  choose, concat, countWhere, defaultInitValue, defineConstantOperator, defineConstantValue,
+  difference, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple,
+  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, except, exceptPath, exists, fail,
+  failAssertion, fieldOf, forAll, greaterOrEqual, greaterThan, head, inDomain, inInterval,
+  intersection, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet,
+  makeTuple, memberOf, mergeFunctions, multiply, negate, newMPCalContext, notEquals, notMemberOf,
+  recordMaker, recordShape, selectSeq, setFilter, setMap, setOnDemand, setToBag, singletonFunction,
+  site, subSeq, subsetOf, subtract, tail, toStringOf, union, unionWith,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const {
-  append, except, exceptPath, interval, makeFunction, makeRecord, makeSet, makeTuple, recordMaker,
-  setMap, singletonFunction, unionWith,
-} = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {

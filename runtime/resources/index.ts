@@ -35,7 +35,6 @@ export { PersistentStructure, newPersistentStructure } from './durable/persisten
 export { PersistentLog, newPersistentLog } from './durable/persistent-log.ts';
 export type { LogCommands } from './durable/log-commands.ts';
 export { repairStoredIntegers } from './durable/repair-integers.ts';
-export type { DurableDomain } from './durable/durable-record.ts';
 export { openLevelStorage } from './durable/level-storage.ts';
 export type { LevelStorage, LevelStorageOptions } from './durable/level-storage.ts';
 export type { IdentifiedStorage } from './durable/identified-storage.ts';

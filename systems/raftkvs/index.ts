@@ -1,6 +1,6 @@
 /**
  * `mpcal-ts/raftkvs`: a key-value store on Raft, as a library. `connect` returns a client of a running cluster, and
- * `startServer` runs a server in this process. systems/README.md describes the folders.
+ * `startServer` runs a server in this process. docs/api.md explains each name, and systems/README.md the folders.
  */
 export { connect } from './client/connect.ts';
 export type { ConnectOptions, RaftkvsClient } from './client/connect.ts';
@@ -9,25 +9,10 @@ export type { ListOptions } from './protocol/listing.ts';
 export type { KeyValue } from './protocol/requests.ts';
 export { ConfigError, loadConfig, parseConfig } from './config/config.ts';
 export type { ConfigProblem, RaftkvsConfig, ServerAddresses } from './config/config.ts';
-export {
-  LeaderTimeoutConstantDefs,
-  PersistentLogConstantDefs,
-  raftkvsConstants,
-} from './protocol/constants.ts';
 export { RaftkvsError } from './errors.ts';
 export type { RaftkvsErrorCode } from './errors.ts';
 export { startServer } from './server/bootstrap.ts';
 export type { RunningServer, ServerOptions } from './server/bootstrap.ts';
 export type { ServerStatus } from './server/status.ts';
-// The first-version archetypes, for programs that do their own binding. A cluster can mix servers of both versions.
-export * from '../../generated/raftkvs/v1/raftkvs1.ts';
-export {
-  CustomInChan,
-  ImmutableResource,
-  newCustomInChan,
-  newElectionTimer,
-  newPersistentLog,
-  newTimerResource,
-  PersistentLog,
-  TimerResource,
-} from 'mpcal-ts/runtime';
+
+export * from './deprecated.ts';

@@ -3,15 +3,13 @@
 
 import {
   Nat, add, applyFunction, cardinality, countWhere, difference, divide, emptySet, emptyTuple, equals,
-  exists, fail, fieldOf, foldSeq, forAll, functionSet, greaterOrEqual, greaterThan, head, lazy, len,
-  lessOrEqual, lessThan, makeRecordSet, memberOf, modulo, multiply, notEquals, powerSet, recordShape,
-  setFilter, site, sortSeq, subSeq, subtract, tail, tupleComponents, unchecked, union,
-} from 'mpcal-ts/runtime';
-import type { ArchetypeInterface, MPCalModule, Value } from 'mpcal-ts/runtime';
-const {
-  except, exceptPath, interval, makeFunction, makeFunctionMany, makeRecord, makeRecursiveFunction,
-  makeSet, makeTuple, recordMaker, setMapMany,
-} = unchecked;
+  except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, functionSet, greaterOrEqual, greaterThan,
+  head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany, makeRecord,
+  makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply, notEquals,
+  powerSet, recordMaker, recordShape, setFilter, setMapMany, site, sortSeq, subSeq, subtract, tail,
+  tupleComponents, union,
+} from 'mpcal-ts/runtime/generated';
+import type { ArchetypeInterface, MPCalModule, Value } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {

@@ -3,14 +3,13 @@
 
 import {
   BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
-  ensureArchetypeRefParam, ensureArchetypeValueParam, head as head$, len, multiply, newMPCalContext,
-  site as site$, unchecked,
-} from 'mpcal-ts/runtime';
+  ensureArchetypeRefParam, ensureArchetypeValueParam, head as head$, len, makeSet, makeTuple, multiply,
+  newMPCalContext, site as site$,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface as ArchetypeInterface$, MPCalArchetype, MPCalContext, MPCalContextConfig,
   MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const { makeSet, makeTuple } = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Names. */
 export const mpcalModule: MPCalModule = {

@@ -3,14 +3,13 @@
 
 import {
   BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, elementAt,
-  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, lessThan,
-  newMPCalContext, site, subtract, unchecked,
-} from 'mpcal-ts/runtime';
+  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, interval,
+  lessThan, newMPCalContext, site, subtract,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const { interval } = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Procedures. */
 export const mpcalModule: MPCalModule = {

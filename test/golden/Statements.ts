@@ -2,16 +2,16 @@
 // Comments and the names of sites ($line_column) give positions in Statements.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, applyFunction, asBoolean, defaultInitValue, defineConstantOperator,
-  defineConstantValue, differenceWith, elementAt, elementCount, emptyTuple, ensureArchetypeRefParam,
-  ensureArchetypeValueParam, equals, failAssertion, fieldOf, greaterOrEqual, greaterThan, head, lazy,
-  lessThan, newMPCalContext, notEquals, site, subtract, tail, unchecked,
-} from 'mpcal-ts/runtime';
+  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue,
+  defineConstantOperator, defineConstantValue, differenceWith, elementAt, elementCount, emptyTuple,
+  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, except, exceptPath, failAssertion,
+  fieldOf, greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newMPCalContext,
+  notEquals, recordMaker, site, subtract, tail,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const { append, except, exceptPath, makeFunction, makeTuple, recordMaker } = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Statements. */
 export const mpcalModule: MPCalModule = {

@@ -68,6 +68,7 @@ import { Source } from 'mpcal-ts';
 import { checkModel, prepareModel } from 'mpcal-ts/checker';
 import * as raftkvs from 'mpcal-ts/raftkvs';
 import * as runtime from 'mpcal-ts/runtime';
+import * as generated from 'mpcal-ts/runtime/generated';
 const text = \`---- MODULE Pairs ----
 EXTENDS Integers
 (* --algorithm Pairs
@@ -87,6 +88,7 @@ console.log(JSON.stringify([
   found instanceof runtime.TlaTuple,
   runtime.toTlaString(found),
   raftkvs.PersistentLog === runtime.PersistentLog,
+  generated.makeTuple(1) instanceof runtime.TlaTuple && generated.Frame === runtime.Frame,
   raftkvs.newTimerResource === runtime.newTimerResource,
 ]));
 `;
@@ -120,7 +122,7 @@ describe('the build', () => {
 
   it('shares classes between entry points', () => {
     const found = run(process.execPath, '--input-type=module', '--eval', identities);
-    expect(JSON.parse(found)).toEqual([true, '<<3, 4>>', true, true]);
+    expect(JSON.parse(found)).toEqual([true, '<<3, 4>>', true, true, true]);
   });
 
   it('every entry point loads with require', () => {

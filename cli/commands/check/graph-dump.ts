@@ -1,5 +1,5 @@
-import { OUTSIDE } from '../../../checker/index.ts';
-import type { Model, ModelStep, StateGraph } from '../../../checker/index.ts';
+import { OUTSIDE } from '../../../checker/internals.ts';
+import type { Model, ModelStep, StateGraph } from '../../../checker/internals.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 
 /** Larger graphs are unreadable, and drawing tools cannot handle them. */

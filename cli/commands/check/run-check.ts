@@ -1,23 +1,21 @@
 import { basename, dirname, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
 import {
-  BlockStoreFailure,
-  CheckpointMismatch,
-  DamagedCheckpoint,
-  NotSaveable,
-  OutOfMemory,
-  TraceFormatError,
-  WorkerFailure,
+  CheckerError,
   checkModel,
-  hasSpareProcessors,
   initialConfigText,
   readTrace,
   replay,
-  replayReport,
   requirementsOf,
+} from '../../../checker/index.ts';
+import {
+  MemoryGuard,
+  spillPlanFor,
+  hasSpareProcessors,
+  replayReport,
   startWorkers,
   traceExpressions,
-} from '../../../checker/index.ts';
+} from '../../../checker/internals.ts';
 import type {
   CheckOptions,
   Checked,
@@ -25,7 +23,6 @@ import type {
   SpecTexts,
   TimedProgress,
 } from '../../../checker/index.ts';
-import { MemoryGuard, spillPlanFor } from '../../../checker/parallel/index.ts';
 import { setHeapLimit } from '../../../runtime/tla/index.ts';
 import { grouped } from '../../checking/amounts.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
@@ -39,7 +36,7 @@ import {
 } from '../../checking/model-run.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
 import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
-import { causeOf, InputProblem } from '../../failures.ts';
+import { InputProblem } from '../../failures.ts';
 import { readText, refuseOutput, writeAtomically } from '../../files.ts';
 import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
@@ -148,12 +145,9 @@ async function search(
       }),
     );
   } catch (error) {
-    if ([CheckpointMismatch, DamagedCheckpoint, NotSaveable].some((kind) => error instanceof kind))
-      throw new InputProblem(causeOf(error), { cause: error });
-    const isForeseen = error instanceof WorkerFailure && error.isForeseen;
-    if (isForeseen || error instanceof OutOfMemory || error instanceof BlockStoreFailure)
-      throw new InputProblem(causeOf(error) + lossOf(latest, request), { cause: error });
-    throw error;
+    // `reportingProblems` prints the diagnostics of an invalid spec.
+    if (!(error instanceof CheckerError) || !error.isForeseen || error.code === 'SPEC_INVALID') throw error;
+    throw new InputProblem(error.message + lossOf(latest, request), { cause: error });
   } finally {
     spill.close();
   }
@@ -251,7 +245,7 @@ function followTrace(
     else terminal.out(`${report.message}\n`);
     return exitCode.ok;
   } catch (error) {
-    if (error instanceof TraceFormatError)
+    if (error instanceof CheckerError && error.code === 'TRACE_INVALID')
       throw new InputProblem(`${file}: ${error.message}`, { cause: error });
     throw error;
   }

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import type { Interface } from 'node:readline';
-import type { Diagnostic } from '../../../compiler/index.ts';
-import { parseExpression, parseUnits, Source } from '../../../compiler/index.ts';
+import type { Diagnostic } from '../../../compiler/internals.ts';
+import { parseExpression, parseUnits, Source } from '../../../compiler/internals.ts';
 import { renderOutcome } from '../../evaluating/outcomes.ts';
 import type { ExpressionSession } from '../../evaluating/session.ts';
 import type { Terminal } from '../../terminal.ts';

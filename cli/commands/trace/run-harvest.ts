@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { counted, readLogs } from '../../../checker/index.ts';
+import { readLogs } from '../../../checker/index.ts';
+import { counted } from '../../../checker/internals.ts';
 import { InputProblem, causeOf } from '../../failures.ts';
 import { pathOf } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';

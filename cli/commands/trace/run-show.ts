@@ -1,4 +1,5 @@
-import { counted, diagramOfLogs } from '../../../checker/index.ts';
+import { diagramOfLogs } from '../../../checker/index.ts';
+import { counted } from '../../../checker/internals.ts';
 import { writePage } from '../../checking/page-file.ts';
 import { InputProblem } from '../../failures.ts';
 import { exitCode } from '../../terminal.ts';

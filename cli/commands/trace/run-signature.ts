@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { accessName, historiesOf, loggedText } from '../../../checker/index.ts';
+import { accessName, historiesOf, loggedText } from '../../../checker/internals.ts';
 import type { Log } from '../../../checker/index.ts';
 
 /** Equal for two runs in which every process took the same steps with the same values. Times and aborted attempts do not count. */

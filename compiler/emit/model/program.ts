@@ -67,7 +67,7 @@ export interface ModelImpurities {
 /** The JavaScript of a model. */
 export interface ModelProgram {
   /**
-   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime`. It returns an
+   * The body of a JavaScript function whose parameter `runtime` is the namespace of `mpcal-ts/runtime/generated`. It returns an
    * object with `memoSize` and with functions of the machine (`iface`): `expressions`, `constantDefinitions` and
    * `transitions` (see `TransitionEmitter`).
    *

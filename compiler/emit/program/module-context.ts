@@ -20,7 +20,7 @@ const runtimeValues = [
   'inFiltered', 'inInterval',
   'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
   'makeTuple', 'memberOf', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
-  'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'unchecked', 'union', 'unionOfMap', 'unionWith',
+  'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
 ] as const; // prettier-ignore
 const runtimeTypes = [
   'ArchetypeInterface', 'MPCalArchetype', 'MPCalJumpTable', 'MPCalModule', 'MPCalProcTable', 'Resource', 'Value',

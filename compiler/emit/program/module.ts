@@ -1,4 +1,3 @@
-import { checkedConstructors } from '../../../catalogue/constructors.ts';
 import type { Source } from '../../source/index.ts';
 import type {
   CoreArgument,
@@ -164,24 +163,15 @@ class ModuleEmitter {
   }
 
   private imports(used: ReadonlySet<string>): Doc {
-    const { imports, typeImports } = this.module;
-    const names = (known: Iterable<readonly [string, string]>, renaming: string): readonly string[] =>
-      [...known].map(([name, local]) => (name === local ? name : `${name}${renaming}${local}`)).sort();
-    const values = [...imports].filter(([, local]) => used.has(local));
-    const types = [...typeImports].filter(([, local]) => used.has(local));
-    const constructors = values.filter(([name]) => checkedConstructors.has(name));
-    const others = values.filter(([name]) => !checkedConstructors.has(name));
-    const unchecked = this.module.use('unchecked');
-    if (constructors.length > 0) others.push(['unchecked', unchecked]);
-    const line = (keyword: string, list: readonly string[], source: string): readonly Doc[] =>
-      list.length === 0 ? [] : [[keyword, ' ', importList(list), ` ${source};`]];
-    const fromRuntime = `from 'mpcal-ts/runtime'`;
+    const line = (keyword: string, known: ReadonlyMap<string, string>): readonly Doc[] => {
+      const names = [...known]
+        .filter(([, local]) => used.has(local))
+        .map(([name, local]) => (name === local ? name : `${name} as ${local}`));
+      if (names.length === 0) return [];
+      return [[keyword, ' ', importList(names.sort()), ` from 'mpcal-ts/runtime/generated';`]];
+    };
     return join(
-      [
-        ...line('import', names(others, ' as '), fromRuntime),
-        ...line('import type', names(types, ' as '), fromRuntime),
-        ...line('const', names(constructors, ': '), `= ${unchecked}`),
-      ],
+      [...line('import', this.module.imports), ...line('import type', this.module.typeImports)],
       hardLine,
     );
   }

@@ -2,21 +2,18 @@
 // Comments and the names of sites ($line_column) give positions in raftkvs1.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, applyFunction, asBoolean, cardinality, choose, concat, defaultInitValue,
-  defineConstantOperator, defineConstantValue, differenceWith, elementAt, elementCount, emptySet,
-  emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam, equals, exists, fail, failAssertion,
-  fieldOf, greaterOrEqual, greaterThan, head, inDomain, lazy, len, lessOrEqual, lessThan, memberOf,
-  mergeFunctions, multiply, newMPCalContext, notEquals, notMemberOf, recordShape, setFilter, site,
-  subSeq, subtract, tail, toStringOf, unchecked, union,
-} from 'mpcal-ts/runtime';
+  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat,
+  defaultInitValue, defineConstantOperator, defineConstantValue, differenceWith, elementAt,
+  elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam, equals,
+  except, exists, fail, failAssertion, fieldOf, greaterOrEqual, greaterThan, head, inDomain, interval,
+  lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
+  mergeFunctions, multiply, newMPCalContext, notEquals, notMemberOf, recordMaker, recordShape,
+  setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, union, unionWith,
+} from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
   MPCalProcTable, Resource, Value,
-} from 'mpcal-ts/runtime';
-const {
-  append, except, interval, makeFunction, makeRecord, makeSet, makeTuple, recordMaker, setMap,
-  singletonFunction, unionWith,
-} = unchecked;
+} from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs1. */
 export const mpcalModule: MPCalModule = {

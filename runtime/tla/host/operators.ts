@@ -36,11 +36,6 @@ export function cons(x: Value, s: Value, at?: Site): Value {
   return tla.cons(admit(x, 'cons'), s, at);
 }
 
-/** `Snoc(x, s)`. */
-export function appendTo(x: Value, s: Value, at?: Site): Value {
-  return tla.appendTo(admit(x, 'appendTo'), s, at);
-}
-
 /** Appends x to s. */
 export function snoc(s: Value, x: Value, at?: Site): Value {
   return tla.snoc(s, admit(x, 'snoc'), at);
@@ -86,12 +81,7 @@ export function bagOfAll(f: (x: Value) => Value, bag: Value, at?: Site): Value {
   return tla.bagOfAll((x) => admit(f(x), 'bagOfAll', x), bag, at);
 }
 
-/** `Pointwise(f, g, op)`. */
-export function pointwiseWith(f: Value, g: Value, op: (x: Value, y: Value) => Value, at?: Site): Value {
-  return tla.pointwiseWith(f, g, (x, y) => admit(op(x, y), 'pointwiseWith'), at);
-}
-
-/** `pointwiseWith`, with the operator first. */
+/** `Pointwise(f, g, op)`, with the operator first. */
 export function pointwise(op: (x: Value, y: Value) => Value, f: Value, g: Value, at?: Site): Value {
   return tla.pointwise((x, y) => admit(op(x, y), 'pointwise'), f, g, at);
 }

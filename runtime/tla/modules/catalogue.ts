@@ -5,7 +5,7 @@ import type { StandardOperator } from '../../../catalogue/index.ts';
 export type ParameterKind = 'value' | 'operator1' | 'operator2';
 
 export interface CatalogueEntry {
-  /** The name under which the operator is exported from `mpcal-ts/runtime`. */
+  /** The name under which the operator is exported from `mpcal-ts/runtime/generated`. */
   readonly tsName: string;
   readonly params: readonly ParameterKind[];
   /** `boolean` if the function always returns a JavaScript boolean. */

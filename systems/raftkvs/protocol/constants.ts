@@ -60,7 +60,7 @@ export function raftkvsConstants(config: RaftkvsConfig): MPCalContextConfig {
   );
 }
 
-/** The spec's constants for a process that knows the servers `contacts`. */
+/** The spec's constants for a process that knows the servers with the ids `contacts`. */
 export function clusterConstants(config: RaftkvsConfig, contacts: readonly number[]): MPCalContextConfig {
   return ensureMPCalContextConfigs(
     commonConstants(config),

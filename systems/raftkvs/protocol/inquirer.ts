@@ -1,4 +1,4 @@
-import type { ChannelOptions, Hub, NetTimer, Registration } from 'mpcal-ts/runtime';
+import type { ChannelOptions, Hub, Registration, Timer } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import {
   descriptionFeature,
@@ -43,7 +43,7 @@ export class Inquirer {
   private readonly onNews: () => void;
   private readonly watches = new Map<string, Watch>();
   private readonly registration: Registration;
-  private timer: NetTimer | undefined = undefined;
+  private timer: Timer | undefined = undefined;
 
   /** @param onNews Called after each reply and each round of inquiries. */
   constructor(hub: Hub, config: RaftkvsConfig, node: number, onNews: () => void) {

@@ -6,7 +6,6 @@ import {
   asString,
   asTuple,
   compare,
-  elementAt,
   emptyTuple,
   fieldOf,
   isTuple,
@@ -103,15 +102,16 @@ function part(parts: Readonly<Record<string, Value>>, last: Value, isLast: boole
 
 /** `Listing(cmd, data, keys)` returns the pairs with the given prefix, starting at `from`, that fit in one response. */
 export function listing(command: Value, data: Value, keys: Value): Value {
-  const { size } = asSet(keys);
+  const sorted = asSet(keys);
+  const { size } = sorted;
   const [prefix, from] = [asString(fieldOf(command, 'key')), fieldOf(command, 'from')];
   const limit = Math.min(asInteger(fieldOf(command, 'limit')), pairsPerAnswer);
   const least = compare(from, prefix) < 0 ? prefix : from;
   const found: Value[] = [];
   let characters = 0;
-  let position = firstPosition(size, (at) => compare(elementAt(keys, at), least) >= 0);
+  let position = firstPosition(size, (at) => compare(sorted.elementAt(at), least) >= 0);
   for (; position < size && found.length < limit && characters < longAnswerCharacters; position += 1) {
-    const key = asString(elementAt(keys, position));
+    const key = asString(sorted.elementAt(position));
     if (!key.startsWith(prefix)) break;
     const value = asString(applyFunction(data, key));
     characters += key.length + value.length;

@@ -1,10 +1,4 @@
-import {
-  cardinality,
-  ensureMPCalContextConfigs,
-  fieldOf,
-  withDurability,
-  withScheduler,
-} from 'mpcal-ts/runtime';
+import { asSet, ensureMPCalContextConfigs, fieldOf, withDurability, withScheduler } from 'mpcal-ts/runtime';
 import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
@@ -138,7 +132,7 @@ export class Server implements RunningServer {
       commitIndex: Number(this.variables.commitIndex.value),
       logLength: lastIndexOf(this.variables.log.value),
       lastTerm: lastTermOf(this.variables.log.value),
-      keys: cardinality(this.variables.smDomain.value),
+      keys: asSet(this.variables.smDomain.value).size,
       usedBytes: this.quota.measure(),
       quotaBytes: this.quota.limitBytes,
       snapshotIndex: fieldOf(storage.snapshot.value, 'index') as number,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Source } from '../../../compiler/index.ts';
 import type { SpecTexts } from '../../../checker/index.ts';
-import { checkModel, prepareModel, startWorkers } from '../../../checker/index.ts';
+import { checkModel, prepareModel } from '../../../checker/index.ts';
+import { startWorkers } from '../../../checker/internals.ts';
 import { pluscal } from '../model/specs.ts';
 
 const algorithm = `

@@ -6,6 +6,7 @@ import { lower, lowerExpression } from '../../../compiler/lower/index.ts';
 import type { LoweredSpec } from '../../../compiler/lower/index.ts';
 import { parseExpression } from '../../../compiler/syntax/index.ts';
 import { resolveExpression } from '../../../compiler/resolve/index.ts';
+import * as generated from '../../../runtime/generated.ts';
 import * as kernel from '../../../runtime/kernel/index.ts';
 import type {
   ArchetypeInterface,
@@ -65,10 +66,9 @@ export function load(text: string): Exports {
     compilerOptions: { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 },
   });
   const exports: Record<string, unknown> = {};
-  const runtime = { ...tla, ...kernel };
   const require = (name: string): unknown => {
-    if (name !== 'mpcal-ts/runtime') throw new Error(`generated code imports ${name}`);
-    return runtime;
+    if (name !== 'mpcal-ts/runtime/generated') throw new Error(`generated code imports ${name}`);
+    return generated;
   };
   new Function('exports', 'require', outputText)(exports, require);
   return exports;

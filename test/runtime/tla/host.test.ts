@@ -1,18 +1,16 @@
 import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { checkedConstructors } from '../../../catalogue/constructors.ts';
 import * as rt from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import { nonValues } from './values.ts';
 
 const [one, set] = [rt.makeTuple(1), rt.makeSet([1])];
-type Library = Pick<typeof rt, keyof typeof tla>;
+type Library = Pick<typeof rt, keyof typeof rt & keyof typeof tla>;
 
 /** For each checked function, the path that it reports and a call that hands it `x`. */
 const calls: Readonly<Record<string, readonly [string, (from: Library, x: Value) => Value]>> = {
   append: ['', (from, x) => from.append(one, x)],
-  appendTo: ['', (from, x) => from.appendTo(x, one)],
   bagAdd: ['', (from, x) => from.bagAdd(one, x)],
   bagOfAll: ['[1]', (from, x) => from.bagOfAll(() => x, one)],
   canonicalFunction: ['.a', (from, x) => from.canonicalFunction(['a'], [x])],
@@ -34,7 +32,6 @@ const calls: Readonly<Record<string, readonly [string, (from: Library, x: Value)
   makeTuple: ['[2]', (from, x) => from.makeTuple(1, x)],
   makeTupleFrom: ['[2]', (from, x) => from.makeTupleFrom([1, x])],
   pointwise: ['', (from, x) => from.pointwise(() => x, one, one)],
-  pointwiseWith: ['', (from, x) => from.pointwiseWith(one, one, () => x)],
   recordMaker: ['.a', (from, x) => from.recordMaker(['b', 'a'])([1, x])],
   replaceAll: ['', (from, x) => from.replaceAll(one, 1, x)],
   replaceAt: ['', (from, x) => from.replaceAt(one, 1, x)],
@@ -55,11 +52,6 @@ describe("the host's constructors", () => {
       for (const given of nonValues) expect(() => call(rt, given), inspect(given)).toThrow(refusalAt(path));
     },
   );
-
-  it('each one in the catalogue also has an unchecked form', () => {
-    expect(new Set(Object.keys(rt.unchecked))).toEqual(checkedConstructors);
-    expect(Object.keys(calls)).toEqual(expect.arrayContaining([...checkedConstructors]));
-  });
 
   it('a value keeps its contents when its array changes', () => {
     const parts: Value[] = [1, 2];

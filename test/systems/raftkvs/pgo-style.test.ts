@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import { Harness } from '../../../runtime/testing/index.ts';
-import * as raftkvs from '../../../systems/raftkvs/index.ts';
+import * as first from '../../../systems/raftkvs/index.ts';
+import * as raftkvs from '../../../systems/raftkvs/archetypes.ts';
 
 it('timers and interval channels take two arguments', () => {
   const read = (resource: rt.Resource): rt.Value | undefined => resource.read(new Harness().attempt());
   const after = (milliseconds: number): readonly rt.Resource[] => [
-    raftkvs.newElectionTimer(milliseconds, 0),
-    raftkvs.newTimerResource(milliseconds, 0),
-    raftkvs.newCustomInChan(rt.newInputChannel(), milliseconds),
+    rt.newElectionTimer(milliseconds, 0),
+    rt.newTimerResource(milliseconds, 0),
+    rt.newCustomInChan(rt.newInputChannel(), milliseconds),
   ];
   expect(after(0).map(read)).toEqual([true, true, true]);
   expect(after(60_000).map(read)).toEqual([false, false, undefined]);
@@ -21,7 +22,7 @@ it('a log with two arguments obeys the commands of PersistentLogConstantDefs', a
   );
   const constant = (name: string): rt.Value =>
     constants[raftkvs.mpcalModule.constantNames.indexOf(name)] as rt.Value;
-  const log = await raftkvs.newPersistentLog('log', { storage: rt.newMemoryStorage() });
+  const log = await rt.newPersistentLog('log', { storage: rt.newMemoryStorage() });
   const attempt = new Harness().attempt();
   log.write(attempt, rt.makeRecordFromObject({ cmd: constant('LogConcat'), entries: rt.makeTuple(7, 8) }));
   log.write(attempt, rt.makeRecordFromObject({ cmd: constant('LogPop'), cnt: 1 }));
@@ -29,7 +30,7 @@ it('a log with two arguments obeys the commands of PersistentLogConstantDefs', a
 });
 
 it('a log that is given a bare database asks for a store', async () => {
-  await expect(raftkvs.newPersistentLog('log', rt.newMemoryStorage() as never)).rejects.toThrow(
+  await expect(rt.newPersistentLog('log', rt.newMemoryStorage() as never)).rejects.toThrow(
     'pass new DurableStore',
   );
 });
@@ -39,6 +40,20 @@ it('operators run without an archetype, and need only the constants that they re
     raftkvs.mpcalModule,
     rt.defineConstantValue('NumServers', 3),
   );
-  expect([[1], [1, 3]].map((ids) => raftkvs.isQuorum(iface, rt.makeSet(ids)))).toEqual([false, true]);
+  expect([...rt.asSet(raftkvs.serverSet(iface))]).toEqual([1, 2, 3]);
+  expect([false, true].map((vote) => raftkvs.isQuorum(iface, rt.makeTuple(true, vote, false)))).toEqual([
+    false,
+    true,
+  ]);
   expect(() => raftkvs.clientSet(iface)).toThrow('no value for constant NumClients');
+});
+
+it('the deprecated names keep the meaning of the first version', () => {
+  const iface = rt.newMPCalContextWithoutArchetype(
+    first.mpcalModule,
+    rt.defineConstantValue('NumServers', 3),
+  );
+  expect([[1], [1, 3]].map((ids) => first.isQuorum(iface, rt.makeSet(ids)))).toEqual([false, true]);
+  expect(first.AServer.module).toBe(first.mpcalModule);
+  expect(first.AServer).not.toBe(raftkvs.AServer);
 });

@@ -1,5 +1,6 @@
-import type { Model, PreparedModel } from '../../../../checker/index.ts';
-import { safetyChecksOf } from '../../../../checker/index.ts';
+import type { PreparedModel } from '../../../../checker/index.ts';
+import type { Model } from '../../../../checker/internals.ts';
+import { safetyChecksOf } from '../../../../checker/internals.ts';
 import { InputProblem } from '../../../failures.ts';
 import type { JavaEnd, Javas } from './java.ts';
 import { lacksCompiler, launcherName, loopbackProperty, writeLauncher } from './launcher.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseConfig } from '../../../../checker/config/index.ts';
-import { withConstants } from '../../../../checker/index.ts';
+import { withConstants } from '../../../../checker/internals.ts';
 import type { PreparedModel } from '../../../../checker/index.ts';
 import { Source, renderDiagnostics } from '../../../../compiler/index.ts';
 import type { FindModule, Span } from '../../../../compiler/index.ts';

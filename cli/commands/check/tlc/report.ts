@@ -1,12 +1,8 @@
 import { explain } from '../../../../checker/report/explain.ts';
-import { replay, replayReport, traceExpressions } from '../../../../checker/index.ts';
-import type {
-  CheckReport,
-  Model,
-  PreparedModel,
-  RecordedTrace,
-  ReplayOutcome,
-} from '../../../../checker/index.ts';
+import { replay } from '../../../../checker/index.ts';
+import { replayReport, traceExpressions } from '../../../../checker/internals.ts';
+import type { CheckReport, PreparedModel, RecordedTrace, ReplayOutcome } from '../../../../checker/index.ts';
+import type { Model } from '../../../../checker/internals.ts';
 import { randomnessErrors, qualifyVerdict } from '../../../../checker/report/limits-of-verdict.ts';
 import { withPossible } from '../../../../checker/report/postcondition.ts';
 import { findingOf } from '../../../../checker/report/report.ts';

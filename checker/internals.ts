@@ -1,0 +1,25 @@
+/** The parts of the checker that the command line needs, or that were once public. No entry exports this file. */
+export { startWorkers } from './check-files.ts';
+export { traceExpressions } from './check.ts';
+export { hasOwnConfig, withConstants } from './config/index.ts';
+export { accessName, counted, historiesOf, loggedText } from './conformance/index.ts';
+export { pageMark } from './diagram/index.ts';
+export { NotSaveable } from './explore.ts';
+export { StepFailure } from './model/index.ts';
+export type { Formula, Model, ModelProcess, ModelStep, State } from './model/index.ts';
+export type { StepFairness, TemporalProperty } from './model/index.ts';
+export { BlockStoreFailure, FileBlockStore, MemoryGuard, WorkerFailure } from './parallel/index.ts';
+export { automaticWorkers, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
+export type { SpillPlan } from './parallel/index.ts';
+export { nothingClaimed } from './report/limits-of-verdict.ts';
+export { replayReport } from './report/replay-report.ts';
+export {
+  CheckpointMismatch,
+  DamagedCheckpoint,
+  OUTSIDE,
+  OutOfMemory,
+  safetyChecksOf,
+} from './search/index.ts';
+export type { BlockStore, Spill, StateGraph } from './search/index.ts';
+export { TraceFormatError, minimize, plainPainter, traceOf, writtenBy } from './trace/index.ts';
+export type { Path } from './trace/index.ts';

@@ -1,0 +1,11 @@
+/**
+ * `mpcal-ts/runtime/generated`: everything that compiled specs import. It is not for code written by hand, because its
+ * constructors trust their arguments. Modules compiled earlier must still run, so never remove or change an export.
+ */
+export * from './tla/operators.ts';
+export type { Value } from './tla/index.ts';
+export { BLOCKED, DONE, Frame, newMPCalContext } from './kernel/index.ts';
+export { defineConstantOperator, defineConstantValue } from './kernel/index.ts';
+export { ensureArchetypeRefParam, ensureArchetypeValueParam } from './kernel/index.ts';
+export type { ArchetypeInterface, MPCalContext, MPCalContextConfig, Resource } from './kernel/index.ts';
+export type { MPCalArchetype, MPCalJumpTable, MPCalModule, MPCalProcTable } from './kernel/index.ts';
