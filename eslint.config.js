@@ -16,6 +16,7 @@ const arrows = {
   compiler: ['catalogue'],
   runtime: ['catalogue'],
   'compiler/source': [],
+  'compiler/layout': ['compiler/source'],
   'compiler/diagnostics': ['compiler/source'],
   'compiler/syntax': ['compiler/diagnostics', 'compiler/source'],
   'compiler/resolve': ['catalogue', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
@@ -23,13 +24,20 @@ const arrows = {
   'compiler/lower': ['compiler/resolve', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
   'compiler/emit': [
     'catalogue',
+    'compiler/layout',
     'compiler/lower',
     'compiler/resolve',
     'compiler/syntax',
     'compiler/diagnostics',
     'compiler/source',
   ],
-  'compiler/print': ['compiler/resolve', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
+  'compiler/print': [
+    'compiler/layout',
+    'compiler/resolve',
+    'compiler/syntax',
+    'compiler/diagnostics',
+    'compiler/source',
+  ],
   'compiler/pluscal': [
     'compiler/print',
     'compiler/analyze',
@@ -65,6 +73,7 @@ const arrows = {
 const doors = {
   chevrotain: ['compiler/syntax'],
   'ts-morph': ['compiler/emit'],
+  'code-block-writer': ['compiler/emit'],
   '@jridgewell/gen-mapping': ['compiler/emit'],
   picocolors: ['compiler/diagnostics', 'cli'],
   yargs: ['cli'],

@@ -7,14 +7,17 @@ import { unavailableOperators, unsupportedInBody } from './program/availability.
 import type { Unavailable } from './program/availability.ts';
 import { withoutProceduresOfProcesses } from './program/called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
-import { render } from './text/layout.ts';
+import { render } from '../layout/index.ts';
 import { moduleDocument } from './program/module.ts';
 import { MarkingWriter, assertSyntax } from './text/morph.ts';
 import { fileNameOf } from './program/site-table.ts';
 import { SourceMapBuilder } from './text/source-map.ts';
 
 export interface EmitOptions {
-  /** Pass false if you parse the module yourself. By default the compiler does, to catch its own bugs. */
+  /**
+   * Parses the module with ts-morph, to catch bugs of the compiler. The default is true, except in a browser or a bundle
+   * that cannot load ts-morph.
+   */
   readonly checksSyntax?: boolean;
   /** The base name of the output file, such as `raftkvs.ts`. The source map goes beside it. */
   readonly fileName: string;
@@ -48,7 +51,7 @@ export function emitTypeScript(
   const map = new SourceMapBuilder(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
   for (const { line, column, span } of writer.marks) map.add(line, column, span);
   const typescript = `${writer.toString()}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
-  if (options.checksSyntax !== false) assertSyntax(fileName, typescript);
+  if (options.checksSyntax !== false) assertSyntax(fileName, typescript, options.checksSyntax);
   return { value: { typescript, sourceMap: map.toJson() }, diagnostics: [] };
 }
 

@@ -14,8 +14,8 @@ import { unavailableOperators, unsupportedInExpression } from './program/availab
 import { Block } from './expressions/block.ts';
 import { collectDefinitions } from './definitions.ts';
 import { ExpressionEmitter } from './expressions/expressions.ts';
-import type { Doc, LayoutSink } from './text/layout.ts';
-import { blockOf, hardLine, join, list, render } from './text/layout.ts';
+import type { Doc } from '../layout/index.ts';
+import { blockOf, hardLine, join, list, renderText } from '../layout/index.ts';
 import { ModuleContext } from './program/module-context.ts';
 import { OperatorEmitter } from './expressions/operators.ts';
 
@@ -95,11 +95,10 @@ export function emitExpression(
     [...module.imports].map(([name, local]) => (name === local ? name : `${name}: ${local}`)),
     ' } = runtime;',
   );
-  const sink = new TextSink();
-  render(join([imports, ...sites, ...hoisted, ...constants, ...functions, evaluate], hardLine), sink);
+  const parts = [imports, ...sites, ...hoisted, ...constants, ...functions, evaluate];
   return {
     value: {
-      source: sink.text,
+      source: renderText(join(parts, hardLine)),
       constants: used(module.constants).filter(given),
       constantOperators: used(module.constantOperators).filter(given),
     },
@@ -155,23 +154,4 @@ function symbolIn(core: CoreArgument): OperatorSymbol | NameSymbol | undefined {
   if (core.kind === 'name') return core.symbol;
   if (core.kind !== 'apply' && core.kind !== 'operatorReference') return undefined;
   return typeof core.operator === 'string' ? undefined : core.operator;
-}
-
-class TextSink implements LayoutSink {
-  text = '';
-  private level = 0;
-
-  write(text: string): void {
-    this.text += text;
-  }
-  newLine(): void {
-    this.text += `\n${'  '.repeat(this.level)}`;
-  }
-  indent(): void {
-    this.level += 1;
-  }
-  outdent(): void {
-    this.level -= 1;
-  }
-  mark(): void {}
 }

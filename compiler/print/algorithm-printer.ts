@@ -16,8 +16,8 @@ import type {
   Statement,
 } from '../syntax/index.ts';
 import { alone } from './brackets.ts';
-import { align, concat, fill, group, nest, softLine } from './document.ts';
-import type { Doc } from './document.ts';
+import { align, fill, group, nest, softLine } from '../layout/index.ts';
+import type { Doc } from '../layout/index.ts';
 import { commentAbove, definitionDoc, expressionDoc } from './expression-printer.ts';
 import { callArgumentDoc, StatementPrinter, step } from './statement-printer.ts';
 import type { Trivia } from './trivia.ts';
@@ -201,13 +201,8 @@ class AlgorithmPrinter {
       writer.put(
         indent + step,
         writer.trivia === undefined
-          ? writer.layout(indent + step, concat(commentAbove(definition), local, definitionDoc(definition)))
-          : this.statements.item(
-              definition.span,
-              indent + step,
-              concat(local, definitionDoc(definition)),
-              '',
-            ),
+          ? writer.layout(indent + step, [commentAbove(definition), local, definitionDoc(definition)])
+          : this.statements.item(definition.span, indent + step, [local, definitionDoc(definition)], ''),
       );
     }
     const last = definitions.at(-1)?.span.end ?? 0;
@@ -296,8 +291,8 @@ class AlgorithmPrinter {
     const words = `${fairnessText(fairness, span)}process `;
     const bare = !this.braces;
     const place = bare ? { ...alone, inStatement: true } : alone;
-    const head = concat(`${name.text} ${relation} `, align(expressionDoc(id, place)));
-    return bare ? concat(words, head) : concat(`${words}(`, head, ')');
+    const head = [`${name.text} ${relation} `, align(expressionDoc(id, place))];
+    return bare ? [words, head] : [`${words}(`, head, ')'];
   }
 
   private instance(instance: InstanceDeclaration): void {
@@ -305,7 +300,7 @@ class AlgorithmPrinter {
     const { args, mappings, archetype, span } = instance;
     const lastArgument = args.at(-1)?.span.end ?? instance.archetype.span.end;
     if (writer.trivia?.isCommented(span.start, lastArgument) === true) {
-      const head = concat(this.processHead(instance), ` == instance ${archetype.text}(`);
+      const head = [this.processHead(instance), ` == instance ${archetype.text}(`];
       writer.put(indent, writer.layout(indent, head));
       args.forEach((argument, index) => {
         writer.leading(indent + step, argument.span.start);
@@ -319,7 +314,7 @@ class AlgorithmPrinter {
     } else {
       const list = fill(',', args.map(callArgumentDoc));
       const call = group(`${archetype.text}(`, nest(step, softLine, list), softLine, ')');
-      const doc = concat(this.processHead(instance), ' == instance ', call);
+      const doc = [this.processHead(instance), ' == instance ', call];
       writer.put(indent, writer.layout(indent, doc, mappings.length === 0 ? ';' : ''));
     }
     mappings.forEach((mapping, index) => {
@@ -344,12 +339,10 @@ function fairnessText(fairness: FairnessKind, span: Span): string {
 function variableDoc({ name, initial }: StateVariable): Doc {
   if (initial === undefined) return name.text;
   const value = expressionDoc(initial.value, { ...alone, inStatement: true });
-  return concat(`${name.text} ${initial.relation} `, align(value));
+  return [`${name.text} ${initial.relation} `, align(value)];
 }
 
 function parameterDoc({ ref, name, arity, initial }: Parameter): Doc {
   const head = `${ref ? 'ref ' : ''}${name.text}${'[_]'.repeat(arity)}`;
-  return initial === undefined
-    ? head
-    : concat(`${head} ${initial.relation} `, align(expressionDoc(initial.value)));
+  return initial === undefined ? head : [`${head} ${initial.relation} `, align(expressionDoc(initial.value))];
 }

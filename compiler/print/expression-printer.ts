@@ -17,8 +17,8 @@ import type {
 import { infixOperators, postfixOperators, prefixOperators } from '../syntax/index.ts';
 import { alone, endsInJunction, leadingJunction, needsBrackets, operatorOf, suffix } from './brackets.ts';
 import type { Neighbours } from './brackets.ts';
-import { align, alignStrictly, concat, fill, group, hardLine, join, line, nest } from './document.ts';
-import type { Doc } from './document.ts';
+import { align, alignStrictly, fill, group, hardLine, join, line, nest } from '../layout/index.ts';
+import type { Doc } from '../layout/index.ts';
 import { numberText, operatorText, stringText } from './spelling.ts';
 
 /** Infix operators printed without surrounding spaces. */
@@ -27,7 +27,7 @@ const tight = new Set(['..']);
 /** The document for an expression, with parentheses wherever precedence requires them. */
 export function expressionDoc(expression: Expression, place: Neighbours = alone): Doc {
   return needsBrackets(expression, place)
-    ? concat('(', align(plainDoc(expression, alone)), ')')
+    ? ['(', align(plainDoc(expression, alone)), ')']
     : plainDoc(expression, place);
 }
 
@@ -65,7 +65,7 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
       const own = operatorOf(expression);
       const operand = expressionDoc(expression.operand, { ...place, left: own, beforeArm: place.beforeArm });
       const apart = /[A-Za-z]$/.test(text) || (text === '-' && leading(expression.operand).kind === 'prefix');
-      return concat(text, apart ? ' ' : '', align(operand));
+      return [text, apart ? ' ' : '', align(operand)];
     }
     case 'postfix': {
       const operand = expressionDoc(expression.operand, {
@@ -73,26 +73,22 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
         right: operatorOf(expression),
         beforeArm: false,
       });
-      return concat(operand, operatorText(expression.operator, expression.operatorSpan));
+      return [operand, operatorText(expression.operator, expression.operatorSpan)];
     }
     case 'junction':
       return alignStrictly(
         join(
-          hardLine,
           expression.items.map((item, index) => {
             const bullet = expression.bullets[index];
             const text =
               bullet === undefined ? expression.operator : operatorText(expression.operator, bullet);
-            return concat(
-              text,
-              ' ',
-              align(expressionDoc(item, { ...alone, inStatement: place.inStatement })),
-            );
+            return [text, ' ', align(expressionDoc(item, { ...alone, inStatement: place.inStatement }))];
           }),
+          hardLine,
         ),
       );
     case 'parenthesized':
-      return concat('(', align(expressionDoc(expression.inner)), ')');
+      return ['(', align(expressionDoc(expression.inner)), ')'];
     case 'tuple':
       return group('<<', listDoc(expression.elements), '>>');
     case 'setEnumeration':
@@ -109,24 +105,20 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
         isPattern(expression.body.left);
       return group(
         '{',
-        align(
-          looksLikeBound ? concat('(', body, ')') : body,
-          ' :',
-          nest(2, line, boundsDoc(expression.bounds)),
-        ),
+        align(looksLikeBound ? ['(', body, ')'] : body, ' :', nest(2, line, boundsDoc(expression.bounds))),
         '}',
       );
     }
     case 'functionApplication':
-      return concat(
+      return [
         expressionDoc(expression.function, { ...place, right: suffix, beforeArm: false }),
         group('[', listDoc(expression.args), ']'),
-      );
+      ];
     case 'fieldAccess':
-      return concat(
+      return [
         expressionDoc(expression.record, { ...place, right: suffix, beforeArm: false }),
         `.${expression.field.text}`,
-      );
+      ];
     case 'functionConstructor':
       return group(
         '[',
@@ -155,9 +147,12 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
             align(
               fill(
                 ',',
-                expression.updates.map(({ path, value }) =>
-                  concat('!', pathDoc(path), ' = ', align(expressionDoc(value))),
-                ),
+                expression.updates.map(({ path, value }) => [
+                  '!',
+                  pathDoc(path),
+                  ' = ',
+                  align(expressionDoc(value)),
+                ]),
               ),
             ),
           ),
@@ -183,34 +178,34 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
       const arms = expression.arms.map(({ condition, value }, index) => {
         const more = index < last || expression.other !== undefined;
         const valueDoc = openDoc(value, { ...place, beforeArm: more || place.beforeArm });
-        return concat(expressionDoc(condition, inner(place)), ' -> ', align(valueDoc));
+        return [expressionDoc(condition, inner(place)), ' -> ', align(valueDoc)];
       });
       const other =
-        expression.other === undefined ? [] : [concat('OTHER -> ', align(openDoc(expression.other, place)))];
-      return group(align('CASE ', join(concat(line, '  [] '), [...arms, ...other])));
+        expression.other === undefined ? [] : [['OTHER -> ', align(openDoc(expression.other, place))]];
+      return group(align('CASE ', join([...arms, ...other], [line, '  [] '])));
     }
     case 'let':
       return letDoc(expression, place);
     case 'labelled': {
       const params = expression.params.map(({ text }) => text).join(', ');
       const head = params === '' ? expression.label.text : `${expression.label.text}(${params})`;
-      return concat(head, ' :: ', align(openDoc(expression.body, place)));
+      return [head, ' :: ', align(openDoc(expression.body, place))];
     }
     case 'action':
-      return concat(
+      return [
         expression.box ? '[' : '<<',
         align(expressionDoc(expression.action)),
         expression.box ? ']_' : '>>_',
         subscriptDoc(expression.subscript),
-      );
+      ];
     case 'fairness':
-      return concat(
+      return [
         expression.strong ? 'SF_' : 'WF_',
         subscriptDoc(expression.subscript),
         '(',
         align(expressionDoc(expression.action)),
         ')',
-      );
+      ];
     case 'mappingSpecial':
       return `$${expression.name}`;
     case 'macroArgument':
@@ -287,9 +282,9 @@ function infixDoc(expression: Extract<Expression, { kind: 'infix' | 'product' }>
   const firstPlace = { ...place, right, beforeArm: false };
   // Without parentheses, a nested product would parse as one longer product.
   const nested = expression.kind === 'product' && first.kind === 'product';
-  const head = nested ? concat('(', align(expressionDoc(first)), ')') : expressionDoc(first, firstPlace);
+  const head = nested ? ['(', align(expressionDoc(first)), ')'] : expressionDoc(first, firstPlace);
   // Indent a list's bullets past an infix operator of the same kind, so that it is not taken for a bullet.
-  const parts: Doc[] = [leadingJunction(first) === own?.operator ? concat('   ', align(head)) : head];
+  const parts: Doc[] = [leadingJunction(first) === own?.operator ? ['   ', align(head)] : head];
   let before = first;
   links.forEach(({ operator, operand, place: operandPlace }, index) => {
     const at = index === links.length - 1 ? operandPlace : { ...operandPlace, beforeArm: false };
@@ -352,19 +347,19 @@ function letDoc(expression: LetExpression, place: Neighbours): Doc {
     (definition) => 'comment' in definition && definition.comment !== undefined,
   );
   // A comment attaches to a definition only if it is on lines of its own.
-  if (commented) return alignStrictly('LET', nest(4, hardLine, join(hardLine, docs)), hardLine, 'IN ', body);
+  if (commented) return alignStrictly('LET', nest(4, hardLine, join(docs, hardLine)), hardLine, 'IN ', body);
   if (docs.length === 1 && only !== undefined)
     return group(alignStrictly('LET ', align(only), line, 'IN ', body));
-  return alignStrictly('LET ', alignStrictly(join(hardLine, docs)), hardLine, 'IN ', body);
+  return alignStrictly('LET ', alignStrictly(join(docs, hardLine)), hardLine, 'IN ', body);
 }
 
 // --- names, bounds, paths ---
 
 function applicationDoc({ steps, name, args }: Application): Doc {
-  const prefix = steps.map((step) => concat(step.name.text, argumentsDoc(step.args), '!'));
+  const prefix = steps.map((step) => [step.name.text, argumentsDoc(step.args), '!']);
   const selector = ['', '<<', '>>', ':', '@'].includes(name.text);
   const symbol = !selector && (!/\w/.test(name.text) || name.text.startsWith('\\'));
-  return concat(...prefix, symbol ? ` ${name.text}` : name.text, argumentsDoc(args));
+  return [...prefix, symbol ? ` ${name.text}` : name.text, argumentsDoc(args)];
 }
 
 /** `a M!+ b`, `M!- a` or `a M!^+` */
@@ -372,11 +367,10 @@ function throughInstanceDoc(application: Application, place: Neighbours): Doc {
   const { steps, name, args, fixity } = application;
   const own = operatorOf(application);
   const text = operatorText(name.text, name.span);
-  const operator = concat(
-    ...steps.map((step) => concat(step.name.text, argumentsDoc(step.args), '!')),
-    // `!!` would be read as one operator.
+  const operator = [
+    ...steps.map((step) => [step.name.text, argumentsDoc(step.args), '!']),
     text.startsWith('!') ? ` ${text}` : text,
-  );
+  ];
   const [first, second] = args.filter((argument) => argument.kind !== 'lambda');
   const operand = (argument: typeof first, sides: Partial<Neighbours>): Doc =>
     argument === undefined || argument.kind === 'operatorSymbol'
@@ -384,9 +378,9 @@ function throughInstanceDoc(application: Application, place: Neighbours): Doc {
       : align(expressionDoc(argument, { ...place, ...sides }));
   switch (fixity) {
     case 'prefix':
-      return concat(operator, ' ', operand(first, { left: own }));
+      return [operator, ' ', operand(first, { left: own })];
     case 'postfix':
-      return concat(operand(first, { right: own, beforeArm: false }), ' ', operator);
+      return [operand(first, { right: own, beforeArm: false }), ' ', operator];
     default:
       return group(
         align(
@@ -414,10 +408,10 @@ function argumentDoc(argument: Argument): Doc {
     case 'operatorSymbol':
       return argument.operator === '-.' ? '-.' : operatorText(argument.operator, argument.span);
     case 'lambda':
-      return concat(
+      return [
         `LAMBDA ${argument.params.map(({ text }) => text).join(', ')} : `,
         align(expressionDoc(argument.body)),
-      );
+      ];
     default:
       return expressionDoc(argument);
   }
@@ -440,10 +434,10 @@ const elementOf = { kind: 'infix', operator: '\\in', low: 5, high: 5, associativ
 
 /** `x, y \in S`. The set is printed as the right operand of `\in`, because some bounds are parsed that way. */
 function boundDoc(patterns: readonly Pattern[], set: Expression): Doc {
-  return concat(
+  return [
     `${patterns.map(patternText).join(', ')} \\in `,
     align(expressionDoc(set, { ...alone, left: elementOf })),
-  );
+  ];
 }
 
 function boundsDoc(bounds: readonly Bound[]): Doc {
@@ -459,17 +453,15 @@ function fieldsDoc(fields: readonly RecordField[], sign: string): Doc {
   return align(
     fill(
       ',',
-      fields.map(({ name, value }) => concat(`${name.text} ${sign} `, align(expressionDoc(value)))),
+      fields.map(({ name, value }) => [`${name.text} ${sign} `, align(expressionDoc(value))]),
     ),
   );
 }
 
 /** `.a[i, j]` */
 export function pathDoc(path: readonly PathStep[]): Doc {
-  return concat(
-    ...path.map((step) =>
-      step.kind === 'fieldStep' ? `.${step.name.text}` : group('[', listDoc(step.args), ']'),
-    ),
+  return path.map((step) =>
+    step.kind === 'fieldStep' ? `.${step.name.text}` : group('[', listDoc(step.args), ']'),
   );
 }
 
@@ -492,7 +484,7 @@ function subscriptDoc(expression: Expression): Doc {
     expression.args.length === 0 &&
     expression.steps.every((step) => step.args.length === 0) &&
     /^\w+$/.test(expression.name.text);
-  return bracketed || named ? expressionDoc(expression) : concat('(', align(expressionDoc(expression)), ')');
+  return bracketed || named ? expressionDoc(expression) : ['(', align(expressionDoc(expression)), ')'];
 }
 
 // --- definitions ---
@@ -522,7 +514,7 @@ function headText({ fixity, name, params }: OperatorDefinition): string {
 
 /** A definition, preceded by its comment. */
 export function commentedDoc(definition: Definition): Doc {
-  return concat(commentAbove(definition), definitionDoc(definition));
+  return [commentAbove(definition), definitionDoc(definition)];
 }
 
 /** A definition's comment, followed by a newline. */
@@ -530,23 +522,20 @@ export function commentAbove(definition: Definition): Doc {
   const comment = 'comment' in definition ? definition.comment : undefined;
   if (comment === undefined) return '';
   const lines = comment.split('\n').map((text) => `\\* ${text}`.trimEnd());
-  return concat(join(hardLine, lines), hardLine);
+  return [join(lines, hardLine), hardLine];
 }
 
 /** A definition of a module, of `define` or of LET, without LOCAL and without its comment. */
 export function definitionDoc(definition: Definition): Doc {
   switch (definition.kind) {
     case 'operatorDefinition':
-      return bodyDoc(concat(headText(definition), ' =='), definition.body);
+      return bodyDoc([headText(definition), ' =='], definition.body);
     case 'functionDefinition':
-      return bodyDoc(
-        concat(definition.name.text, '[', boundsDoc(definition.bounds), '] =='),
-        definition.body,
-      );
+      return bodyDoc([definition.name.text, '[', boundsDoc(definition.bounds), '] =='], definition.body);
     case 'instanceDefinition': {
       const params = definition.params.map(parameterText).join(', ');
       const head = params === '' ? definition.name.text : `${definition.name.text}(${params})`;
-      return concat(`${head} == `, instanceDoc(definition));
+      return [`${head} == `, instanceDoc(definition)];
     }
     case 'recursive':
       return `RECURSIVE ${definition.operators.map(parameterText).join(', ')}`;
@@ -570,5 +559,5 @@ export function instanceDoc({ module, substitutions }: Pick<InstanceUnit, 'modul
 }
 
 function substitutionDoc({ name, value }: Substitution): Doc {
-  return concat(`${name.text} <- `, argumentDoc(value));
+  return [`${name.text} <- `, argumentDoc(value)];
 }

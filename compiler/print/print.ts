@@ -1,8 +1,8 @@
 import { spanText } from '../source/index.ts';
 import type { Algorithm, Expression, Module, Unit } from '../syntax/index.ts';
 import { algorithmText } from './algorithm-printer.ts';
-import { align, concat, hardLine, layout } from './document.ts';
-import type { Doc } from './document.ts';
+import { align, hardLine, layout } from '../layout/index.ts';
+import type { Doc } from '../layout/index.ts';
 import { commentedDoc, expressionDoc, instanceDoc, parameterText } from './expression-printer.ts';
 import { pageWidth } from './writer.ts';
 
@@ -15,14 +15,14 @@ export function print(tree: Module | Algorithm | Expression): string {
     case 'module':
       return moduleText(tree);
     case 'algorithm':
-      return `${algorithmText(tree, { column: 0 })}\n`;
+      return `${algorithmText(tree, { column: 0, after: '' })}\n`;
     default:
       return docText(expressionDoc(tree));
   }
 }
 
 function docText(doc: Doc): string {
-  return layout(doc, { width: pageWidth, column: 0 });
+  return layout(doc, { width: pageWidth, column: 0, after: '' });
 }
 
 function moduleText({ name, extends: extended, units }: Module): string {
@@ -39,12 +39,12 @@ function unitText(unit: Unit): string {
       const local = unit.local ? 'LOCAL ' : '';
       const { comment } = unit;
       const bare = { ...unit, comment: undefined };
-      if (comment === undefined) return docText(concat(local, commentedDoc(bare)));
-      const lines = comment.split('\n').map((text) => concat(`\\* ${text}`.trimEnd(), hardLine));
-      return docText(concat(...lines, local, commentedDoc(bare)));
+      if (comment === undefined) return docText([local, commentedDoc(bare)]);
+      const lines = comment.split('\n').map((text) => [`\\* ${text}`.trimEnd(), hardLine]);
+      return docText([...lines, local, commentedDoc(bare)]);
     }
     case 'instanceDefinition':
-      return docText(concat(unit.local ? 'LOCAL ' : '', commentedDoc(unit)));
+      return docText([unit.local ? 'LOCAL ' : '', commentedDoc(unit)]);
     case 'recursive':
       return docText(commentedDoc(unit));
     case 'constants':
@@ -52,10 +52,10 @@ function unitText(unit: Unit): string {
     case 'variables':
       return `VARIABLES ${unit.names.map(({ text }) => text).join(', ')}`;
     case 'instance':
-      return docText(concat(unit.local ? 'LOCAL ' : '', instanceDoc(unit)));
+      return docText([unit.local ? 'LOCAL ' : '', instanceDoc(unit)]);
     case 'assume': {
       const head = unit.name === undefined ? 'ASSUME ' : `ASSUME ${unit.name.text} == `;
-      return docText(concat(head, align(expressionDoc(unit.body))));
+      return docText([head, align(expressionDoc(unit.body))]);
     }
     case 'skipped':
       return spanText(unit.span);
@@ -65,7 +65,7 @@ function unitText(unit: Unit): string {
       const { algorithm } = unit;
       const options = algorithm.options.map((word) => `-${word}`).join(' ');
       const above = options === '' ? '' : `PlusCal options (${options})\n`;
-      return `(*\n${above}${algorithmText(algorithm, { column: 0 })}\n*)`;
+      return `(*\n${above}${algorithmText(algorithm, { column: 0, after: '' })}\n*)`;
     }
   }
 }

@@ -10,8 +10,8 @@ import type {
   WithBinding,
 } from '../syntax/index.ts';
 import { alone } from './brackets.ts';
-import { align, concat, fill, group, join, line } from './document.ts';
-import type { Doc } from './document.ts';
+import { align, fill, group, join, line } from '../layout/index.ts';
+import type { Doc } from '../layout/index.ts';
 import { expressionDoc, pathDoc } from './expression-printer.ts';
 import type { Writer } from './writer.ts';
 
@@ -147,7 +147,7 @@ export class StatementPrinter {
       return `${open}${trivia.moved(condition.span, indent + open.length)}${close}`;
     }
     const place = braces ? alone : inStatement;
-    return writer.layout(indent, concat(open, align(expressionDoc(condition, place))), close);
+    return writer.layout(indent, [open, align(expressionDoc(condition, place))], close);
   }
 
   private ifStatement(statement: IfStatement, indent: number): void {
@@ -216,10 +216,10 @@ export class StatementPrinter {
     const commented = writer.trivia?.isCommented(start, last.span.end) === true;
     const place = braces ? alone : inStatement;
     const flat = join(
-      ', ',
       bindings.map((binding) => bindingDoc(binding, place)),
+      ', ',
     );
-    const head = writer.layout(indent, concat(braces ? 'with (' : 'with ', flat), braces ? ') {' : ' do');
+    const head = writer.layout(indent, [braces ? 'with (' : 'with ', flat], braces ? ') {' : ' do');
     if (!commented && writer.fitsOnLine(indent, head)) {
       const inner = this.oneLiner(body, indent, start, span.end);
       const text = `${head} ${inner ?? ''} };`;
@@ -279,22 +279,22 @@ function labelText({ name, fairness }: Label): string {
 }
 
 function assignmentDoc({ target, value }: SingleAssignment): Doc {
-  return concat(target.name.text, pathDoc(target.path), ' := ', align(expressionDoc(value, inStatement)));
+  return [target.name.text, pathDoc(target.path), ' := ', align(expressionDoc(value, inStatement))];
 }
 
 function simpleDoc(statement: Simple): Doc {
   const expression = (value: Expression): Doc => align(expressionDoc(value, inStatement));
   switch (statement.kind) {
     case 'assign':
-      return group(align(join(concat(line, '|| '), statement.assignments.map(assignmentDoc))));
+      return group(align(join(statement.assignments.map(assignmentDoc), [line, '|| '])));
     case 'await':
-      return concat('await ', expression(statement.condition));
+      return ['await ', expression(statement.condition)];
     case 'print':
-      return concat('print ', expression(statement.value));
+      return ['print ', expression(statement.value)];
     case 'assert':
-      return concat('assert ', expression(statement.condition));
+      return ['assert ', expression(statement.condition)];
     case 'yield':
-      return concat('yield ', expression(statement.value));
+      return ['yield ', expression(statement.value)];
     case 'skip':
       return 'skip';
     case 'return':
@@ -302,7 +302,7 @@ function simpleDoc(statement: Simple): Doc {
     case 'goto':
       return `goto ${statement.target.text}`;
     case 'call':
-      return concat('call ', callDoc(statement.procedure.text, statement.args.map(callArgumentDoc)));
+      return ['call ', callDoc(statement.procedure.text, statement.args.map(callArgumentDoc))];
     case 'macroCall':
       return callDoc(
         statement.macro.text,
@@ -325,5 +325,5 @@ export function callArgumentDoc(argument: CallArgument): Doc {
 }
 
 function bindingDoc({ name, relation, value }: WithBinding, place: typeof alone): Doc {
-  return concat(`${name.text} ${relation} `, align(expressionDoc(value, place)));
+  return [`${name.text} ${relation} `, align(expressionDoc(value, place))];
 }

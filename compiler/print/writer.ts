@@ -1,5 +1,5 @@
-import { layout } from './document.ts';
-import type { Doc } from './document.ts';
+import { layout } from '../layout/index.ts';
+import type { Doc } from '../layout/index.ts';
 import type { PendingComment, Trivia } from './trivia.ts';
 import type { Source } from '../source/index.ts';
 

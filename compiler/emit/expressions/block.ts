@@ -1,5 +1,5 @@
 import type { Temporary } from '../../lower/index.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 import { identifierFor, uniqueName } from '../text/names.ts';
 import type { StaticType } from './types.ts';
 

@@ -9,8 +9,8 @@ import type {
 import type { Block } from './block.ts';
 import { atom } from './emitted.ts';
 import type { ClosureParameter, Emitted, ExpressionEmitting } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { callOf } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf } from '../../layout/index.ts';
 import { isLiteral } from './literals.ts';
 import { standardOperator } from './standard-operators.ts';
 

@@ -3,8 +3,8 @@ import { isPatternTuple } from '../../lower/index.ts';
 import { Block } from './block.ts';
 import type { ValueBinding } from './block.ts';
 import type { ClosureParameter } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { blockOf, callOf, list } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 
 /** Emits a body into a function's block. Returns the result expression if the body needs no statements. */

@@ -1,6 +1,6 @@
 import type { Core, CorePattern } from '../../lower/index.ts';
 import type { Block } from './block.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import type { StaticType } from './types.ts';
 

@@ -2,8 +2,8 @@ import type { Core, CoreFunctionDefinition } from '../../lower/index.ts';
 import { anyCore } from '../../lower/index.ts';
 import { Block } from './block.ts';
 import type { ExpressionEmitting } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { blockOf, callOf } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, callOf } from '../../layout/index.ts';
 
 /** The value of `f[x \in S] == e`. */
 export function functionValue(

@@ -2,8 +2,8 @@ import type { Core, CoreApply } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atom, level } from './emitted.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { callOf } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf } from '../../layout/index.ts';
 import type { RuntimeValue } from '../program/module-context.ts';
 import { standardOperator } from './standard-operators.ts';
 

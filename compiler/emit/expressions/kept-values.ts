@@ -3,8 +3,8 @@ import { anyCore, definitionUsedBy } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atLeast, level } from './emitted.ts';
 import type { ExpressionEmitting } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { callOf } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf } from '../../layout/index.ts';
 
 const builders: ReadonlySet<string> = new Set(['setFilter', 'setMap', 'function', 'primitive']);
 

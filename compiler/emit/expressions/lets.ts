@@ -7,8 +7,8 @@ import type {
 import type { Binding, Block } from './block.ts';
 import { functionValue } from './function-definitions.ts';
 import type { Emitted, ExpressionEmitting } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { callOf } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf } from '../../layout/index.ts';
 import { parameterType } from './parameter-types.ts';
 
 /** Emits LETs: their definitions become statements before the expression. */

@@ -1,8 +1,8 @@
 import type { Core } from '../../lower/index.ts';
 import { atom, level } from './emitted.ts';
 import type { Emitted } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
-import { list } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { list } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 

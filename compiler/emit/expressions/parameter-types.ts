@@ -1,5 +1,5 @@
 import type { OperatorParameterSymbol } from '../../resolve/index.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 
 /** The TypeScript type of an operator's parameter: a value, a thunk or a function. */

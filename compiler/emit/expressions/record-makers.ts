@@ -1,6 +1,6 @@
 import { Block } from './block.ts';
-import type { Doc } from '../text/layout.ts';
-import { callOf, list } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 

@@ -3,7 +3,7 @@ import type { CoreAction, CoreFunctionApplication, CorePrimitive } from '../../l
 import type { Span } from '../../source/index.ts';
 import type { Block } from './block.ts';
 import type { Emitted } from './emitted.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 
 /** Emits the parts of an expression that depend on states and steps. Only models support them. */
 export interface StateEmitting {

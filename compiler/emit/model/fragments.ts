@@ -2,8 +2,8 @@
 import type { Core } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
-import type { Doc } from '../text/layout.ts';
-import { blockOf, hardLine } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, hardLine, indent } from '../../layout/index.ts';
 import { quote } from '../text/names.ts';
 
 /** `(iface) => value` */
@@ -26,5 +26,5 @@ export function objectOf(properties: readonly (readonly [name: string, value: Do
 }
 
 export function lines(items: readonly Doc[]): Doc {
-  return ['[', { kind: 'indent', doc: items.map((item): Doc => [hardLine, item, ',']) }, hardLine, ']'];
+  return ['[', indent(items.map((item): Doc => [hardLine, item, ','])), hardLine, ']'];
 }

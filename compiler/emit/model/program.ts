@@ -4,8 +4,8 @@ import type { Source, Span } from '../../source/index.ts';
 import type { Core, CoreArgument, LoweredOperator } from '../../lower/index.ts';
 import { collectDefinitions } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
-import type { Doc } from '../text/layout.ts';
-import { hardLine, join, list, render } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { hardLine, join, list, renderText } from '../../layout/index.ts';
 import type { ModelLayout } from './layout.ts';
 import type { ImpureUse } from '../impurity.ts';
 import { impureUses } from '../impurity.ts';
@@ -19,7 +19,6 @@ import { StateEmitter } from './state.ts';
 import { ModuleContext } from '../program/module-context.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
 import type { NotedChoice, NotedWait } from '../program/section-context.ts';
-import { TextSink } from '../text/text-sink.ts';
 import type { ChoiceRecording, Transition } from './transitions.ts';
 import type { SectionNotes } from './algorithm.ts';
 import { AlgorithmEmitter } from './algorithm.ts';
@@ -181,7 +180,6 @@ class ProgramEmitter {
       initializer,
       ';',
     ]);
-    const sink = new TextSink();
     const parts = [
       imports,
       ...sites,
@@ -191,9 +189,8 @@ class ProgramEmitter {
       ...operators,
       result,
     ];
-    render(join(parts, hardLine), sink);
     return {
-      source: sink.text,
+      source: renderText(join(parts, hardLine)),
       constants: module.constants,
       constantOperators: module.constantOperators,
       choices: this.choices,

@@ -7,8 +7,8 @@
  */
 import type { LoweredArchetype } from '../../lower/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
-import type { Doc } from '../text/layout.ts';
-import { blockOf, hardLine, join } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, hardLine, join } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { quote, uniqueName } from '../text/names.ts';
 

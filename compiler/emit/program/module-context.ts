@@ -4,7 +4,7 @@ import type { CoreArgument, CoreDefinition, DefinitionSymbol } from '../../lower
 import { definitionChildren } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { hasEffects, impureDefinitions } from '../impurity.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 import { functionNameFor, identifierFor, uniqueName } from '../text/names.ts';
 import { SiteTable } from './site-table.ts';
 import { standardFunctionsIn } from '../expressions/standard-operators.ts';

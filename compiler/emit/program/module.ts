@@ -14,8 +14,8 @@ import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import { emitFactories } from './factories.ts';
-import type { Doc } from '../text/layout.ts';
-import { blockOf, callOf, hardLine, join, list, mark, wordsIn } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
@@ -512,7 +512,7 @@ function lines(open: string, items: readonly Doc[], close: string): Doc {
       hardLine,
     ),
   ];
-  return [open, { kind: 'indent', doc: [hardLine, body] }, hardLine, close];
+  return [open, indent([hardLine, body]), hardLine, close];
 }
 
 /** Several names per line. */
@@ -524,5 +524,5 @@ function importList(names: readonly string[]): Doc {
     else rows.push(`${name},`);
   }
   if (rows.length === 1) return `{ ${(rows[0] ?? '').replace(/,$/, '')} }`;
-  return ['{', { kind: 'indent', doc: [hardLine, join(rows, hardLine)] }, hardLine, '}'];
+  return ['{', indent([hardLine, join(rows, hardLine)]), hardLine, '}'];
 }

@@ -2,7 +2,7 @@ import type { ArchetypeParameterSymbol, VariableSymbol } from '../../resolve/ind
 import type { Span } from '../../source/index.ts';
 import type { Core, LoweredArchetype } from '../../lower/index.ts';
 import type { Block } from '../expressions/block.ts';
-import type { Doc } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
 
 export type StateSymbol = VariableSymbol | ArchetypeParameterSymbol;
 

@@ -4,8 +4,8 @@ import { anyCore, coreChildren } from '../../lower/index.ts';
 import type { Block, ValueBinding } from '../expressions/block.ts';
 import { specialNames } from '../expressions/block.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
-import type { Doc } from '../text/layout.ts';
-import { group, indent, line } from '../text/layout.ts';
+import type { Doc } from '../../layout/index.ts';
+import { group, indent, line } from '../../layout/index.ts';
 import type { StateSymbol } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
 

@@ -1,14 +1,7 @@
-import { createRequire } from 'node:module';
+import Writer from 'code-block-writer';
 import type * as TsMorph from 'ts-morph';
+import type { LayoutSink } from '../../layout/index.ts';
 import type { Span } from '../../source/index.ts';
-import type { LayoutSink } from './layout.ts';
-
-const tsMorphPath = (): string => createRequire(import.meta.url).resolve('ts-morph');
-
-/** Loads ts-morph or one of its parts on demand. All of it takes longer to load than most specs take to compile. */
-function load(name: string): unknown {
-  return createRequire(tsMorphPath())(name);
-}
 
 export interface WrittenMark {
   readonly line: number;
@@ -16,33 +9,22 @@ export interface WrittenMark {
   readonly span: Span;
 }
 
-/** Writes text with ts-morph's writer and records the position of each mark (lines from 1, columns from 0). */
+/**
+ * Writes text with ts-morph's writer, which is a package of its own. Records the position of each mark (lines from 1,
+ * columns from 0).
+ */
 export class MarkingWriter implements LayoutSink {
   readonly marks: WrittenMark[] = [];
-  private readonly writer: TsMorph.CodeBlockWriter;
+  private readonly writer = new Writer({ newLine: '\n', indentNumberOfSpaces: 2, useSingleQuote: true });
   /** The innermost mark before the next text, which is the most precise. */
   private pending: Span | undefined;
   /** The writer is much faster with whole lines than with words. */
   private unwritten = '';
   private line = 1;
   private column = 0;
-  private level = 0;
-
-  constructor() {
-    const { default: Writer } = load('code-block-writer') as {
-      readonly default: typeof TsMorph.CodeBlockWriter;
-    };
-    this.writer = new Writer({
-      newLine: '\n',
-      indentNumberOfSpaces: 2,
-      useTabs: false,
-      useSingleQuote: true,
-    });
-  }
 
   write(text: string): void {
     if (text === '') return;
-    if (this.column === 0) this.column = this.level * 2;
     const span = this.pending;
     if (span !== undefined) this.marks.push({ line: this.line, column: this.column, span });
     this.pending = undefined;
@@ -50,20 +32,12 @@ export class MarkingWriter implements LayoutSink {
     this.column += text.length;
   }
 
-  newLine(): void {
-    this.flushed().newLine();
+  newLine(indent: number): void {
+    this.flushed()
+      .newLine()
+      .setIndentationLevel(indent / 2);
     this.line += 1;
-    this.column = 0;
-  }
-
-  indent(): void {
-    this.level += 1;
-    this.flushed().setIndentationLevel(this.level);
-  }
-
-  outdent(): void {
-    this.level -= 1;
-    this.flushed().setIndentationLevel(this.level);
+    this.column = indent;
   }
 
   mark(span: Span): void {
@@ -74,16 +48,36 @@ export class MarkingWriter implements LayoutSink {
     return this.flushed().toString();
   }
 
-  private flushed(): TsMorph.CodeBlockWriter {
+  private flushed(): Writer {
     if (this.unwritten !== '') this.writer.write(this.unwritten);
     this.unwritten = '';
     return this.writer;
   }
 }
 
-/** Throws if generated TypeScript has a syntax error, which means a bug in the emitter. */
-export function assertSyntax(fileName: string, text: string): void {
-  const { ts } = load(tsMorphPath()) as typeof TsMorph;
+/**
+ * Loads ts-morph on demand, because that takes longer than most specs take to compile. Bundlers cannot follow this, so
+ * its 12 MB stay out of bundles. Returns undefined in browsers and in bundles without node_modules.
+ */
+function loadTsMorph(): typeof TsMorph | undefined {
+  const modules = globalThis.process?.getBuiltinModule?.('node:module');
+  if (modules === undefined || import.meta.url === undefined) return undefined;
+  try {
+    return modules.createRequire(import.meta.url)('ts-morph') as typeof TsMorph;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'MODULE_NOT_FOUND') return undefined;
+    throw error;
+  }
+}
+
+/** Throws if generated TypeScript has a syntax error, which means a bug in the emitter. It needs ts-morph to tell. */
+export function assertSyntax(fileName: string, text: string, isRequired = false): void {
+  const ts = loadTsMorph()?.ts;
+  if (ts === undefined) {
+    if (isRequired)
+      throw new Error('checksSyntax needs Node and the installed ts-morph. In a bundle, leave it out.');
+    return;
+  }
   const file = ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023) as TsMorph.ts.SourceFile & {
     readonly parseDiagnostics: readonly TsMorph.ts.Diagnostic[];
   };
