@@ -15,7 +15,7 @@ export function print(tree: Module | Algorithm | Expression): string {
     case 'module':
       return moduleText(tree);
     case 'algorithm':
-      return `${algorithmText(tree, { column: 0, after: '' })}\n`;
+      return `${algorithmText(tree, { column: 0 })}\n`;
     default:
       return docText(expressionDoc(tree));
   }
@@ -65,7 +65,7 @@ function unitText(unit: Unit): string {
       const { algorithm } = unit;
       const options = algorithm.options.map((word) => `-${word}`).join(' ');
       const above = options === '' ? '' : `PlusCal options (${options})\n`;
-      return `(*\n${above}${algorithmText(algorithm, { column: 0, after: '' })}\n*)`;
+      return `(*\n${above}${algorithmText(algorithm, { column: 0 })}\n*)`;
     }
   }
 }
