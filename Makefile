@@ -7,7 +7,7 @@ SHELL := /bin/bash
 
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
-SOURCES := $(shell find catalogue compiler runtime checker cli systems generated -name '*.ts' 2>/dev/null)
+SOURCES := $(shell find catalogue compiler runtime checker cli systems generated web -name '*.ts' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
 .PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
@@ -38,7 +38,7 @@ test: $(DIST) ## Run every test but the long ones and those that need a browser
 
 test-long: oracle oracle-orders racetest check-mutants mc ## Run the long tests: oracle, oracle-orders, racetest, check-mutants and mc
 
-test-browser: $(MODULES) ## Test the playground and the diagrams in Chromium (CHROMIUM=path if it is not on the PATH)
+test-browser: $(DIST) ## Test the playground, the diagrams and a user's bundle in Chromium (CHROMIUM=path if it is not on the PATH)
 	npx vitest run --config vitest.browser.config.ts
 
 test-tlc: $(MODULES) ## Test --engine tlc, also distributed, against the TLC in TLA2TOOLS_JAR (needs a JDK; minutes)
@@ -91,7 +91,7 @@ bench-tla: $(DIST) ## Measure a trace specification on Raft logs
 	npx tsx bench/tla.ts
 
 playground: $(MODULES) ## Build site/, a static page that checks specs in the browser
-	npx tsx playground/build.ts site
+	npx tsx bundling/playground.ts site
 
 bench-compiler: $(DIST) ## Measure how the compiler scales, and time it on raftkvs (ARGS='--only labels --size 300')
 	npx tsx bench/compiler.ts $(ARGS)
@@ -118,7 +118,7 @@ lint: $(MODULES) ## Check the architecture, the code, its format and the spellin
 
 typecheck: $(MODULES) ## Check the types of everything, tests included
 	npx tsc -p tsconfig.json --noEmit
-	npx tsc -p playground --noEmit
+	npx tsc -p web --noEmit
 
 format: $(MODULES) ## Format the code
 	npx prettier --write .

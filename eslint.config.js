@@ -9,7 +9,7 @@ import tseslint from 'typescript-eslint';
 const arrows = {
   cli: ['checker', 'compiler', 'runtime'],
   checker: ['compiler', 'runtime'],
-  playground: ['checker'],
+  web: ['checker'],
   systems: ['generated', 'runtime'],
   generated: [],
   catalogue: [],
@@ -87,13 +87,13 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['systems'],
   'hdr-histogram-js': ['bench'],
-  esbuild: ['bundling'],
+  esbuild: ['bundling', 'checker/diagram'],
 };
 
 const ours = [
   'catalogue',
   'cli',
-  'playground',
+  'web',
   'checker',
   'compiler',
   'runtime',
@@ -148,7 +148,7 @@ const sharingZones = [
 ];
 
 const internalsZone = {
-  target: './playground',
+  target: './web',
   from: ['./compiler/internals.ts', './checker/internals.ts'],
   message: 'only checker and cli may import internals.ts',
 };

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
+import { inlinePageScript } from './page-script.ts';
 
 /** Takes `name.browser.ts` for `name.ts` where there is one, and drops the modules that an entry does not use. */
 const forBrowsers: Plugin = {
@@ -25,7 +26,7 @@ export async function bundleForBrowsers(entry: string, outfile: string): Promise
     format: 'esm',
     target: 'es2023',
     mainFields: ['browser', 'module', 'main'],
-    plugins: [forBrowsers],
+    plugins: [forBrowsers, inlinePageScript],
     sourcemap: true,
     sourcesContent: false,
     metafile: true,

@@ -4,6 +4,7 @@ import { build } from 'esbuild';
 import { bundleForBrowsers } from './browser.ts';
 import { withClassNames } from './class-names.ts';
 import { withConstantBindings } from './constants.ts';
+import { inlinePageScript } from './page-script.ts';
 import { bundleLauncher, bundleProgram, licencesOf } from './program.ts';
 
 /**
@@ -31,9 +32,7 @@ const { bin, exports, imports, dependencies } = JSON.parse(readFileSync('package
 >;
 const entries = new Set(builtFiles([bin, exports, imports]));
 const browserEntry = 'checker/browser';
-entries.delete(browserEntry);
-
-entries.delete('cli/main');
+for (const name of [browserEntry, 'cli/main']) entries.delete(name);
 
 /** These export nothing, so they can have their own copy of every module. */
 const programs = { main: 'cli/main.ts', check: 'cli/main-check.ts', worker: 'checker/parallel/worker.ts' };
@@ -51,6 +50,7 @@ const { outputFiles, metafile } = await build({
   target: 'es2023',
   external: Object.keys(dependencies as object).filter((name) => !bundled.includes(name)),
   mainFields: ['module', 'main'],
+  plugins: [inlinePageScript],
   metafile: true,
   charset: 'utf8',
   sourcemap: true,

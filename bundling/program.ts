@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
+import { inlinePageScript } from './page-script.ts';
 
 /** Loading one of our modules has no effect. Knowing this, esbuild leaves the parser out of workers. */
 const dropUnused: Plugin = {
@@ -38,7 +39,7 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     lineLimit: 200,
     inject: ['bundling/performance.ts'],
     legalComments: 'none',
-    plugins: [dropUnused, deferStringWidth],
+    plugins: [dropUnused, deferStringWidth, inlinePageScript],
     logLevel: 'warning',
     metafile: true,
     write: false,

@@ -49,7 +49,7 @@ export function diagramPage(diagram: Diagram): string {
 </main>
 <aside id="details" aria-live="polite">Select an event to see its values. The up and down keys move between events.</aside>
 <script id="data" type="application/json">${data}</script>
-<script type="module">${pageScript}</script>
+<script type="module">${pageScript()}</script>
 </body>
 </html>
 `;

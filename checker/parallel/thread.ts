@@ -22,17 +22,26 @@ export class WorkerFailure extends CheckerError {
  * Tests and benchmarks run the sources through the tsx loader.
  */
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
-  if (!import.meta.url.endsWith('.ts')) {
-    const entry = createRequire(import.meta.url).resolve(`#checker/${name}`);
-    return new Worker(entry, { ...nodeOptions(), ...options });
-  }
+  if (import.meta.url?.endsWith('.ts') !== true)
+    return new Worker(builtEntry(name), { ...nodeOptions(), ...options });
   const entry = new URL(`./${name}.ts`, import.meta.url);
   const loader = createRequire(import.meta.url)
     .resolve('tsx/esm/api')
     .replace(/cjs$/, 'mjs');
+  // Node 20 cannot start a thread on TypeScript, so these two lines are JavaScript.
   const script = `import(${JSON.stringify(pathToFileURL(loader).href)})
     .then(({ register }) => (register(), import(${JSON.stringify(entry.href)})));`;
   return new Worker(script, { ...options, eval: true });
+}
+
+function builtEntry(name: string): string {
+  try {
+    return createRequire(import.meta.url).resolve(`#checker/${name}`);
+  } catch (cause) {
+    const message =
+      'Threads need the installed package. In a bundle, use one worker, or mark mpcal-ts as external.';
+    throw new Error(message, { cause });
+  }
 }
 
 /**

@@ -21,7 +21,7 @@ function isBroken(page: string, link: string): boolean {
 }
 
 const folders =
-  'bench|catalogue|checker|cli|compiler|dist/(?:checker|cli|systems)|docs|generated|playground|runtime|specs|systems|template|test';
+  'bench|catalogue|checker|cli|compiler|dist/(?:checker|cli|systems)|docs|generated|web|runtime|specs|systems|template|test';
 const repositoryPath = new RegExp(
   `(?:[\\s\`(]|node_modules/mpcal-ts/)((?:${folders})/(?:[\\w./-]*\\w)?)`,
   'gu',

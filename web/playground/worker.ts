@@ -6,8 +6,8 @@ import {
   prepareModel,
   renderDiagnostics,
   renderTrace,
-} from '../checker/browser.ts';
-import type { CheckReport } from '../checker/browser.ts';
+} from '../../checker/browser.ts';
+import type { CheckReport } from '../../checker/browser.ts';
 import type { CheckRequest, CheckStatus } from './messages.ts';
 
 const MOST_PRINTED_LINES = 200;

@@ -18,7 +18,7 @@ let browser: Browser | undefined;
 let page: Page;
 
 beforeAll(async () => {
-  execFileSync(process.execPath, ['--import', 'tsx', 'playground/build.ts', folder]);
+  execFileSync(process.execPath, ['--import', 'tsx', 'bundling/playground.ts', folder]);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   browser = await launchBrowser();
   page = await browser.newPage();
