@@ -64,8 +64,8 @@ function stepNotes(model: Model, { initial, distinct, generated }: Counts): read
   if (distinct > initial) return [];
   const isConstrained = model.constraints.length + model.actionConstraints.length > 0;
   if (isConstrained && generated > distinct)
-    return ['Only initial states were checked: no step leads to another state inside the constraints'];
-  return ['Only initial states were checked: no step leads to another state'];
+    return ['Only initial states were checked: no step leads to a new state inside the constraints'];
+  return ['Only initial states were checked: no step leads to a new state'];
 }
 
 /** The beginning of the note that no invariant or property was checked. */

@@ -258,7 +258,7 @@ describe('check gives no unqualified ok', () => {
     ['an action constraint', { config: 'ACTION_CONSTRAINT C', definitions: "C == x' < 1" }],
   ] as const)('when %s leaves only initial states', async (_, parts) => {
     expect((await reportOf(parts))['notes']).toContain(
-      'Only initial states were checked: no step leads to another state inside the constraints',
+      'Only initial states were checked: no step leads to a new state inside the constraints',
     );
   });
 

@@ -11,6 +11,7 @@ import { anyCore, patternSymbols } from '../../../compiler/internals.ts';
 import { LIST } from '../words/word.ts';
 import { cached } from './caching.ts';
 import { enterLet } from './calls.ts';
+import { elementwise } from './elementwise.ts';
 import { inputsOf } from './inputs.ts';
 import { armsOf, firstArm, shortCircuit } from './logic.ts';
 import type { Range } from './loops.ts';
@@ -108,10 +109,12 @@ export class ActionCompiler {
   private assignment({ operator, args, span }: CoreOf<'primitive'>, scope: Scope, rest: Rest): void {
     const [left, right] = args as readonly [CoreOf<'primitive'>, Core];
     const variable = variableOf(left.args[0], scope.subject.layout) as ModelVariable;
-    const value = scope.compile(
-      operator === '\\subseteq' ? { kind: 'primitive', operator: 'SUBSET', args: [right], span } : right,
-      scope,
-    );
+    const value =
+      (operator === '=' ? elementwise(variable, right, scope) : undefined) ??
+      scope.compile(
+        operator === '\\subseteq' ? { kind: 'primitive', operator: 'SUBSET', args: [right], span } : right,
+        scope,
+      );
     const known = determined(scope).get(variable);
     const assign = (chosen: Operand): void =>
       rest(new Map(determined(scope)).set(variable, assignable(variable, chosen, scope)));

@@ -13,6 +13,7 @@ import type { Caches } from './subject.ts';
 const RECENT_COST = 12;
 const LOOKUP_COST = 40;
 const RECENT_BITS = 9;
+const LEAST_OUTLINED_COST = 150;
 const COST_PER_INPUT = 4;
 /** A miss allocates an entry, and so costs this many look-ups. */
 const LOOKUPS_PER_MISS = 3;
@@ -23,8 +24,9 @@ const FIRST_MISSES = 2000;
  * Compiles an expression with `compile`, behind a cache if that is likely to pay. A constant is evaluated once. `use`
  * tells apart the ways to compile one expression.
  */
-export function cached(core: CoreArgument, scope: Scope, compile: () => Operand, use = 'value'): Operand {
+export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, use = 'value'): Operand {
   const inputs = inputsOf(core, scope);
+  const compile = (inputs?.cost ?? 0) < LEAST_OUTLINED_COST ? inline : (): Operand => outlined(scope, inline);
   // An expression that reads all that varies never sees the same inputs again.
   if (inputs === undefined || scope.code.varying.every((text) => inputs.words.includes(text)))
     return compile();
@@ -41,6 +43,16 @@ export function cached(core: CoreArgument, scope: Scope, compile: () => Operand,
   const [cache, keys] = [code.external(recent), [...words, 0, 0].slice(0, 3).join(', ')];
   const result = code.declare(`${cache}.get(${keys})`);
   return unlessKnown(result, words, scope, slowly, `${cache}.set(${keys}, ${result});`);
+}
+
+function outlined(scope: Scope, compile: () => Operand): Scalar {
+  let type: Scalar['type'] = 'word';
+  const text = scope.code.outlined(() => {
+    const value = toScalar(compile(), scope);
+    type = value.type;
+    return value.text;
+  });
+  return { type, text };
 }
 
 function newCaches({ words, cost }: Inputs, { subject }: Scope): Caches {

@@ -4,6 +4,9 @@ export class TooLarge extends Error {}
 /** The limit on the lines written and the expressions visited for one function. */
 const BUDGET = 30_000;
 
+const FEWEST_OUTLINED_LINES = 20;
+const LOCAL_NAME = /\b(?:[va]\d+|row|after)\b/g;
+
 interface Block {
   /** Results that the block has computed. They are valid in the rest of it, and in nested blocks. */
   readonly known: Map<unknown, unknown>;
@@ -17,6 +20,8 @@ export class Code {
   readonly prelude: string[] = [];
   /** The objects that the prelude takes from `externals`. */
   readonly externals: unknown[] = [];
+  /** The names of the outlined functions, by their text. */
+  private readonly outlines = new Map<string, string>();
   private readonly blocks: Block[];
   private names = 0;
   private budget = BUDGET;
@@ -114,6 +119,34 @@ export class Code {
     const result = write();
     this.blocks.pop();
     this.add('}');
+    return result;
+  }
+
+  /**
+   * Moves the code of a long expression into a function of its own, and returns the variable that holds its value. V8
+   * takes seconds to optimise a large function, starts again at each branch that it has not seen, and inlines few calls.
+   */
+  outlined(write: () => string): string {
+    const result = this.declare('0');
+    const [start, outerNames] = [this.lines.length, this.names];
+    this.block('', () => this.add(`${result} = ${write()};`));
+    const lines = this.lines.slice(start + 1, -1);
+    const text = [...lines.slice(0, -1), lines.at(-1)?.replace(`${result} =`, 'return')].join('\n');
+    const names = [...new Set(text.match(LOCAL_NAME))];
+    const free = names.filter((name) => !name.startsWith('v') || Number(name.slice(1)) <= outerNames);
+    // Forcing a postponed argument assigns to a variable outside.
+    if (lines.length < FEWEST_OUTLINED_LINES || free.some((name) => text.includes(`\n${name} = `)))
+      return result;
+    const source = `(${free.join(', ')}) {\n${text}\n}`.replace(
+      LOCAL_NAME,
+      (name) => `v${names.indexOf(name)}`,
+    );
+    if (!this.outlines.has(source)) {
+      this.outlines.set(source, `f${this.outlines.size}`);
+      this.prelude.push(`const ${this.outlines.get(source)} = function ${source};`);
+    }
+    this.lines.length = start;
+    this.add(`${result} = ${this.outlines.get(source)}(${free.join(', ')});`);
     return result;
   }
 

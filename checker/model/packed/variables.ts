@@ -60,6 +60,9 @@ export function write(variable: ModelVariable, value: Operand, scope: Scope): vo
   const { code, subject } = scope;
   const storage = subject.storages[variable.index];
   if (value.type === 'spread' && value.storage === storage && !storage.isNested) {
+    if (value.row !== 'row')
+      for (const part of [storage.whole, ...storage.parts])
+        code.add(`out.put(${part}, ${value.row}[${part}]);`);
     for (const update of value.updates)
       code.add(
         `out.put(${entryOf(storage.parts, update.index, (table) => code.external(table))}, ${update.word});`,

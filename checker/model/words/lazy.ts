@@ -126,14 +126,16 @@ function setIn(heap: Heap, word: Word): TlaSet {
 
 const SHORTEST_PREFIX = 16;
 const PREFIX_GROWTH = 4;
+/** The LINK of a list that has all elements of its set. */
+const COMPLETE = 1;
 
 /** The LINK of the box keeps the longest prefix of its elements that has been listed. */
 function listOfBox(heap: Heap, set: Word, most: number, count = most): Word {
   if (heap.kindOf(set) === LIST) return set;
-  const value = setIn(heap, set);
   const prefix = heap.linkOf(set);
+  if (prefix !== 0 && heap.linkOf(prefix) === COMPLETE) return prefix;
+  const value = setIn(heap, set);
   const known = prefix === 0 ? 0 : heap.sizeOf(prefix);
-  if (prefix !== 0 && known === value.size) return prefix;
   if (value.size > most) throw BAILOUT;
   if (known > count) return prefix;
   const { top: start, allocated } = heap;
@@ -143,7 +145,7 @@ function listOfBox(heap: Heap, set: Word, most: number, count = most): Word {
     heap.push(index < known ? heap.itemOf(prefix, index) : pack(heap, element));
     return (index += 1) === length;
   });
-  const list = heap.intern(LIST, 0, start);
+  const list = heap.intern(LIST, index === value.size ? COMPLETE : 0, start);
   heap.cells[set + LINK] = list;
   if (heap.isKept(set)) {
     heap.pin(list);

@@ -184,6 +184,27 @@ process P \in 1..2 begin p: while g[self] < 2 do g[self] := g[self] + 1; r.a := 
       ),
     ]),
   ),
+  'long expressions, which become functions': withValues(
+    tla`Long(x, y); Long(y, x) + Long(x, y)'; LET a == 6 \div x IN Long(y, a); LET a == 6 \div x IN <<Long(a, y), a, Long(1, a)>>;
+      {Long(i, x) : i \in 0..y}; Down(x); Cardinality({i \in 0..2 : Long(i, x) > y})`,
+    tla`Long(a, b) == Cardinality({<<i, j>> \in (0..2) \X (0..2) : \E k \in 0..a : i + j + k > 4 /\ \A l \in 1..2 : l + b # i * j})
+RECURSIVE Down(_)
+Down(n) == IF n = 0 THEN y ELSE Cardinality({i \in 0..2 : \E k \in 0..n : \A l \in 1..2 : i + k + l > Down(n - 1) + x})`,
+  ),
+  'functions that are assigned element by element': {
+    spec: tla`---- MODULE Spec ----
+EXTENDS Integers
+VARIABLES f, n
+D == 1..2
+Init == \E k \in {2, 3, 2} : f = [i \in 1..k |-> 0] /\ n \in 0..1
+Next == \/ f' = [i \in D |-> (f[i] + i) % 3] /\ n' = f'[1]
+        \/ f' = [i \in D |-> n] /\ n' = n
+        \/ f' = (IF n = 0 THEN [f EXCEPT ![1] = 2] ELSE IF n = 1 THEN f ELSE [i \in 1..3 |-> 1]) /\ n' \in 0..1
+        \/ \E j \in D : f' = [i \in DOMAIN f |-> j] /\ f' = [i \in D |-> 1 \div n] /\ n' = 0
+        \/ ENABLED (f' = [i \in D |-> 0] /\ f' # f) /\ n' = 2 /\ UNCHANGED f
+====`,
+    config: 'INIT Init NEXT Next',
+  },
   'repeated successors': withAction(
     tla`(z' = 0 /\ [Move]_<<x, y>> /\ (x' = 1 \/ y' = 1)) \/ (Move /\ (x' = 1 \/ y' = 1) /\ z' = 1) \/ (Move /\ \E i, j \in 0..x : i > 0 /\ z' = 0 /\ \A k \in 1..2 : x' = 0 \/ y' = 0)`,
   ),
