@@ -1,6 +1,6 @@
 import { analyze, withoutAllowed } from './analyze/index.ts';
 import { withoutConsequences, withoutHiddenLocals } from './consequences.ts';
-import { depthProblem } from './depth.ts';
+import { depthProblem, withinStack } from './depth.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
@@ -33,7 +33,9 @@ export function check(
   options: FrontEndOptions,
   units: readonly Unit[] = [],
 ): PhaseResult<ResolvedSpec | undefined> {
-  return checkParsed(parseModule(source), options, units);
+  return withinStack(source, options.findModule, (findModule) =>
+    checkParsed(parseModule(source), { ...options, findModule }, units),
+  );
 }
 
 function checkParsed(
@@ -75,6 +77,12 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
  * that no archetype needs are downgraded to warnings.
  */
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
+  return withinStack(source, options.findModule, (findModule) =>
+    compiled(source, { ...options, findModule }),
+  );
+}
+
+function compiled(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));
   if (checked.value === undefined) return failed(checked.diagnostics);
   const lowered = readyToEmit(lower(checked.value)).spec;

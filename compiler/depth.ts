@@ -1,8 +1,10 @@
 import { errorAt } from './diagnostics/index.ts';
-import type { Diagnostic } from './diagnostics/index.ts';
+import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
+import type { FindModule } from './resolve/index.ts';
 import { Source } from './source/index.ts';
 import type { Span } from './source/index.ts';
-import type { Module, WithStatement } from './syntax/index.ts';
+import type { Junction, Module, Name, WithStatement } from './syntax/index.ts';
+import { parseModule } from './syntax/index.ts';
 
 /**
  * The maximum depth of a syntax tree. The parser does not use the call stack, but resolving, lowering and emitting
@@ -70,19 +72,78 @@ export function depthProblem(
         ? weightOfParentheses[use]
         : levelsOf(value);
     const inside = depth + weight;
-    if (isNode(value) && inside > treeDepthLimit)
-      return errorAt(
-        'MP109',
-        value.span,
-        `This is nested in more than ${treeDepthLimit} expressions or statements.`,
-        {
-          hint: 'Split it up with operators or LET.',
-        },
-      );
+    if (isNode(value) && inside > treeDepthLimit) {
+      const message = `This is nested in more than ${treeDepthLimit} expressions or statements.`;
+      const hint = 'Split it up with operators or LET. Write a long /\\ or \\/ as a list with bullets.';
+      return errorAt('MP109', value.span, message, { hint });
+    }
     const tooLong = isNode(value) ? lengthProblem(value) : undefined;
     if (tooLong !== undefined) return tooLong;
     for (const child of Object.values(value))
       if (mayHoldNodes(child)) pending.push({ value: child, depth: inside });
   }
   return undefined;
+}
+
+/**
+ * Runs phases that recurse through definitions and lists, which have no fixed limit. If the stack overflows, the result
+ * is an error at the longest chain of definitions or the longest list.
+ */
+export function withinStack<T>(
+  source: Source,
+  findModule: FindModule,
+  run: (findModule: FindModule) => PhaseResult<T | undefined>,
+): PhaseResult<T | undefined> {
+  const sources = new Set([source]);
+  try {
+    return run((name) => {
+      const found = findModule(name);
+      if (found !== undefined) sources.add(found);
+      return found;
+    });
+  } catch (error) {
+    if (!(error instanceof RangeError && error.message.includes('call stack'))) throw error;
+    const longest = longestIn([...sources].reverse().map((each) => parseModule(each).value));
+    if (longest === undefined) throw error;
+    return { value: undefined, diagnostics: [longest] };
+  }
+}
+
+/** Matches definitions by name, which is close enough for a message. A module must follow those that it uses. */
+function longestIn(modules: readonly Module[]): Diagnostic | undefined {
+  const chains = new Map<string, number>();
+  let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: 1 };
+  const note = (length: number, span: Span, what: string, hint: string): void => {
+    if (length <= longest.length) return;
+    const message = `${what.replace('%', length.toLocaleString('en'))}, which overflows the stack.`;
+    longest = { length, diagnostic: errorAt('MP109', span, message, { hint }) };
+  };
+  /** Returns the longest chain that the node uses. */
+  const visit = (value: object): number => {
+    if (isNode(value) && value.kind === 'name') return chains.get((value as Name).text) ?? 0;
+    const children = Object.values(value).filter(mayHoldNodes);
+    const length = children.reduce((most, child) => Math.max(most, visit(child)), 0);
+    if (!isNode(value)) return length;
+    if (value.kind === 'junction') {
+      const { items, bullets } = value as Junction;
+      note(
+        items.length,
+        bullets[0] ?? value.span,
+        'This list has % items',
+        'Use \\A or \\E over a set instead.',
+      );
+    } else if (value.kind === 'operatorDefinition' || value.kind === 'functionDefinition') {
+      const { text, span } = Reflect.get(value, 'name') as Name;
+      chains.set(text, length + 1);
+      note(
+        length + 1,
+        span,
+        `${text} ends a chain of % definitions`,
+        'Shorten it, or use a fold or a quantifier.',
+      );
+    }
+    return length;
+  };
+  modules.forEach(visit);
+  return longest.diagnostic;
 }

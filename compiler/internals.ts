@@ -17,3 +17,4 @@ export * from './evaluation.ts';
 export * from './model.ts';
 export { depthProblem as treeDepthProblem } from './depth.ts';
 export { builtInModules } from '../catalogue/index.ts';
+export { withinStack } from './depth.ts';

@@ -1,5 +1,5 @@
 import type { FindModule, PhaseResult } from '../../compiler/internals.ts';
-import { Source, errorAt, hasErrors, inSourceOrder } from '../../compiler/internals.ts';
+import { Source, errorAt, hasErrors, inSourceOrder, withinStack } from '../../compiler/internals.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
@@ -50,7 +50,9 @@ export interface BuildModelOptions {
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
 export function buildModel(options: BuildModelOptions): PhaseResult<BuiltModel | undefined> {
   try {
-    return new ModelBuilder(options).build();
+    return withinStack(options.source, options.findModule, (findModule) =>
+      new ModelBuilder({ ...options, findModule }).build(),
+    );
   } catch (error) {
     if (!(error instanceof UnfoldingTooLarge)) throw error;
     return { value: undefined, diagnostics: [error.diagnostic] };

@@ -51,6 +51,8 @@ export class Levels {
 
   constructor(operators: readonly LoweredOperator[]) {
     this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
+    // In this order, a long chain of definitions needs no deep recursion.
+    for (const { symbol } of operators) this.ofDefinition(symbol);
   }
 
   of(core: CoreArgument): FormulaLevel {

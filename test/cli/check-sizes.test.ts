@@ -62,6 +62,18 @@ describe('oversized input is refused with its size and place', () => {
       /Big.tla:4:6: error MP109: This CASE has 2,001 arms, and the limit is 2,000/,
     ],
     [
+      'a chain of actions',
+      plain(`A0 == x' = x\n${times(5000, (i) => `A${i} == x = 0 /\\ A${i - 1}`)}`, 'A5000'),
+      '',
+      /Big.tla:5006:1: error MP109: Next ends a chain of 5,002 definitions[^]*hint: Shorten/,
+    ],
+    [
+      'a list of choices',
+      plain('', `\n${times(5000, () => " /\\ x' \\in {0}")}`),
+      '',
+      /Big.tla:7:2: error MP109: This list has 5,000 items[^]*hint: Use/,
+    ],
+    [
       'the values of a symmetry',
       plain('CONSTANT S\nSym == Permutations(S)'),
       `CONSTANT S = {${times(12, (i) => `m${i}`, ', ')}} SYMMETRY Sym`,
@@ -94,6 +106,25 @@ describe('oversized input is refused with its size and place', () => {
     );
     const { code, error } = await check(plain('I == INSTANCE M30'), behaviours, files);
     expect([code, error]).toEqual([1, expect.stringMatching(/M\d+.tla:\d:15: .* too many instances/)]);
+  });
+});
+
+describe('large input that TLC handles is checked', () => {
+  const toggle = "x' = 1 - x";
+
+  it.each([
+    ['5,000 conjuncts', plain('', `\n /\\ ${toggle}\n${times(5000, (i) => ` /\\ x' # ${i + 1}`)}`)],
+    [
+      'a CASE action of 2,000 arms',
+      plain('', `CASE ${times(2000, (i) => `x = ${2000 - i} -> ${toggle}`, ' [] ')}`),
+    ],
+    [
+      'a chain of 3,000 definitions',
+      plain(`D0 == 0\n${times(3000, (i) => `D${i} == D${i - 1} + 1`)}`, toggle, 'x = D3000 - 3000'),
+    ],
+  ])('%s', async (_, body) => {
+    const { code, out } = await check(body, behaviours);
+    expect([code, out]).toEqual([0, expect.stringContaining(' 2 distinct')]);
   });
 });
 

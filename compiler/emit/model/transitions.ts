@@ -144,10 +144,7 @@ export class TransitionEmitter {
     const [left, right] = core.args as readonly [Core, Core];
     switch (core.operator) {
       case '/\\':
-        return core.args.reduceRight<Rest>(
-          (after, part) => (inner) => this.action(part, inner, after),
-          rest,
-        )(place);
+        return this.conjunction(core.args, place, rest);
       case '\\/':
         return this.branching(core, place, rest);
       case '=>':
@@ -164,6 +161,18 @@ export class TransitionEmitter {
       default:
         return this.assignment(core, place, rest);
     }
+  }
+
+  /** Guards and plain assignments do not branch, so a loop emits them. Thousands would overflow the stack. */
+  private conjunction(parts: readonly Core[], place: Branch, rest: Rest): void {
+    for (const [position, part] of parts.entries()) {
+      if (position === parts.length - 1) return this.action(part, place, rest);
+      const isPlain = part.kind === 'primitive' && (part.operator === '=' || part.operator === 'UNCHANGED');
+      if (!isPlain && this.determination.determines(part))
+        return this.action(part, place, (inner) => this.conjunction(parts.slice(position + 1), inner, rest));
+      this.action(part, place, () => undefined);
+    }
+    rest(place);
   }
 
   // --- next values ---
@@ -332,16 +341,17 @@ export class TransitionEmitter {
   }
 
   private firstArm({ arms, other, span }: CoreCase, place: Branch, rest: Rest): void {
-    const [first, ...others] = arms;
-    if (first !== undefined)
-      this.conditional(
-        first.condition,
-        first.value,
-        { kind: 'case', arms: others, other, span },
-        place,
-        rest,
-      );
-    else if (other !== undefined) this.action(other, place, rest);
+    const after = this.shared(rest, place);
+    for (const { condition, value } of arms) {
+      const holds = this.emitter.condition(condition, place.block).doc;
+      const arm = this.nested(place, (inner) => {
+        this.action(value, inner, after);
+        inner.block.add(inner.exit);
+      });
+      place.block.add(['if (', holds, ') ', arm]);
+    }
+    // A CASE without arms reports that none applies.
+    this.action(other ?? { kind: 'case', arms: [], other, span }, place, after);
   }
 
   // --- applications ---
