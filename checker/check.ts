@@ -43,7 +43,7 @@ export interface CheckOptions {
   readonly onPrint?: (line: string) => void;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: TimedProgress) => void;
-  /** Saves the search when it is stopped, or resumes a saved search. */
+  /** Saves the search, or resumes a saved search. */
   readonly checkpoint?: Omit<Checkpoint, 'identity'>;
 }
 

@@ -35,14 +35,12 @@ export interface ExploreOptions {
   readonly checkpoint: Checkpoint | undefined;
 }
 
-/** A search that keeps the state graph, as liveness checking does, cannot be saved or resumed. */
+/** A search cannot be saved or resumed if it has temporal properties and its spec uses TLCGet or TLCSet. */
 export class NotSaveable extends CheckerError {
   constructor(properties: readonly string[]) {
-    const why =
-      properties.length === 0 ? 'the graph is to be written' : `of the properties ${properties.join(', ')}`;
     super(
       'CHECKPOINT_UNSUPPORTED',
-      `a search that keeps the graph of all states cannot be saved or resumed; here it is kept because ${why}`,
+      `a search that uses TLCGet or TLCSet cannot be saved or resumed with the properties ${properties.join(', ')}`,
     );
   }
 }
@@ -60,7 +58,11 @@ export interface Exploration {
 export async function explore(model: Model, options: ExploreOptions): Promise<Exploration> {
   const { temporal } = safetyChecksOf(model);
   const recordGraph = options.keepGraph || temporal.length > 0;
-  if (options.checkpoint !== undefined && recordGraph)
+  if (
+    options.checkpoint !== undefined &&
+    temporal.length > 0 &&
+    (readsStatistics(model) || setsRegisters(model))
+  )
     throw new NotSaveable(temporal.map(({ name }) => name));
   const reason = options.workers > 1 ? whyOneThread(model, options) : undefined;
   const workers = reason === undefined ? options.workers : 1;
@@ -187,7 +189,10 @@ async function searchAlone(
   });
   if (checkpoint?.resumed !== undefined) search.resume(checkpoint.resumed, checkpoint.identity);
   supplyStatistics(model, figuresDuring(search, order));
-  const outcome = await supervise(search, supervisionOf(options));
+  const outcome = await supervise(search, supervisionOf(options), {
+    intervalSeconds: checkpoint?.intervalSeconds,
+    save: async () => checkpoint?.save?.(search.save(checkpoint.identity), true),
+  });
   if (outcome.verdict.kind === 'incomplete' && outcome.verdict.reason === 'stopped')
     await checkpoint?.save?.(search.save(checkpoint.identity));
   return outcome;

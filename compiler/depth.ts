@@ -12,6 +12,9 @@ import { parseModule } from './syntax/index.ts';
  */
 const treeDepthLimit = 400;
 
+/** A longer chain of definitions compiles, but evaluating it overflows the stack. */
+const longestChain = 6000;
+
 /** Parentheses use little stack and vanish on lowering. They count in full only when the tree itself is printed. */
 const weightOfParentheses = { whenLowered: 0.1, whenWritten: 1 };
 
@@ -82,7 +85,7 @@ export function depthProblem(
     for (const child of Object.values(value))
       if (mayHoldNodes(child)) pending.push({ value: child, depth: inside });
   }
-  return undefined;
+  return module.units.length > longestChain ? longestIn([module], longestChain, false) : undefined;
 }
 
 /**
@@ -103,16 +106,20 @@ export function withinStack<T>(
     });
   } catch (error) {
     if (!(error instanceof RangeError && error.message.includes('call stack'))) throw error;
-    const longest = longestIn([...sources].reverse().map((each) => parseModule(each).value));
+    const longest = longestIn(
+      [...sources].reverse().map((each) => parseModule(each).value),
+      1,
+      true,
+    );
     if (longest === undefined) throw error;
     return { value: undefined, diagnostics: [longest] };
   }
 }
 
 /** Matches definitions by name, which is close enough for a message. A module must follow those that it uses. */
-function longestIn(modules: readonly Module[]): Diagnostic | undefined {
+function longestIn(modules: readonly Module[], above: number, withLists: boolean): Diagnostic | undefined {
   const chains = new Map<string, number>();
-  let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: 1 };
+  let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: above };
   const note = (length: number, span: Span, what: string, hint: string): void => {
     if (length <= longest.length) return;
     const message = `${what.replace('%', length.toLocaleString('en'))}, which overflows the stack.`;
@@ -124,7 +131,7 @@ function longestIn(modules: readonly Module[]): Diagnostic | undefined {
     const children = Object.values(value).filter(mayHoldNodes);
     const length = children.reduce((most, child) => Math.max(most, visit(child)), 0);
     if (!isNode(value)) return length;
-    if (value.kind === 'junction') {
+    if (value.kind === 'junction' && withLists) {
       const { items, bullets } = value as Junction;
       note(
         items.length,

@@ -138,6 +138,24 @@ export class Control implements Exclusion {
     this.#announce();
   }
 
+  /**
+   * Undoes a stop, once `ended` workers have ended. They are busy again, on the same level. Returns false if more
+   * workers than that have joined by now.
+   */
+  restart(ended: number): boolean {
+    const words = this.#words;
+    this.#lock();
+    const haveAllEnded = words[JOINED] === ended;
+    if (haveAllEnded) {
+      for (const word of [STOPPED, FINISHED, HUNGRY, ATTENTION]) Atomics.store(words, word, 0);
+      words[ACTIVE] = ended;
+      for (let worker = 0; worker < this.workers; worker++)
+        if (this.hasJoined(worker)) words[this.#stateOf(worker)] = BUSY;
+    }
+    this.#unlock();
+    return haveAllEnded;
+  }
+
   /** Publishes this worker's counts for progress reports. */
   publish(generated: number, queued: number): void {
     this.#counters[this.#worker * COUNTERS_PER_WORKER] = generated;

@@ -1,17 +1,24 @@
 /** The state graph of a parallel search. Each worker records what it finds, and the main thread joins the shares. */
 import type { Model, State } from '../model/index.ts';
 import type { GraphRecorder, StateGraph } from '../search/index.ts';
-import { GraphBuilder, NO_PARENT, NumberList, OUTSIDE, StateDeque, blockCodecOf } from '../search/index.ts';
+import {
+  GraphBuilder,
+  NO_PARENT,
+  NumberList,
+  StateDeque,
+  END_OF_EDGES,
+  addEdges,
+  blockCodecOf,
+  wordsOf,
+} from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 import type { Member } from './saving.ts';
-
-/** Takes the place of a step in the pair that ends the edges of a state. */
-const END = 0xffffffff;
+import { edgesOf } from './saving.ts';
 
 export class GraphShare implements GraphRecorder {
-  /** The states that this worker discovered, in the order of their ids. */
+  /** The states that this worker discovered, in the order of their ids. Worker 0 begins with those of the checkpoint. */
   readonly states: StateDeque;
-  /** Pairs of a target and a step. Those of one state end with its id and END. */
+  /** See END_OF_EDGES. */
   readonly edges = new NumberList();
   readonly #model: Model;
 
@@ -30,7 +37,7 @@ export class GraphShare implements GraphRecorder {
   }
 
   endState(id: number): void {
-    this.addEdge(id, END);
+    this.addEdge(id, END_OF_EDGES);
   }
 
   *statePieces(): Generator<Uint8Array<ArrayBuffer>> {
@@ -39,21 +46,26 @@ export class GraphShare implements GraphRecorder {
   }
 }
 
-/** `own` is the share of the first member, which is this thread. A member is undefined if it never joined. */
+/**
+ * `own` is the share of the first member, which is this thread. A member is undefined if it never joined. `earlier` has
+ * the parents from the checkpoint.
+ */
 export async function joinedGraph(
   model: Model,
   own: GraphShare,
   members: readonly (Member | undefined)[],
   numbering: Numbering,
+  earlier = new NumberList(),
 ): Promise<StateGraph> {
   const renumbered = numbering.withoutGaps(members.map((member) => member?.numbered ?? 0));
   const joined = members.filter((member) => member !== undefined);
   const graph = new GraphBuilder();
 
   const parents = new NumberList();
+  for (let id = 0; id < earlier.length; id++) parents.push(earlier.get(id));
   for (const member of joined)
     for await (const piece of member.part('parents'))
-      numbersIn(piece).forEach((id) => parents.push(id === NO_PARENT ? id : renumbered(id)));
+      wordsOf(piece).forEach((id) => parents.push(renumbered(id)));
 
   let count = 0;
   const add = (state: State): void => graph.addState(state, parents.get(count++) === NO_PARENT);
@@ -64,20 +76,7 @@ export async function joinedGraph(
   for (const member of joined) {
     // The last state of the member before may have been cut short by a violation.
     graph.beginState();
-    for await (const piece of member.part('edges')) addEdges(graph, numbersIn(piece), renumbered);
+    for await (const pairs of edgesOf(member, renumbered)) addEdges(graph, pairs);
   }
   return graph.build(parents.toArray());
-}
-
-function addEdges(graph: GraphBuilder, pairs: Uint32Array, renumbered: (id: number) => number): void {
-  for (let at = 0; at < pairs.length; at += 2) {
-    const id = pairs[at] as number;
-    const step = pairs[at + 1] as number;
-    if (step === END) graph.endState(renumbered(id));
-    else graph.addEdge(id === OUTSIDE ? id : renumbered(id), step);
-  }
-}
-
-function numbersIn({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array {
-  return new Uint32Array(buffer, byteOffset, byteLength / 4);
 }

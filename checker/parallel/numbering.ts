@@ -1,3 +1,5 @@
+import { NO_PARENT } from '../search/index.ts';
+
 /**
  * Assigns state ids to workers. Ids below `before` belong to the resumed checkpoint. Worker w uses before + w, before +
  * w + workers, and so on.
@@ -32,7 +34,7 @@ export class Numbering {
 
   /**
    * Maps ids to a contiguous range, given each worker's state count. Checkpoint ids come first, then each worker's in
-   * turn.
+   * turn. NO_PARENT and OUTSIDE, which are one number, stay.
    */
   withoutGaps(given: readonly number[]): (id: number) => number {
     const starts: number[] = [];
@@ -41,6 +43,7 @@ export class Numbering {
       starts.push(start);
       start += count;
     }
-    return (id) => (this.isEarlier(id) ? id : (starts[this.workerOf(id)] as number) + this.placeOf(id));
+    return (id) =>
+      this.isEarlier(id) || id === NO_PARENT ? id : (starts[this.workerOf(id)] as number) + this.placeOf(id);
   }
 }

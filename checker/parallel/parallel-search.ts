@@ -15,18 +15,27 @@ import {
   restoreFound,
   safetyChecksOf,
   statisticsOf,
+  supervise,
 } from '../search/index.ts';
-import type { Checkpoint, CheckpointHead, SearchOutcome, Supervision, Verdict } from '../search/index.ts';
+import type {
+  Checkpoint,
+  CheckpointHead,
+  CheckpointPieces,
+  SearchOutcome,
+  Supervision,
+  Verdict,
+} from '../search/index.ts';
 import { Control, newControlMemory } from './control.ts';
+import type { Members } from './main-share.ts';
+import { MainShare } from './main-share.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { DoneMessage, SpillPlan } from './messages.ts';
 import { joinedGraph } from './graph-share.ts';
 import { Numbering } from './numbering.ts';
 import type { ModelRecipe } from './recipe.ts';
-import type { Member } from './saving.ts';
 import { savedByMany } from './saving.ts';
 import { Searcher } from './searcher.ts';
-import { aloneMillisecondsFor, startPolicy } from './starting.ts';
+import { aloneMillisecondsFor } from './starting.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 export interface ParallelOptions {
@@ -34,7 +43,7 @@ export interface ParallelOptions {
   readonly workers: number;
   /** The depth limit. Initial states have depth 1. */
   readonly maximumDepth?: number;
-  /** Returns the state graph too. Its ids are in no particular order. Such a search cannot be saved. */
+  /** Returns the state graph too. Its ids are in no particular order. */
   readonly recordGraph?: boolean;
   /** Storage for the frontier when memory runs low. */
   readonly spill?: SpillPlan;
@@ -46,16 +55,9 @@ export interface ParallelOptions {
   readonly pool?: WorkerPool;
   /** Delays the search until all threads are ready. */
   readonly waitsForAll?: boolean;
-  /** Saves the search when it is stopped, or resumes a saved search. */
+  /** Saves the search, or resumes a saved search. */
   readonly checkpoint?: Checkpoint;
 }
-
-/** As in `supervise`. */
-const SLICE_STATES = 64;
-const SLICE_GENERATED = 256;
-const SLICE_MILLISECONDS = 20;
-/** The longest that the main thread may block on other workers, since it must handle signals. */
-const PATIENCE_MILLISECONDS = 20;
 
 /**
  * Searches breadth-first on several threads. This thread uses `model`, and the others build theirs from `recipe`. The
@@ -78,7 +80,7 @@ export async function parallelSearch(
     return { verdict: { kind: 'assumption', ...assumption }, statistics, graph: undefined };
   }
   const maximumDepth = options.maximumDepth ?? Infinity;
-  const mode = modeOf('breadth-first', maximumDepth);
+  const mode = modeOf('breadth-first', maximumDepth, recordsGraph);
   const { checkpoint } = options;
   const earlier = new Ancestry();
   const head = checkpoint && restoreFirst(checkpoint, mode, visited, earlier);
@@ -100,22 +102,35 @@ export async function parallelSearch(
   const spill = options.spill && new MemoryGuard(options.spill);
   try {
     const searcher = new Searcher(model, pool.taskOf(0), spill);
-    const begin = (): void => {
-      if (head === undefined) searcher.begin();
-      else searcher.resume(head, checkpoint?.resumed as Iterator<Uint8Array>);
-    };
     control.join();
     if (spawned !== undefined || options.waitsForAll === true) pool.start();
     if (options.waitsForAll === true) await assemble(pool, control, supervision);
-    const others = await searchHere(
-      { searcher, begin, pool, control, visited },
-      options.aloneMilliseconds ?? aloneMillisecondsFor(recipe),
-      supervision,
-    );
-    const results = [searcher.result(), ...others];
-    const done = results.filter((result) => result !== undefined);
-    visited.refresh();
+    if (head === undefined) searcher.begin();
+    else searcher.resume(head, checkpoint?.resumed as Iterator<Uint8Array>);
     const numbering = new Numbering(earlier.size, options.workers);
+    const share = new MainShare(
+      searcher,
+      pool,
+      control,
+      visited,
+      options.aloneMilliseconds ?? aloneMillisecondsFor(recipe),
+    );
+    const saved = (members: Members): CheckpointPieces =>
+      savedByMany({
+        identity: checkpoint?.identity ?? '',
+        mode,
+        hasGraph: recordsGraph,
+        level: control.level,
+        numbering,
+        visited,
+        ancestry: earlier,
+        members,
+      });
+    const members = await supervise(share, supervision, {
+      intervalSeconds: checkpoint?.intervalSeconds,
+      save: () => share.interrupt(supervision, async (stopped) => checkpoint?.save?.(saved(stopped), true)),
+    });
+    const done = members.filter((member) => member !== undefined);
     const trace: Trace = (id) => ordinalsTo({ earlier, own: searcher.ancestry, pool, numbering }, id);
     const verdict = await verdictOf(model, trace, done, control.isStopped, visited.size);
     const counters = new Counters(model.steps.length);
@@ -124,23 +139,11 @@ export async function parallelSearch(
     const hasInitial = head !== undefined || done.some((message) => message.hasInitial);
     const depth = hasInitial ? control.level + (done.some(({ isLevelBegun }) => isLevelBegun) ? 1 : 0) : 0;
     const statistics = statisticsOf(counters, visited, depth, ancestryBytes, verdict.kind === 'ok');
-    const members: (Member | undefined)[] = results.map(
-      (result, worker) =>
-        result && {
-          ...result,
-          part: (part) => (worker === 0 ? searcher.part(part) : pool.part(worker, part)),
-        },
-    );
-    if (checkpoint?.save !== undefined && verdict.kind === 'incomplete' && verdict.reason === 'stopped') {
-      const { identity } = checkpoint;
-      const { level } = control;
-      await checkpoint.save(
-        savedByMany({ identity, mode, level, numbering, visited, ancestry: earlier, members }),
-      );
-    }
+    if (verdict.kind === 'incomplete' && verdict.reason === 'stopped')
+      await checkpoint?.save?.(saved(members));
     const graph =
       recordsGraph && !isShortage(verdict)
-        ? await joinedGraph(model, searcher.graph, members, numbering)
+        ? await joinedGraph(model, searcher.graph, members, numbering, earlier.parents)
         : undefined;
     return { verdict, statistics, graph };
   } finally {
@@ -167,59 +170,6 @@ async function assemble(pool: WorkerPool, control: Control, supervision: Supervi
   while (control.joined < control.workers) {
     await supervision.pause();
     pool.throwIfFailed();
-  }
-}
-
-/**
- * Runs the main thread's share of the search in slices. Between slices it starts workers, reports progress and forwards
- * a stop request. Returns the results of the other workers.
- */
-async function searchHere(
-  search: {
-    readonly searcher: Searcher;
-    readonly begin: () => void;
-    readonly pool: WorkerPool;
-    readonly control: Control;
-    readonly visited: FingerprintSet;
-  },
-  aloneMilliseconds: number,
-  supervision: Supervision,
-): Promise<readonly (DoneMessage | undefined)[]> {
-  const { searcher, begin, pool, control, visited } = search;
-  const interval = supervision.progressIntervalMilliseconds ?? 1000;
-  const needsHelp = startPolicy(aloneMilliseconds);
-  const start = supervision.now();
-  // The first slice ends with a pause, so that a search stops even if it was interrupted before it began.
-  let pausedAt = Number.NEGATIVE_INFINITY;
-  let reportedAt = start;
-  let generatedBefore = 0;
-  const report = (now: number): void => {
-    searcher.publish();
-    const { generated, queued } = control.published();
-    const generatedPerSecond = ((generated - generatedBefore) * 1000) / (now - reportedAt);
-    const figures = { distinct: visited.size, generated, depth: control.level, queued };
-    supervision.onProgress?.({ ...figures, generatedPerSecond, elapsedMilliseconds: now - start });
-    reportedAt = now;
-    generatedBefore = generated;
-  };
-  try {
-    begin();
-    searcher.publish();
-    generatedBefore = control.published().generated;
-    while (!searcher.advance(SLICE_STATES, SLICE_GENERATED, PATIENCE_MILLISECONDS)) {
-      const now = supervision.now();
-      if (now - pausedAt < SLICE_MILLISECONDS) continue;
-      if (!pool.isStarted && needsHelp(now - start, control.published().queued)) pool.start();
-      if (now - reportedAt >= interval) report(now);
-      await supervision.pause();
-      pool.throwIfFailed();
-      if (supervision.stopIsRequested?.() === true) control.stop();
-      pausedAt = supervision.now();
-    }
-    return await pool.results(control);
-  } catch (error) {
-    report(supervision.now());
-    throw error;
   }
 }
 

@@ -1,9 +1,9 @@
 import type { Ancestry, CheckpointHead, CounterData, FingerprintSet } from '../search/index.ts';
-import { Counters, NO_PARENT, NumberList, foundPieces, lastPiece } from '../search/index.ts';
+import { Counters, NumberList, foundPieces, lastPiece, wordsOf } from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 
 /** The parts of a worker's share of a search: its ancestry, its frontier on two levels, and its piece of the graph. */
-export type SharePart = 'parents' | 'ordinals' | 'level' | 'nextLevel' | 'states' | 'edges';
+export type SharePart = 'parents' | 'ordinals' | 'level' | 'nextLevel' | 'states' | 'savedStates' | 'edges';
 
 /** A worker whose search has been stopped. */
 export interface Member {
@@ -21,6 +21,7 @@ export interface Member {
 export interface StoppedSearch {
   readonly identity: string;
   readonly mode: string;
+  readonly hasGraph?: boolean;
   readonly level: number;
   readonly numbering: Numbering;
   readonly visited: FingerprintSet;
@@ -30,8 +31,6 @@ export interface StoppedSearch {
   readonly members: readonly (Member | undefined)[];
 }
 
-const numbersOf = (piece: Uint8Array): Uint32Array<ArrayBuffer> => new Uint32Array(piece.slice().buffer);
-
 /**
  * Serialises the search in the single-threaded format, with contiguous ids, so that any number of workers can resume
  * it.
@@ -40,16 +39,14 @@ export async function* savedByMany(search: StoppedSearch): AsyncGenerator<Uint8A
   const { ancestry, members, numbering, visited } = search;
   const renumber = numbering.withoutGaps(members.map((member) => member?.numbered ?? 0));
   const present = members.filter((member) => member !== undefined);
-  yield* foundPieces(headOf(search, present), { visited });
+  yield* foundPieces(headOf(search, present), { visited }, renumber);
   // The lists are joined on their way to the file, because memory may be short.
   const length = present.reduce((sum, { numbered }) => sum + numbered, ancestry.size);
   const joined = async function* (part: 'parents' | 'ordinals'): AsyncGenerator<Uint32Array> {
-    for (const piece of ancestry[part].parts()) yield numbersOf(piece);
+    for (const piece of ancestry[part].parts()) yield wordsOf(piece);
     for (const member of present)
       for await (const piece of member.part(part))
-        yield numbersOf(piece).map((each) =>
-          part === 'parents' && each !== NO_PARENT ? renumber(each) : each,
-        );
+        yield part === 'parents' ? wordsOf(piece).map(renumber) : wordsOf(piece);
   };
   yield* NumberList.piecesOf(length, joined('parents'));
   yield* NumberList.piecesOf(length, joined('ordinals'));
@@ -57,11 +54,26 @@ export async function* savedByMany(search: StoppedSearch): AsyncGenerator<Uint8A
     for (const member of present) {
       let areNumbers = true;
       for await (const piece of member.part(level)) {
-        yield areNumbers ? new Uint8Array(numbersOf(piece).map(renumber).buffer) : piece;
+        yield areNumbers ? new Uint8Array(wordsOf(piece).map(renumber).buffer) : piece;
         areNumbers = !areNumbers;
       }
     }
   yield lastPiece();
+  if (search.hasGraph !== true) return;
+  for (const member of present) yield* member.part('savedStates');
+  yield lastPiece();
+  for (const member of present)
+    for await (const pairs of edgesOf(member, renumber)) yield new Uint8Array(pairs.buffer);
+  yield lastPiece();
+}
+
+/** The edges that a worker has recorded, with contiguous ids. */
+export async function* edgesOf(
+  member: Member,
+  renumber: (id: number) => number,
+): AsyncGenerator<Uint32Array> {
+  for await (const piece of member.part('edges'))
+    yield wordsOf(piece).map((each, index) => (index % 2 === 0 ? renumber(each) : each));
 }
 
 function headOf({ identity, mode, level }: StoppedSearch, members: readonly Member[]): CheckpointHead {

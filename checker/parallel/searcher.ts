@@ -6,7 +6,9 @@ import {
   Explorer,
   FingerprintSet,
   NO_PARENT,
+  NumberList,
   StateDeque,
+  restoreGraph,
   restoreWaiting,
   safetyChecksOf,
   shortageOf,
@@ -86,7 +88,7 @@ export class Searcher {
     if (this.#explorer.finding !== undefined) this.#report(NO_PARENT);
   }
 
-  /** Restores the counters and frontier of a checkpoint. Exactly one worker calls this, instead of `begin`. */
+  /** Restores the counters, frontier and graph of a checkpoint. Exactly one worker calls this, instead of `begin`. */
   resume(head: CheckpointHead, pieces: Iterator<Uint8Array>): void {
     let leftInLevel = head.leftInLevel;
     restoreWaiting(pieces, this.#model, this.#collecting, {
@@ -95,9 +97,18 @@ export class Searcher {
         leftInLevel--;
       },
     });
+    // A share does not ask which states are initial, so it needs no parents.
+    if (this.#task.recordsGraph)
+      restoreGraph(pieces, this.#model, this.#collecting, this.graph, new NumberList());
     this.#explorer.counters.add(head.counters);
     this.#hasInitial = true;
     this.#wasCut = head.wasCut;
+  }
+
+  /** Continues after `Control.restart`. */
+  restart(): void {
+    this.#isEnded = false;
+    this.#visited.refresh();
   }
 
   /** Serialises one part for a checkpoint or the graph. The worker must have ended. */
@@ -109,6 +120,8 @@ export class Searcher {
         return this.ancestry.ordinals.parts();
       case 'states':
         return this.graph.statePieces();
+      case 'savedStates':
+        return waitingPieces(this.#model, this.graph.states, this.#collecting);
       case 'edges':
         return this.graph.edges.parts();
       case 'level':

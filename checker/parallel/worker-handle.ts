@@ -17,16 +17,21 @@ function isHeapFull(error: Error): boolean {
   return 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY';
 }
 
+interface Pending<T> {
+  readonly resolve: (value: T) => void;
+  readonly reject: (failure: WorkerFailure) => void;
+}
+
 /** The main thread's handle on a worker thread. */
 export class WorkerHandle {
   readonly worker: number;
-  readonly done: Promise<DoneMessage>;
+  /** The result of the worker's search, since its latest restart. */
+  done: Promise<DoneMessage>;
   readonly thread: Worker;
   failure: WorkerFailure | undefined;
   #print = printLine;
-  #asked:
-    | { readonly resolve: (answer: WorkerAnswer) => void; readonly reject: (failure: WorkerFailure) => void }
-    | undefined;
+  #searching: Pending<DoneMessage> | undefined;
+  #asked: Pending<WorkerAnswer> | undefined;
 
   constructor(worker: number, heapMegabytes?: number) {
     this.worker = worker;
@@ -36,27 +41,36 @@ export class WorkerHandle {
         ...(heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes }),
       },
     });
-    this.done = new Promise((resolve, reject) => {
-      const fail = (message: string, options?: ConstructorParameters<typeof WorkerFailure>[2]): void => {
-        this.failure ??= new WorkerFailure(worker, message, options);
-        reject(this.failure);
-        this.#asked?.reject(this.failure);
-      };
-      this.thread.on('message', (message: WorkerMessage) => {
-        if (message.kind === 'done') resolve(message);
-        else if (message.kind === 'printed') this.#print(message.line);
-        else if (message.kind === 'warned') warn(() => message.message, message.at);
-        else if (message.kind === 'failed')
-          fail(`${message.name}: ${message.message}`, { cause: message.stack, code: message.code });
-        else this.#asked?.resolve(message);
-      });
-      this.thread.on('error', (error: Error) =>
-        fail(error.message, { cause: error, isForeseen: isHeapFull(error) }),
-      );
-      this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
+    const fail = (message: string, options?: ConstructorParameters<typeof WorkerFailure>[2]): void => {
+      this.failure ??= new WorkerFailure(worker, message, options);
+      this.#searching?.reject(this.failure);
+      this.#asked?.reject(this.failure);
+    };
+    this.thread.on('message', (message: WorkerMessage) => {
+      if (message.kind === 'done') this.#searching?.resolve(message);
+      else if (message.kind === 'printed') this.#print(message.line);
+      else if (message.kind === 'warned') warn(() => message.message, message.at);
+      else if (message.kind === 'failed')
+        fail(`${message.name}: ${message.message}`, { cause: message.stack, code: message.code });
+      else this.#asked?.resolve(message);
     });
+    this.thread.on('error', (error: Error) =>
+      fail(error.message, { cause: error, isForeseen: isHeapFull(error) }),
+    );
+    this.thread.on('exit', (code) => fail(`it ended with code ${code}`));
+    this.done = this.#nextResult();
+  }
+
+  #nextResult(): Promise<DoneMessage> {
+    const result = new Promise<DoneMessage>((resolve, reject) => (this.#searching = { resolve, reject }));
     // Avoid an unhandled rejection. The search polls `failure` until it awaits `done`.
-    this.done.catch(() => undefined);
+    result.catch(() => undefined);
+    return result;
+  }
+
+  restart(): void {
+    this.done = this.#nextResult();
+    this.thread.postMessage({ kind: 'restart' } satisfies WorkerQuestion);
   }
 
   begin(task: WorkerTask, recipe: Uint8Array, print = printLine): void {

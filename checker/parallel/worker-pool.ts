@@ -106,6 +106,21 @@ export class WorkerPool {
   }
 
   /**
+   * Continues a stopped search. The calling thread must have ended its share.
+   * @throws WorkerFailure
+   */
+  async restart(control: Control): Promise<void> {
+    let ended: readonly WorkerHandle[];
+    // A worker that joins a stopped search ends at once, and needs a restart too.
+    do {
+      const results = await this.results(control);
+      ended = this.#handles.filter((_, index) => results[index] !== undefined);
+      this.throwIfFailed();
+    } while (!control.restart(ended.length + 1));
+    for (const handle of ended) handle.restart();
+  }
+
+  /**
    * Looks up an index in a worker's ancestry.
    * @throws WorkerFailure
    */
@@ -117,7 +132,7 @@ export class WorkerPool {
   }
 
   /**
-   * Fetches one part of a stopped worker's checkpoint data. Each part can be fetched only once.
+   * Fetches one part of a stopped worker's checkpoint data. A part that is fetched to its end can be fetched again.
    * @throws WorkerFailure
    */
   async *part(worker: number, part: SharePart): AsyncGenerator<Uint8Array> {

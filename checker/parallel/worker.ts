@@ -37,7 +37,7 @@ setHeapLimit(getHeapStatistics().heap_size_limit);
 /** The iterators of the checkpoint parts requested so far. */
 const given = new Map<SharePart, Iterator<Uint8Array<ArrayBuffer>>>();
 
-function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'end' }>): void {
+function answer(searcher: Searcher, question: Extract<WorkerQuestion, { kind: 'origin' | 'piece' }>): void {
   if (question.kind === 'origin') {
     say({ kind: 'origin', ...searcher.ancestry.originOf(question.index) });
     return;
@@ -46,30 +46,43 @@ function answer(searcher: Searcher, question: Exclude<WorkerQuestion, { kind: 'e
   const pieces = given.get(part) ?? searcher.part(part);
   given.set(part, pieces);
   const { done, value } = pieces.next();
-  if (done === true) say({ kind: 'piece', piece: undefined });
-  else say({ kind: 'piece', piece: value });
+  if (done === true) given.delete(part);
+  say({ kind: 'piece', piece: done === true ? undefined : value });
 }
 
 /** Runs this worker's share of the search, then serves the main thread's requests. */
 function work(model: Model, task: WorkerTask, control: Control): void {
   const searcher = new Searcher(model, task, task.spill && new MemoryGuard(task.spill, task.worker));
+  const search = (): void => {
+    try {
+      while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
+      // The launcher of the built thread caches the bytecode now.
+      (process as NodeJS.EventEmitter).emit('searched');
+      say(searcher.result());
+    } catch (error) {
+      control.stop();
+      control.leave();
+      say(failureOf(error));
+    }
+  };
   parentPort?.on('message', (question: WorkerQuestion) => {
-    if (question.kind === 'end') {
+    if (question.kind === 'origin' || question.kind === 'piece')
+      try {
+        answer(searcher, question);
+      } catch (error) {
+        say(failureOf(error));
+      }
+    else if (question.kind === 'restart') {
+      given.clear();
+      searcher.restart();
+      search();
+    } else {
       parentPort?.close();
       for (const channel of task.channels) channel?.close();
-      return;
-    }
-    try {
-      answer(searcher, question);
-    } catch (error) {
-      say(failureOf(error));
     }
   });
   control.join();
-  while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
-  // The launcher of the built thread caches the bytecode now.
-  (process as NodeJS.EventEmitter).emit('searched');
-  say(searcher.result());
+  search();
 }
 
 async function main({ task, recipe }: TaskMessage): Promise<void> {
@@ -79,15 +92,10 @@ async function main({ task, recipe }: TaskMessage): Promise<void> {
   listenToWarnings((message, at) => {
     say({ kind: 'warned', message, at });
   });
-  const control = new Control(task.control, task.worker);
   try {
-    work(await modelOf(recipe), task, control);
+    work(await modelOf(recipe), task, new Control(task.control, task.worker));
   } catch (error) {
-    // No other worker waits for one that never joined, so the failure message is enough in that case.
-    if (control.hasJoined(task.worker)) {
-      control.stop();
-      control.leave();
-    }
+    // No other worker waits for one that never joined, so the failure message is enough.
     say(failureOf(error));
   }
 }

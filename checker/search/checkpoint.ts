@@ -3,9 +3,12 @@ import type { Model, StateCollector } from '../model/index.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { Frontier } from './explorer.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
-import { DamagedCheckpoint, nextPiece } from './pieces.ts';
+import type { GraphRecorder } from './graph-builder.ts';
+import { addEdges } from './graph-builder.ts';
+import { DamagedCheckpoint, nextPiece, wordsOf } from './pieces.ts';
 import { decodeStates, encodeStates } from './state-blocks.ts';
 import type { StateDeque } from './state-deque.ts';
+import { NO_PARENT } from './state-graph.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
@@ -14,12 +17,14 @@ const VERSION = 2;
 /** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
-/** Options for saving a stopped search and resuming it. */
+/** Options for saving a search and resuming it. */
 export interface Checkpoint {
   /** Identifies the spec and its configuration. */
   readonly identity: string;
-  /** Stores the checkpoint. Not called if the search finishes. */
-  readonly save: ((pieces: CheckpointPieces) => Promise<void>) | undefined;
+  /** Stores the checkpoint when the search is stopped. If `isPeriodic`, the search waits and then continues. */
+  readonly save: ((pieces: CheckpointPieces, isPeriodic?: boolean) => Promise<void>) | undefined;
+  /** Also saves this often, unless that would take more than a tenth of the time. Default: never. */
+  readonly intervalSeconds?: number | undefined;
   /** The checkpoint to resume from. */
   readonly resumed: Iterator<Uint8Array> | undefined;
 }
@@ -44,8 +49,12 @@ export interface CheckpointHead {
 }
 
 /** The value of `CheckpointHead.mode` for these options. */
-export function modeOf(order: 'breadth-first' | 'depth-first', maximumDepth: number): string {
-  return `${order} to depth ${maximumDepth}`;
+export function modeOf(
+  order: 'breadth-first' | 'depth-first',
+  maximumDepth: number,
+  hasGraph = false,
+): string {
+  return `${order} to depth ${maximumDepth}${hasGraph ? ' that keeps its graph' : ''}`;
 }
 
 /** The data that a search keeps about visited states. */
@@ -57,13 +66,17 @@ export interface FoundParts {
 
 type Translator = Pick<Model, 'stateOf' | 'valuesOf'>;
 
-/** Serialises the header and the visited states. A checkpoint continues with `waitingPieces` and ends with `lastPiece`. */
+/**
+ * Serialises the header and the visited states. A checkpoint continues with `waitingPieces` and `lastPiece`. If the
+ * search keeps its graph, all states follow in the same form, then the edges and `lastPiece`.
+ */
 export function* foundPieces(
   head: CheckpointHead,
   parts: Pick<FoundParts, 'visited'> & Partial<FoundParts>,
+  renumber?: (id: number) => number,
 ): Generator<Uint8Array> {
   yield new TextEncoder().encode(JSON.stringify({ version: VERSION, ...head }));
-  yield* parts.visited.pieces();
+  yield* parts.visited.pieces(renumber);
   for (const list of [parts.ancestry?.parents, parts.ancestry?.ordinals, parts.depths])
     if (list !== undefined) yield* list.pieces();
 }
@@ -74,7 +87,7 @@ export function* foundPieces(
  */
 export function* waitingPieces(
   model: Translator,
-  queue: StateDeque,
+  queue: Pick<StateDeque, 'blocks'>,
   collecting: StateCollector,
 ): Generator<Uint8Array<ArrayBuffer>> {
   const blocks = queue.blocks();
@@ -129,7 +142,7 @@ export function restoreFound(pieces: Iterator<Uint8Array>, parts: FoundParts): v
 }
 
 /**
- * Reads the rest of a checkpoint into the frontier, oldest state first.
+ * Reads the output of `waitingPieces` into the frontier, oldest state first.
  * @throws DamagedCheckpoint if pieces are missing
  */
 export function restoreWaiting(
@@ -141,10 +154,29 @@ export function restoreWaiting(
   for (;;) {
     const idBytes = nextPiece(pieces);
     if (idBytes.byteLength === 0) return;
-    const ids = new Uint32Array(idBytes.slice().buffer);
+    const ids = wordsOf(idBytes);
     const states = decodeStates(nextPiece(pieces), ids.length);
     collecting(() =>
       states.forEach((values, index) => frontier.push(model.stateOf(values), ids[index] as number)),
     );
   }
+}
+
+/**
+ * Reads the states and edges at the end of a checkpoint.
+ * @throws DamagedCheckpoint if pieces are missing
+ */
+export function restoreGraph(
+  pieces: Iterator<Uint8Array>,
+  model: Translator,
+  collecting: StateCollector,
+  graph: GraphRecorder,
+  parents: NumberList,
+): void {
+  let count = 0;
+  restoreWaiting(pieces, model, collecting, {
+    push: (state) => graph.addState(state, parents.get(count++) === NO_PARENT),
+  });
+  for (let piece = nextPiece(pieces); piece.byteLength > 0; piece = nextPiece(pieces))
+    addEdges(graph, wordsOf(piece));
 }

@@ -409,13 +409,19 @@ export class FingerprintSet {
     return smallest;
   }
 
-  /** Serialises the table for `restore`. No other thread may insert meanwhile. */
-  *pieces(): Generator<Uint8Array> {
+  /** Serialises the table for `restore`, with its ids renumbered. No other thread may insert meanwhile. */
+  *pieces(renumber?: (id: number) => number): Generator<Uint8Array> {
     yield new Uint8Array(
       Float64Array.of(this.#homes, this.size, this.#words.byteLength, this.publishGap()).buffer,
     );
-    for (let start = 0; start < this.#words.byteLength; start += PIECE_BYTES)
-      yield new Uint8Array(this.#table, start, Math.min(PIECE_BYTES, this.#words.byteLength - start)).slice();
+    const words = this.#words;
+    for (let start = 0; start < words.length; start += PIECE_BYTES / WORD_BYTES) {
+      const piece = words.slice(start, start + PIECE_BYTES / WORD_BYTES);
+      if (renumber !== undefined && this.#stride === 3)
+        for (let at = 2 - (start % 3); at < piece.length; at += 3)
+          if (words[start + at - 2] !== 0) piece[at] = renumber((piece[at] as number) >>> 0);
+      yield new Uint8Array(piece.buffer);
+    }
   }
 
   /** Replaces the contents with the output of `pieces`. Both sets must agree on `numbered`. */

@@ -8,6 +8,9 @@ const STATES_PER_BLOCK = 1 << 10;
 /** One-based edge numbers must fit in 32 bits. */
 const MOST_EDGES = 2 ** 32 - 1;
 
+/** Edges are stored and sent as pairs of a target and a step. Those of one state end with its id and this. */
+export const END_OF_EDGES = 0xffffffff;
+
 /** A typed array that doubles when it is full. */
 class Growing<T extends Uint32Array | Uint16Array> {
   array: T;
@@ -110,6 +113,27 @@ export class GraphBuilder {
     for (const block of this.#blocks) block.forEach(0, visit);
   }
 
+  /** Yields all states, like `StateDeque.blocks`. */
+  *blocks(): Generator<{ readonly states: readonly State[]; readonly ids: readonly number[] }, undefined> {
+    for (const block of this.#blocks) {
+      const states = Array.from({ length: block.length }, (_, index) => block.at(index));
+      yield { states, ids: states.map(() => 0) };
+    }
+  }
+
+  /** Serialises the edges for `addEdges`. */
+  *edgePieces(): Generator<Uint8Array> {
+    const pairs: number[] = [];
+    for (let id = 0; id < this.#stateCount; id++) {
+      const first = this.#firstEdge.get(id);
+      for (let edge = first; edge < first + this.#edgeCount.get(id); edge++)
+        pairs.push(this.#targets.array[edge] as number, this.#steps.array[edge] as number);
+      pairs.push(id, END_OF_EDGES);
+      if ((id + 1) % STATES_PER_BLOCK === 0 || id + 1 === this.#stateCount)
+        yield new Uint8Array(Uint32Array.from(pairs.splice(0)).buffer);
+    }
+  }
+
   build(parents: Uint32Array): StateGraph {
     const blocks = this.#blocks;
     const stateCount = this.#stateCount;
@@ -139,3 +163,12 @@ export class GraphBuilder {
 
 /** The part of a `GraphBuilder` that an `Explorer` uses. */
 export type GraphRecorder = Pick<GraphBuilder, 'addState' | 'addEdge' | 'endState'>;
+
+export function addEdges(graph: GraphRecorder, pairs: Uint32Array): void {
+  for (let at = 0; at < pairs.length; at += 2) {
+    const id = pairs[at] as number;
+    const step = pairs[at + 1] as number;
+    if (step === END_OF_EDGES) graph.endState(id);
+    else graph.addEdge(id, step);
+  }
+}

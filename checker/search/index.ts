@@ -19,7 +19,7 @@ export type { SafetyChecks, StateCheck } from './safety.ts';
 export type { SearchOptions } from './search.ts';
 export type { BlockStore, Spill } from './state-deque.ts';
 export type { StateGraph } from './state-graph.ts';
-export type { Supervision, TimedProgress } from './supervise.ts';
+export type { Supervised, Supervision, TimedProgress } from './supervise.ts';
 export type { Checkpoint, CheckpointPieces } from './checkpoint.ts';
 export { CheckpointMismatch } from './checkpoint.ts';
 export { NondeterministicModel } from './counterexample.ts';
@@ -32,7 +32,7 @@ export {
   shortageOf,
   tellingMemory,
 } from './memory.ts';
-export { DamagedCheckpoint } from './pieces.ts';
+export { DamagedCheckpoint, wordsOf } from './pieces.ts';
 export { allHold, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';
 export { NO_PARENT, OUTSIDE, pathOfIds } from './state-graph.ts';
@@ -49,6 +49,7 @@ export {
   modeOf,
   readHead,
   restoreFound,
+  restoreGraph,
   restoreWaiting,
   waitingPieces,
 } from './checkpoint.ts';
@@ -58,5 +59,5 @@ export { FingerprintSet, newFingerprintMemory } from './fingerprint-set.ts';
 export { StateDeque } from './state-deque.ts';
 export { Counters, statisticsOf } from './statistics.ts';
 export { blockCodecOf } from './block-codec.ts';
-export { GraphBuilder } from './graph-builder.ts';
+export { END_OF_EDGES, GraphBuilder, addEdges } from './graph-builder.ts';
 export type { GraphRecorder } from './graph-builder.ts';

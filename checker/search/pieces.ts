@@ -18,3 +18,8 @@ export function numbersOf(piece: Uint8Array): number[] {
   if (piece.byteLength % 8 !== 0) throw new DamagedCheckpoint('a piece has a wrong length');
   return [...new Float64Array(piece.slice().buffer)];
 }
+
+/** Copies a piece as 32-bit integers. */
+export function wordsOf(piece: Uint8Array): Uint32Array<ArrayBuffer> {
+  return new Uint32Array(new Uint8Array(piece).buffer);
+}

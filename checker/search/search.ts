@@ -11,6 +11,7 @@ import {
   modeOf,
   readHead,
   restoreFound,
+  restoreGraph,
   restoreWaiting,
   waitingPieces,
 } from './checkpoint.ts';
@@ -78,7 +79,7 @@ export class Search {
     this.#maximumDepth = options.maximumDepth ?? Infinity;
     const isDepthFirst = options.order === 'depth-first';
     const revisits = isDepthFirst && this.#maximumDepth < Infinity;
-    this.#mode = modeOf(options.order ?? 'breadth-first', this.#maximumDepth);
+    this.#mode = modeOf(options.order ?? 'breadth-first', this.#maximumDepth, options.recordGraph);
     this.#usesRegisters = readsStatistics(model) || setsRegisters(model);
     this.#records = uses(model, 'Trace') ? new Map() : undefined;
     this.checks = safetyChecksOf(model);
@@ -158,12 +159,8 @@ export class Search {
     this.#isFinished = true;
   }
 
-  /**
-   * Serialises the search between two calls of `advance`. `identity` identifies the spec and its configuration. Throws
-   * if the search records the graph.
-   */
+  /** Serialises the search between two calls of `advance`. `identity` identifies the spec and its configuration. */
   *save(identity: string): Generator<Uint8Array> {
-    if (this.#graph !== undefined) throw new Error('a search that records the graph cannot be saved');
     const head: CheckpointHead = {
       identity,
       mode: this.#mode,
@@ -174,6 +171,11 @@ export class Search {
     };
     yield* foundPieces(head, this.#found());
     yield* waitingPieces(this.model, this.#queue, this.#collecting);
+    yield lastPiece();
+    if (this.#graph === undefined) return;
+    yield* waitingPieces(this.model, this.#graph, this.#collecting);
+    yield lastPiece();
+    yield* this.#graph.edgePieces();
     yield lastPiece();
   }
 
@@ -186,6 +188,8 @@ export class Search {
     const head = readHead(pieces, identity, this.#mode);
     restoreFound(pieces, this.#found());
     restoreWaiting(pieces, this.model, this.#collecting, this.#queue);
+    if (this.#graph !== undefined)
+      restoreGraph(pieces, this.model, this.#collecting, this.#graph, this.#ancestry.parents);
     this.#begun = true;
     this.#depth = head.depth;
     this.#leftInLevel = head.leftInLevel;

@@ -1,5 +1,4 @@
-import type { SearchOutcome, SearchProgress } from './outcome.ts';
-import type { Search } from './search.ts';
+import type { SearchProgress } from './outcome.ts';
 
 /** The progress and speed of a search. */
 export interface TimedProgress extends SearchProgress {
@@ -24,6 +23,26 @@ export interface Supervision {
   readonly progressIntervalMilliseconds?: number;
 }
 
+/** A search on one thread, or the main thread's share of a parallel one. */
+export interface Supervised<Outcome> {
+  readonly progress: SearchProgress;
+  /** Does a slice of the work. Returns true when the search is over. */
+  advance(states: number, generated: number): boolean;
+  /** Called after each pause. */
+  tend?(elapsedMilliseconds: number): void;
+  stop(): void;
+  outcome(): Outcome | Promise<Outcome>;
+}
+
+/** Saves a search between two slices. */
+export interface PeriodicSaving {
+  readonly intervalSeconds: number | undefined;
+  save(): Promise<void>;
+}
+
+/** After a save, the search runs at least this many times as long as the save took. So saving takes at most a tenth. */
+const SEARCHING_PER_SAVING = 9;
+
 /** The work between two clock reads. Both limits are needed, because the number of successors varies widely. */
 const SLICE_STATES = 64;
 const SLICE_GENERATED = 256;
@@ -47,13 +66,19 @@ class Pace {
   }
 }
 
-/** Runs a search to its end or until a stop is requested, and reports its progress. */
-export async function supervise(search: Search, supervision: Supervision): Promise<SearchOutcome> {
+/** Runs a search to its end or until a stop is requested, reports its progress, and saves it regularly. */
+export async function supervise<Outcome>(
+  search: Supervised<Outcome>,
+  supervision: Supervision,
+  saving?: PeriodicSaving,
+): Promise<Outcome> {
   const interval = supervision.progressIntervalMilliseconds ?? 1000;
   const start = supervision.now();
   // The first slice ends with a pause, so that a search stops even if it was interrupted before it began.
   let pausedAt = Number.NEGATIVE_INFINITY;
   let reportedAt = start;
+  const savingInterval = (saving?.intervalSeconds ?? Infinity) * 1000;
+  let savesAt = start + savingInterval;
   let generatedBefore = search.progress.generated;
   const pace = new Pace();
   const report = (now: number): void => {
@@ -71,12 +96,18 @@ export async function supervise(search: Search, supervision: Supervision): Promi
       if (now - pausedAt < SLICE_MILLISECONDS) continue;
       if (now - reportedAt >= interval) report(now);
       await supervision.pause();
+      search.tend?.(now - start);
       if (supervision.stopIsRequested?.() === true) search.stop();
+      else if (now >= savesAt) {
+        await saving?.save();
+        const savedAt = supervision.now();
+        savesAt = savedAt + Math.max(savingInterval, (savedAt - now) * SEARCHING_PER_SAVING);
+      }
       pausedAt = supervision.now();
     }
+    return await search.outcome();
   } catch (error) {
     report(supervision.now());
     throw error;
   }
-  return search.outcome();
 }

@@ -11,6 +11,14 @@ export function bytesOf(option: string, text: string): number {
   return Math.round(Number(amount) * factor);
 }
 
+/** Parses a time such as `30s`, `10min` or `1.5h` into seconds. */
+export function secondsOf(option: string, text: string): number {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(s|m|min|h)$/.exec(text) ?? [];
+  if (amount === undefined)
+    throw new UsageError(`${option}: expected a time such as 30s, 10min or 1h, not ${text}`);
+  return Number(amount) * (unit === 's' ? 1 : unit === 'h' ? 3600 : 60);
+}
+
 /** Validates an optional positive integer. */
 export function countOf(option: string, given: number | undefined): number | undefined {
   if (given === undefined) return undefined;

@@ -27,6 +27,12 @@ export class ProgressLine {
     this.#terminal.error(`\r\u001b[K${text}`);
   }
 
+  /** Prints a line of its own, also if the output is not a terminal. */
+  say(line: string): void {
+    this.end();
+    this.#terminal.error(`${line}\n`);
+  }
+
   /** Clears the line. */
   end(): void {
     if (this.#isShown) this.#terminal.error('\r\u001b[K');

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readCheckpoint, writeCheckpoint } from '../../cli/commands/check/checkpoint-file.ts';
 import { InputProblem } from '../../cli/failures.ts';
 import { runProgram } from '../../cli/program.ts';
@@ -99,11 +99,62 @@ describe('mpcal-ts check --checkpoint', () => {
     expect(error).toContain('the specification or its configuration was changed');
   });
 
-  it('says why a search for liveness properties cannot be saved', async () => {
-    const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': counterConfig });
-    const { code, error } = await runIn(folder, 'check', 'Counter.tla', '--checkpoint', 'saved');
-    expect(code).toBe(1);
-    expect(error).toContain('Full');
+  it.each([
+    ['Full', '1', '2'],
+    ['Full', '2', '1'],
+    ['Empty', '1', '1'],
+    ['Empty', '2', '2'],
+  ])(
+    'saves a search for the property %s with %s threads and resumes it with %s',
+    async (name, before, after) => {
+      const folder = folderWith({
+        'Counter.tla': spec,
+        'Counter.cfg': `${big.replace('60', '8')}PROPERTY ${name}`,
+      });
+      const { report: whole } = await jsonOf(folder, 'check', 'Counter.tla');
+      const { error } = await interrupted(folder, '--checkpoint', 'saved', '--workers', before);
+      expect(error).toContain('saved the search');
+      const { report } = await jsonOf(
+        folder,
+        'check',
+        'Counter.tla',
+        '--resume',
+        'saved',
+        '--workers',
+        after,
+      );
+      for (const field of ['result', 'distinct', 'generated', 'depth', 'notes'])
+        expect(report[field]).toEqual(whole[field]);
+    },
+  );
+
+  it('refuses at once to save a liveness check that uses TLCGet', async () => {
+    const folder = folderWith({
+      'Counter.tla': spec.replace('Naturals', 'Naturals, TLC'),
+      'Counter.cfg': counterConfig,
+    });
+    const args = ['--checkpoint', 'saved', '--inv', 'TLCGet("level") > 0'];
+    const { code, error } = await runIn(folder, 'check', 'Counter.tla', ...args);
+    expect([code, error]).toEqual([1, expect.stringMatching(/TLCGet .* Full/)]);
+  });
+
+  it.each([
+    [[], 'This search is not being saved. With --checkpoint FILE, it could be resumed.\n'],
+    [['--checkpoint', 'saved'], 'saving the search regularly to saved\n'],
+  ])('a search of many minutes with %j says once whether it is saved', async (args, message) => {
+    const folder = folderWith({ 'Counter.tla': spec, 'Counter.cfg': big.replace('60', '20') });
+    let time = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (time += 60_000));
+    onTestFinished(() => clock.mockRestore());
+    expect(await runIn(folder, 'check', 'Counter.tla', ...args)).toMatchObject({ code: 0, error: message });
+  });
+
+  it.each([
+    [['--checkpoint-every', '1h'], '--checkpoint-every needs --checkpoint FILE'],
+    [['--checkpoint', 'saved', '--checkpoint-every', '5'], 'expected a time such as 30s'],
+  ])('rejects %j', async (args, message) => {
+    const { code, error } = await runIn(folderWith({}), 'check', 'Counter.tla', ...args);
+    expect([code, error]).toEqual([2, expect.stringContaining(message)]);
   });
 });
 

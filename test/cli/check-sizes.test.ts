@@ -68,6 +68,12 @@ describe('oversized input is refused with its size and place', () => {
       /Big.tla:5006:1: error MP109: Next ends a chain of 5,002 definitions[^]*hint: Shorten/,
     ],
     [
+      'a chain of definitions',
+      plain(`D0 == x\n${times(6000, (i) => `D${i} == D${i - 1}`)}`),
+      '',
+      /Big.tla:6004:1: error MP109: D6000 ends a chain of 6,001 definitions/,
+    ],
+    [
       'a list of choices',
       plain('', `\n${times(5000, () => " /\\ x' \\in {0}")}`),
       '',

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Argv, ArgumentsCamelCase } from 'yargs';
-import { bytesOf, countOf, workersOf } from '../../checking/amounts.ts';
+import { bytesOf, countOf, secondsOf, workersOf } from '../../checking/amounts.ts';
 import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
@@ -18,6 +18,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
   readonly optimize: boolean;
   readonly memory: string | undefined;
   readonly checkpoint: string | undefined;
+  readonly 'checkpoint-every': string | undefined;
   readonly resume: string | undefined;
   readonly dump: string | undefined;
   readonly 'dump-to': string | undefined;
@@ -61,7 +62,12 @@ export const checkCommand: Command<CheckArguments> = {
         .option('checkpoint', {
           type: 'string',
           requiresArg: true,
-          describe: 'Save the search to this file on Ctrl-C or SIGTERM, or when memory runs out',
+          describe: 'Save the search to this file regularly, on Ctrl-C or SIGTERM, and when memory runs out',
+        })
+        .option('checkpoint-every', {
+          type: 'string',
+          requiresArg: true,
+          describe: 'Save this often, such as 30s or 1h; by default 5min',
         })
         .option('resume', {
           type: 'string',
@@ -69,7 +75,16 @@ export const checkCommand: Command<CheckArguments> = {
           describe: 'Resume the search saved in this file',
         })
         .group(
-          ['workers', 'depth', 'depth-first', 'memory', 'checkpoint', 'resume', 'no-optimize'],
+          [
+            'workers',
+            'depth',
+            'depth-first',
+            'memory',
+            'checkpoint',
+            'checkpoint-every',
+            'resume',
+            'no-optimize',
+          ],
           'How to search:',
         )
         .option('dump', {
@@ -119,6 +134,8 @@ export const checkCommand: Command<CheckArguments> = {
 async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal): Promise<ExitCode> {
   if (args.dumpTo !== undefined && args.dump === undefined)
     throw new UsageError('--dump-to needs --dump dot or --dump json');
+  if (args.checkpointEvery !== undefined && args.checkpoint === undefined)
+    throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
   return runCheck(
@@ -127,6 +144,7 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
       distributed: distributedOf(args),
       workers: workersOf(args.workers, availableParallelism()),
       depth: countOf('--depth', args.depth),
+      checkpointSeconds: secondsOf('--checkpoint-every', args.checkpointEvery ?? '5min'),
       memory: args.memory === undefined ? undefined : bytesOf('--memory', args.memory),
     },
     terminal,

@@ -19,6 +19,7 @@ import {
 import type {
   CheckOptions,
   Checked,
+  CheckpointPieces,
   PreparedModel,
   SpecTexts,
   TimedProgress,
@@ -35,9 +36,10 @@ import {
   whileInterruptible,
 } from '../../checking/model-run.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
+import type { ProgressLine } from '../../checking/progress.ts';
 import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
 import { InputProblem } from '../../failures.ts';
-import { readText, refuseOutput, writeAtomically } from '../../files.ts';
+import { isStream, readText, refuseOutput, writeAtomically } from '../../files.ts';
 import { pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
@@ -54,6 +56,7 @@ export interface CheckRequest extends ModelRequest {
   /** In bytes. */
   readonly memory: number | undefined;
   readonly checkpoint: string | undefined;
+  readonly checkpointSeconds: number;
   readonly resume: string | undefined;
   readonly dump: string | undefined;
   readonly dumpTo: string | undefined;
@@ -102,8 +105,12 @@ async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Te
   }
   // The figures are printed even if the search cannot be saved.
   let saveFailure: InputProblem | undefined;
-  const checkpoint = checkpointOf(request, terminal, (failure) => (saveFailure = failure));
-  const { checked, wasInterrupted } = await search(prepared, request, checkpoint, terminal);
+  const { checked, wasInterrupted } = await search(
+    prepared,
+    request,
+    terminal,
+    (failure) => (saveFailure = failure),
+  );
   printReport(checked.report, request, terminal);
   if (request.dump !== undefined) dumpGraph(prepared, checked, request, terminal);
   if (saveFailure !== undefined) throw saveFailure;
@@ -113,8 +120,8 @@ async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Te
 async function search(
   prepared: PreparedModel,
   request: PooledRequest,
-  checkpoint: Pick<CheckOptions, 'checkpoint'>,
   terminal: Terminal,
+  onSaveFailure: (failure: InputProblem) => void,
 ): Promise<{ readonly checked: Checked; readonly wasInterrupted: boolean }> {
   setHeapLimit(getHeapStatistics().heap_size_limit);
   const { depth } = request;
@@ -129,7 +136,7 @@ async function search(
       checkModel(prepared, {
         order: request.depthFirst ? 'depth-first' : 'breadth-first',
         ...(depth === undefined ? {} : { maximumDepth: depth }),
-        ...checkpoint,
+        ...checkpointOf(request, terminal, progress, onSaveFailure),
         workers: request.workers,
         pool: request.pool,
         spill,
@@ -139,6 +146,8 @@ async function search(
         keepGraph: request.dump !== undefined,
         signal,
         onProgress: (state) => {
+          if (request.checkpoint === undefined && isLong(state) && !isLong(latest))
+            progress.say('This search is not being saved. With --checkpoint FILE, it could be resumed.');
           latest = state;
           progress.show(state);
         },
@@ -153,35 +162,49 @@ async function search(
   }
 }
 
+function isLong(progress: TimedProgress | undefined): boolean {
+  return (progress?.elapsedMilliseconds ?? 0) >= 60_000;
+}
+
 /** Describes a search that failed in the middle of a step. */
 function lossOf(progress: TimedProgress | undefined, { checkpoint }: CheckRequest): string {
   if (progress === undefined) return '';
   const { generated, distinct, depth } = progress;
   return (
     `\nSo far: ${grouped(generated)} states generated, ${grouped(distinct)} distinct, depth ${grouped(depth)}` +
-    (checkpoint === undefined ? '' : '\nThe search failed in the middle of a step, so it could not be saved.')
+    (checkpoint === undefined
+      ? ''
+      : '\nThe search failed in the middle of a step, so it could not be saved. An earlier checkpoint stays valid.')
   );
 }
 
+/** `onFailure` is called if a stopped search cannot be saved. A periodic save that fails is only a warning. */
 function checkpointOf(
-  { checkpoint, resume }: CheckRequest,
+  { checkpoint, checkpointSeconds, resume }: CheckRequest,
   terminal: Terminal,
+  progress: ProgressLine,
   onFailure: (failure: InputProblem) => void,
 ): Pick<CheckOptions, 'checkpoint'> {
-  if (checkpoint === undefined && resume === undefined) return {};
-  return {
-    checkpoint: {
-      resumed: resume === undefined ? undefined : readCheckpoint(pathOf(resume, terminal)),
-      save:
-        checkpoint === undefined
-          ? undefined
-          : (pieces) =>
-              writeCheckpoint(pathOf(checkpoint, terminal), pieces).then(
-                () => terminal.error(`saved the search; continue with --resume ${checkpoint}\n`),
-                onFailure,
-              ),
-    },
+  const resumed = resume === undefined ? undefined : readCheckpoint(pathOf(resume, terminal));
+  if (checkpoint === undefined)
+    return resumed === undefined ? {} : { checkpoint: { resumed, save: undefined } };
+  const path = pathOf(checkpoint, terminal);
+  let news: string | undefined;
+  const sayIfNew = (line: string): void => {
+    if (line !== news) progress.say((news = line));
   };
+  const save = (pieces: CheckpointPieces, isPeriodic = false): Promise<void> =>
+    writeCheckpoint(path, pieces).then(
+      () =>
+        sayIfNew(
+          isPeriodic
+            ? `saving the search regularly to ${checkpoint}`
+            : `saved the search; continue with --resume ${checkpoint}`,
+        ),
+      (failure: InputProblem) => (isPeriodic ? sayIfNew(`warning: ${failure.message}`) : onFailure(failure)),
+    );
+  // A pipe cannot replace an earlier checkpoint.
+  return { checkpoint: { resumed, save, intervalSeconds: isStream(path) ? undefined : checkpointSeconds } };
 }
 
 function dumpName({ spec, dump = '', dumpTo }: CheckRequest): string {

@@ -296,7 +296,63 @@ describe('checkpoints with real threads', () => {
     const last = await inThreads({ resumed: saved[Symbol.iterator]() }, () => false);
     expect(figuresOf(last)).toEqual(figuresOf(search(model)));
   });
+
+  it.each([false, true])(
+    'threads continue after each periodic save (with the graph: %s)',
+    async (recordGraph) => {
+      const toy = ['lattice', 5, 6] as const;
+      const saved: Uint8Array[][] = [];
+      let time = 0;
+      const inThreads = (resumed?: Pieces): Promise<SearchOutcome> =>
+        parallelSearch(
+          namedToyModel(toy),
+          toyRecipe(...toy),
+          {
+            workers: 3,
+            recordGraph,
+            waitsForAll: resumed === undefined,
+            checkpoint: {
+              identity: 'the text',
+              resumed: resumed?.[Symbol.iterator](),
+              intervalSeconds: resumed === undefined ? 0 : undefined,
+              save: async (pieces) => {
+                const copy: Uint8Array[] = [];
+                for await (const piece of pieces) copy.push(piece.slice());
+                saved.push(copy);
+              },
+            },
+          },
+          { now: () => (time += 100), pause: () => new Promise((resolve) => setImmediate(resolve)) },
+        );
+      const resultOf = (outcome: SearchOutcome): unknown => [figuresOf(outcome), edgesOf(outcome)];
+      const expected = resultOf(search(namedToyModel(toy), { recordGraph }));
+      expect(resultOf(await inThreads())).toEqual(expected);
+      expect(saved.length).toBeGreaterThan(1);
+      for (const pieces of saved.slice(-2)) {
+        const alone = new Search(namedToyModel(toy), { recordGraph });
+        alone.resume(pieces[Symbol.iterator](), 'the text');
+        alone.advance(200);
+        const again = [...alone.save('the text')];
+        while (!alone.advance(Infinity));
+        expect(resultOf(alone.outcome())).toEqual(expected);
+        expect(resultOf(await inThreads(again))).toEqual(expected);
+      }
+    },
+  );
 });
+
+/** The initial states and edges of the graph as text, independent of the numbering. */
+function edgesOf({ graph }: SearchOutcome): string | undefined {
+  if (graph === undefined) return undefined;
+  const text = (id: number | undefined): string => JSON.stringify(graph.stateAt(id as number));
+  const lines = graph.initialStates.map(text);
+  for (let id = 0; id < graph.stateCount; id++) {
+    const first = graph.firstEdge[id] as number;
+    for (let edge = first; edge < first + (graph.edgeCount[id] as number); edge++)
+      lines.push(`${text(id)} ${graph.edgeSteps[edge]} ${text(graph.edgeTargets[edge])}`);
+  }
+  return lines.sort().join();
+}
 
 it('a list that is saved in parts of any size has the pieces of the whole list', async () => {
   const whole = new NumberList();

@@ -11,6 +11,28 @@ const clock = (step: number) => {
 const pause = (): Promise<void> => Promise.resolve();
 
 describe('a supervised search', () => {
+  it.each([
+    [0, 1],
+    [500, 5],
+  ])('a save that takes %i ms is repeated after %i s', async (cost, seconds) => {
+    let time = 0;
+    const savedAt: number[] = [];
+    const save = (): Promise<void> => {
+      savedAt.push(time);
+      time += cost;
+      return Promise.resolve();
+    };
+    const slow = (): Promise<void> => Promise.resolve(void (time += 100));
+    await supervise(
+      new Search(toyModel(lattice(5, 6))),
+      { now: () => (time += 20), pause: slow },
+      { intervalSeconds: 1, save },
+    );
+    const [first = 0, second = 0] = savedAt;
+    expect(second - first).toBeGreaterThanOrEqual(seconds * 1000);
+    expect(second - first).toBeLessThan(seconds * 1000 + 2000);
+  });
+
   it('reports progress at every interval', async () => {
     const reports: TimedProgress[] = [];
     const outcome = await supervise(new Search(toyModel(lattice(4, 5))), {
