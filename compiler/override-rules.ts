@@ -8,7 +8,7 @@
  */
 import type { OperatorSymbol } from './lower/index.ts';
 import type { Outline, Redefinition } from './resolve/index.ts';
-import { spanText } from './source/index.ts';
+import { isSamePlace, startsIn, spanText } from './source/index.ts';
 import type { Span } from './source/index.ts';
 
 /** A constant, definition or standard operator to override. `module` is the M of `[M]`. */
@@ -20,14 +20,6 @@ export interface Overridden {
 /** Returns `Days` for `P!Days`. */
 export function ownName({ name }: { readonly name: string }): string {
   return name.slice(name.lastIndexOf('!') + 1);
-}
-
-export function isSamePlace(one: Span | undefined, other: Span | undefined): boolean {
-  return one !== undefined && one.source === other?.source && one.start === other.start;
-}
-
-export function startsIn({ source, start }: Span, outer: Span): boolean {
-  return outer.source === source && outer.start <= start && start < outer.end;
 }
 
 /** True for the target and for its copies in instances. */

@@ -18,9 +18,10 @@ import type {
   OperatorSymbol,
   Replace,
 } from './lower/index.ts';
-import { OverrideRules, isCopyOf, isSamePlace, startsIn } from './override-rules.ts';
+import { OverrideRules, isCopyOf } from './override-rules.ts';
 import type { Overridden } from './override-rules.ts';
 import type { Span } from './source/index.ts';
+import { isSamePlace, startsIn } from './source/index.ts';
 
 export interface Override extends Overridden {
   readonly name: { readonly text: string; readonly span: Span };

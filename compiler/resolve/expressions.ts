@@ -1,4 +1,4 @@
-import { countHint, errorAt, nameHint, warningAt } from '../diagnostics/index.ts';
+import { countHint, errorAt, nameHint } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type {
   Application,
@@ -13,18 +13,14 @@ import type {
   Pattern,
 } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';
+import { variantFor } from './former-signatures.ts';
 import { countOf } from './macros.ts';
 import { arityOf, declare, describe, findForUse, isSymbol, parameterAritiesOf } from './naming.ts';
 import type { Findings } from './naming.ts';
 import { Scope } from './scope.ts';
 import type { Slot } from './scope.ts';
 import { languageOperators, unaryLanguageOperators } from './standard-modules.ts';
-import type {
-  DefinitionSymbol,
-  OperatorDefinitionSymbol,
-  OperatorParameterSymbol,
-  StandardOperatorSymbol,
-} from './symbols.ts';
+import type { DefinitionSymbol, OperatorDefinitionSymbol, OperatorParameterSymbol } from './symbols.ts';
 
 /** Resolves the definitions of a LET in a new scope, and returns that scope. */
 export type ResolveLet = (expression: LetExpression, scope: Scope) => Scope;
@@ -366,7 +362,15 @@ export class ExpressionResolver {
     const found = this.find(application, scope);
     const entry = found?.slot.entry;
     const symbol =
-      entry?.kind === 'standard' ? this.variantFor(application, entry, scope, wantedArity) : entry;
+      entry?.kind === 'standard'
+        ? variantFor(
+            application,
+            entry,
+            wantedArity,
+            (argument) => this.isOperator(argument, scope),
+            this.findings,
+          )
+        : entry;
     if (symbol === undefined || !isSymbol(symbol)) {
       if (symbol?.kind === 'instance') {
         this.findings.report(
@@ -423,31 +427,6 @@ export class ExpressionResolver {
         for (const argument of step.args) this.argument(argument, scope, 0);
       this.argumentsOf({ ...application, steps: [] }, scope, parameters);
     } else this.argumentsOf(application, scope, parameters);
-  }
-
-  /** Returns the former version of a standard operator, with a warning, if the arguments fit only that one. */
-  private variantFor(
-    { args, name }: Application,
-    symbol: StandardOperatorSymbol,
-    scope: Scope,
-    wantedArity: number,
-  ): StandardOperatorSymbol {
-    const { former } = symbol;
-    if (former === undefined) return symbol;
-    const given = args.map((argument) => this.isOperator(argument, scope));
-    const fits = (variant: StandardOperatorSymbol): boolean =>
-      args.length === 0
-        ? variant.arity === wantedArity
-        : parameterAritiesOf(variant).map(Boolean).join() === given.join();
-    if (fits(symbol) || !fits(former)) return symbol;
-    const params = parameterAritiesOf(symbol).map((arity) => (arity === 0 ? 'value' : 'Operator'));
-    const form = params.length === 0 ? '[value]' : `(${params.join(', ')})`;
-    this.findings.report(
-      warningAt('MP910', name.span, `${name.text} has other parameters in TLC, which rejects this call.`, {
-        hint: `Write ${name.text}${form}.`,
-      }),
-    );
-    return former;
   }
 
   private isOperator(argument: Argument, scope: Scope): boolean {

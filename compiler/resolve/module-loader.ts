@@ -1,5 +1,5 @@
 import { closest, errorAt, hasErrors } from '../diagnostics/index.ts';
-import { Source, spanText } from '../source/index.ts';
+import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseTranslated } from '../syntax/index.ts';
 import type { Module, Name, Unit } from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
@@ -76,8 +76,8 @@ export class ModuleLoader {
     }
     const module = this.own(name);
     if (module === undefined) this.notFound(name, scope);
-    // The file's name may differ from its module's name.
-    else if (this.isCircular((other) => isSame(other, module), name, scope)) return undefined;
+    // The file's name may differ from its module's name, and a module is parsed again for its translation.
+    else if (this.isCircular((other) => isSamePlace(other.span, module.span), name, scope)) return undefined;
     // Do not report names that its unparsed parts might have defined.
     if (this.incomplete.has(name.text)) scope.incomplete = true;
     return module;
@@ -215,9 +215,4 @@ export class ModuleLoader {
       }),
     );
   }
-}
-
-/** Compares modules by position, because a module is parsed again for its translation. */
-function isSame({ span: one }: Module, { span: other }: Module): boolean {
-  return one.source === other.source && one.start === other.start;
 }

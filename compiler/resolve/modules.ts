@@ -14,7 +14,7 @@
  * from a file starts with a fresh scope, while a nested module sees the definitions above it.
  */
 import { errorAt } from '../diagnostics/index.ts';
-import { spanText } from '../source/index.ts';
+import { isSamePlace, spanText } from '../source/index.ts';
 import type {
   Algorithm,
   ConstantDeclaration,
@@ -408,11 +408,7 @@ export class ModuleElaborator {
     if (slot === undefined) return;
     to.substituted.set(name.text, slot);
     if (!isSymbol(slot.entry)) return;
-    if (
-      slot.entry.span?.source !== name.span.source ||
-      slot.entry.span.start !== name.span.start ||
-      slot.entry.kind === 'operator'
-    )
+    if (!isSamePlace(slot.entry.span, name.span) || slot.entry.kind === 'operator')
       this.outline.rebindings.push({ prefix: instance.prefix, declaration: name.span });
     const at = (instance.substitutions.get(name.text)?.value ?? instance.moduleName).span;
     const instanceParams = instance.params.length;

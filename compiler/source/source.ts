@@ -67,3 +67,12 @@ export function spanning(first: Span, last: Span): Span {
 export function spanText(span: Span): string {
   return span.source.text.slice(span.start, span.end);
 }
+
+/** True if both spans exist and begin at one position. */
+export function isSamePlace(one: Span | undefined, other: Span | undefined): boolean {
+  return one !== undefined && one.source === other?.source && one.start === other.start;
+}
+
+export function startsIn({ source, start }: Span, outer: Span): boolean {
+  return outer.source === source && outer.start <= start && start < outer.end;
+}

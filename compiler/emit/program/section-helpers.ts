@@ -55,10 +55,6 @@ export function readValues(condition: Core, block: Block): readonly Doc[] {
   return [...found];
 }
 
-export function beginsWhere(span: Span, other: Span | undefined): boolean {
-  return span.source === other?.source && span.start === other.start;
-}
-
 export function isMappedVariable(node: CoreArgument): boolean {
   return node.kind === 'special' && node.name === 'variable';
 }

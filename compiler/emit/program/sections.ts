@@ -20,6 +20,7 @@
  */
 import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
+import { isSamePlace } from '../../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
 import { anyCore, coreChildren, endsPath } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
@@ -35,7 +36,6 @@ import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
 import {
-  beginsWhere,
   isMappedVariable,
   isStateSymbol,
   mappedVariableIn,
@@ -245,7 +245,7 @@ class SectionEmitter implements Caller {
     let commented = around;
     steps.forEach((step, position) => {
       const isStatement = step.kind !== 'jump' || step.isGoto;
-      if (isStatement && !beginsWhere(step.span, commented)) block.add(placeComment(step.span));
+      if (isStatement && !isSamePlace(step.span, commented)) block.add(placeComment(step.span));
       commented = step.span;
       const { statements } = block.capture(() => {
         if (step.kind !== 'bind' && step.kind !== 'choose') {

@@ -1,0 +1,28 @@
+import { warningAt } from '../diagnostics/index.ts';
+import type { Application, Argument } from '../syntax/index.ts';
+import { parameterAritiesOf } from './naming.ts';
+import type { Findings } from './naming.ts';
+import type { StandardOperatorSymbol } from './symbols.ts';
+
+/** Returns the former version of a standard operator, with a warning, if the arguments fit only that one. */
+export function variantFor(
+  { args, name }: Application,
+  symbol: StandardOperatorSymbol,
+  wantedArity: number,
+  isOperator: (argument: Argument) => boolean,
+  findings: Findings,
+): StandardOperatorSymbol {
+  const { former } = symbol;
+  if (former === undefined) return symbol;
+  const given = args.map(isOperator).join();
+  const fits = (variant: StandardOperatorSymbol): boolean =>
+    args.length === 0
+      ? variant.arity === wantedArity
+      : parameterAritiesOf(variant).map(Boolean).join() === given;
+  if (fits(symbol) || !fits(former)) return symbol;
+  const params = parameterAritiesOf(symbol).map((arity) => (arity === 0 ? 'value' : 'Operator'));
+  const form = params.length === 0 ? '[value]' : `(${params.join(', ')})`;
+  const message = `${name.text} has other parameters in TLC, which rejects this call.`;
+  findings.report(warningAt('MP910', name.span, message, { hint: `Write ${name.text}${form}.` }));
+  return former;
+}
