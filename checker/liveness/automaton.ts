@@ -27,6 +27,8 @@ type Decision =
 /** A partly expanded tableau node. */
 interface Partial {
   readonly open: readonly Term[];
+  /** The terms that have been expanded. Formulas share subterms, and each needs to be met only once. */
+  readonly met: Set<Term>;
   readonly next: ReadonlySet<Term>;
   readonly postponed: ReadonlySet<number>;
 }
@@ -97,16 +99,24 @@ export class Automaton {
 
   private decide(state: number, answers: ReadonlyMap<Term, boolean>): Decision {
     const finished: Partial[] = [];
-    const work: Partial[] = [{ open: this.states[state] ?? [], next: new Set(), postponed: new Set() }];
+    const work: Partial[] = [
+      { open: this.states[state] ?? [], met: new Set(), next: new Set(), postponed: new Set() },
+    ];
     for (let partial = work.pop(); partial !== undefined; partial = work.pop()) {
       const [term, ...open] = partial.open;
       if (term === undefined) {
         finished.push(partial);
         continue;
       }
+      const { met } = partial;
+      if (met.has(term)) work.push({ ...partial, open });
+      if (met.has(term) || met.has(this.table.not(term))) continue;
+      met.add(term);
       const ways = this.waysToMeet(term, { ...partial, open }, answers);
       if (ways.ask !== undefined) return { ask: ways.ask, answers, yes: undefined, no: undefined };
-      work.push(...ways.partials.reverse());
+      work.push(
+        ...ways.partials.map((way, at) => (at === 0 ? way : { ...way, met: new Set(met) })).reverse(),
+      );
     }
     const transitions = leastDemanding(finished).map(({ next, postponed }) => {
       const transition = { id: this.transitions.length, target: this.stateOf(next), postponed };

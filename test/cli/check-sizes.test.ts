@@ -89,7 +89,7 @@ describe('oversized input is refused with its size and place', () => {
       'nested equivalences of temporal formulas',
       plain(`P == ${'('.repeat(30)}<>(x = 0)${times(30, (i) => ` <=> <>(x = ${i}))`, '')}`),
       'PROPERTY P',
-      /Big.tla:4:\d+: error MP109: .* more than 6 levels of <=>/,
+      /Big.tla:4:\d+: error MP109: .* more than 10 levels of <=>/,
     ],
     [
       'the instances of a temporal formula',
@@ -131,6 +131,16 @@ describe('large input that TLC handles is checked', () => {
   ])('%s', async (_, body) => {
     const { code, out } = await check(body, behaviours);
     expect([code, out]).toEqual([0, expect.stringContaining(' 2 distinct')]);
+  });
+
+  // Two of the eventualities hold. The chain holds if an even number do not.
+  it.each([
+    [7, 0],
+    [8, 13],
+  ])('%i nested equivalences of temporal formulas', async (levels, expected) => {
+    const chain = `${'('.repeat(levels)}<>(x = 0)${times(levels, (i) => ` <=> <>(x = ${i}))`, '')}`;
+    const body = `${plain(`P == ${chain}`, toggle)}\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)`;
+    expect((await check(body, 'SPECIFICATION Spec PROPERTY P')).code).toBe(expected);
   });
 });
 

@@ -22,8 +22,8 @@ import { guardsFirst } from './guards-first.ts';
 import type { Unfolding } from './unfold.ts';
 import { translation } from './translation.ts';
 
-/** Each level doubles the formula, and the automaton is exponential in that. Six levels already take seconds. */
-const mostNestedEquivalences = 6;
+/** Each level doubles the cases that the automaton must tell apart. Ten levels already take seconds. */
+const mostNestedEquivalences = 10;
 
 /** Turns temporal formulas into plans, and adds their leaves to the model's expressions. */
 export class FormulaPlanner {
