@@ -27,7 +27,7 @@ type Decision =
 /** A partly expanded tableau node. */
 interface Partial {
   readonly open: readonly Term[];
-  /** The terms that have been expanded. Formulas share subterms, and each needs to be met only once. */
+  /** The terms that have been expanded. Formulas share terms, and each needs to be met only once. */
   readonly met: Set<Term>;
   readonly next: ReadonlySet<Term>;
   readonly postponed: ReadonlySet<number>;

@@ -153,7 +153,7 @@ describe('mpcal-ts check --checkpoint', () => {
     [['--checkpoint-every', '1h'], '--checkpoint-every needs --checkpoint FILE'],
     [['--checkpoint', 'saved', '--checkpoint-every', '5'], 'expected a time such as 30s'],
   ])('rejects %j', async (args, message) => {
-    const { code, error } = await runIn(folderWith({}), 'check', 'Counter.tla', ...args);
+    const { code, error } = await runIn(folderWith({ 'Counter.tla': spec }), 'check', 'Counter.tla', ...args);
     expect([code, error]).toEqual([2, expect.stringContaining(message)]);
   });
 });

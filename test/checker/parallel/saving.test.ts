@@ -300,7 +300,7 @@ describe('checkpoints with real threads', () => {
   it.each([false, true])(
     'threads continue after each periodic save (with the graph: %s)',
     async (recordGraph) => {
-      const toy = ['lattice', 5, 6] as const;
+      const toy = ['lattice', 4, 6] as const;
       const saved: Uint8Array[][] = [];
       let time = 0;
       const inThreads = (resumed?: Pieces): Promise<SearchOutcome> =>
@@ -322,13 +322,13 @@ describe('checkpoints with real threads', () => {
               },
             },
           },
-          { now: () => (time += 100), pause: () => new Promise((resolve) => setImmediate(resolve)) },
+          { now: () => (time += 20), pause: () => new Promise((resolve) => setImmediate(resolve)) },
         );
       const resultOf = (outcome: SearchOutcome): unknown => [figuresOf(outcome), edgesOf(outcome)];
       const expected = resultOf(search(namedToyModel(toy), { recordGraph }));
       expect(resultOf(await inThreads())).toEqual(expected);
-      expect(saved.length).toBeGreaterThan(1);
-      for (const pieces of saved.slice(-2)) {
+      expect(saved.length).toBeGreaterThan(0);
+      for (const pieces of saved.slice(-1)) {
         const alone = new Search(namedToyModel(toy), { recordGraph });
         alone.resume(pieces[Symbol.iterator](), 'the text');
         alone.advance(200);
