@@ -3657,11 +3657,11 @@ class AServerRequestVoteFrame extends Frame {
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:179
+  // raftkvs.tla:181
   frame.idx = 1;
-  // raftkvs.tla:179
+  // raftkvs.tla:181
   frame.term = 0;
-  // raftkvs.tla:179
+  // raftkvs.tla:181
   frame.isPreVote = false;
 }
 
@@ -3670,170 +3670,170 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   let idx = frame.idx;
   let term = frame.term;
   let isPreVote = frame.isPreVote;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:184
+  // raftkvs.tla:186
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $184_9)) {
-    // raftkvs.tla:151
+  if (equals(state, leader(iface), $186_9)) {
+    // raftkvs.tla:153
     const quorumTimeout = iface.read(frame.quorumTimeout);
     if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $151_9) && asBoolean(quorumTimeout, $151_23))) return BLOCKED;
-    // raftkvs.tla:152
+    if (!(asBoolean(sendPulses(iface), $153_9) && asBoolean(quorumTimeout, $153_23))) return BLOCKED;
+    // raftkvs.tla:154
     const netLen = iface.readAt(frame.netLen, srvId);
     if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $152_9)) return BLOCKED;
-    // raftkvs.tla:153
+    if (!equals(netLen, 0, $154_9)) return BLOCKED;
+    // raftkvs.tla:155
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
     const heard = iface.readAt(frame.heard, srvId);
     if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $153_34)))) {
-      // raftkvs.tla:142
+    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $155_34)))) {
+      // raftkvs.tla:144
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
         srvId,
-        requestVoteReply(iface, add(currentTerm, 1, $142_51), false, srvId, srvId)
+        requestVoteReply(iface, add(currentTerm, 1, $144_51), false, srvId, srvId)
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:154
+    // raftkvs.tla:156
     const heard_2 = iface.readAt(frame.heard, srvId);
     if (heard_2 === undefined) return BLOCKED;
     if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:155
+    // raftkvs.tla:157
     if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:156
+    // raftkvs.tla:158
     if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:186
+    // raftkvs.tla:188
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:187
+    // raftkvs.tla:189
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:188
+      // raftkvs.tla:190
       switch (iface.choose(0, 2)) {
         case 0: {
-          // raftkvs.tla:161
+          // raftkvs.tla:163
           if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:161
+            // raftkvs.tla:163
             const commitIndex = iface.readAt(frame.commitIndex, srvId);
             if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $161_51), $161_41) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $161_90), $161_69)))
+            if (!(memberOf(srvId, fieldOf(config, 'leaving', $163_51), $163_41) &&
+              lessThan(commitIndex, fieldOf(config, 'index', $163_90), $163_69)))
               return BLOCKED;
           }
-          // raftkvs.tla:162
-          if (asBoolean(learns, $189_31)) {
-            // raftkvs.tla:163
+          // raftkvs.tla:164
+          if (asBoolean(learns, $191_31)) {
+            // raftkvs.tla:165
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $163_11)) return BLOCKED;
-            // raftkvs.tla:165
+            if (!greaterThan(lastIndex(iface, log), 0, $165_11)) return BLOCKED;
+            // raftkvs.tla:167
             if (equals(
-              union(contacts(iface), fieldOf(config, 'voters', $165_23), $165_9),
-              makeSet([srvId], $165_39),
-              $165_9b
+              union(contacts(iface), fieldOf(config, 'voters', $167_23), $167_9),
+              makeSet([srvId], $167_39),
+              $167_9b
             )) {
-              // raftkvs.tla:165
+              // raftkvs.tla:167
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
-              if (!(asBoolean(foundingTimeout, $165_56) && equals(origins, emptyTuple, $165_75)))
+              if (!(asBoolean(foundingTimeout, $167_56) && equals(origins, emptyTuple, $167_75)))
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:190
+          // raftkvs.tla:192
           const leaderTimeout = iface.read(frame.leaderTimeout);
           if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $190_15)) return BLOCKED;
-          // raftkvs.tla:191
+          if (!asBoolean(leaderTimeout, $192_15)) return BLOCKED;
+          // raftkvs.tla:193
           const netLen = iface.readAt(frame.netLen, srvId);
           if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $191_15)) return BLOCKED;
-          // raftkvs.tla:192
+          if (!equals(netLen, 0, $193_15)) return BLOCKED;
+          // raftkvs.tla:194
           const versions = iface.read(frame.versions);
           if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $192_22), 0, $192_22b) ||
-            asBoolean(learns, $192_42) ||
-            equals(fieldOf(versions, 'new', $192_52), founders(iface), $192_52b);
+          isPreVote = greaterThan(fieldOf(config, 'index', $194_22), 0, $194_22b) ||
+            asBoolean(learns, $194_42) ||
+            equals(fieldOf(versions, 'new', $194_52), founders(iface), $194_52b);
           break;
         }
         default: {
-          // raftkvs.tla:194
+          // raftkvs.tla:196
           const preVotes = iface.readAt(frame.preVotes, srvId);
           if (preVotes === undefined) return BLOCKED;
           const leader_2 = iface.readAt(frame.leader, srvId);
           if (leader_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $194_15) && equals(leader_2, nil(iface), $194_39) &&
-            equals(term, add(currentTerm, 1, $194_69), $194_62)))
+          if (!(notEquals(preVotes, emptySet, $196_15) && equals(leader_2, nil(iface), $196_39) &&
+            equals(term, add(currentTerm, 1, $196_69), $196_62)))
             return BLOCKED;
-          // raftkvs.tla:195
+          // raftkvs.tla:197
           const preVotes_2 = iface.readAt(frame.preVotes, srvId);
           if (preVotes_2 === undefined) return BLOCKED;
           const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
           if (learnerVotes === undefined) return BLOCKED;
           if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:196
+          // raftkvs.tla:198
           isPreVote = false;
         }
       }
-      // raftkvs.tla:198
+      // raftkvs.tla:200
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $198_15);
-      // raftkvs.tla:199
-      idx = 1;
-      // raftkvs.tla:200
-      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      term = add(currentTerm, 1, $200_15);
       // raftkvs.tla:201
-      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      idx = 1;
       // raftkvs.tla:202
+      if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:203
+      if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
+      // raftkvs.tla:204
       if (!iface.writeAt(frame.learnerVotes, srvId, initialLearnerVotes(iface, config, srvId, learns)))
         return BLOCKED;
-      // raftkvs.tla:203
-      if (asBoolean(isPreVote, $203_11)) {
-        // raftkvs.tla:204
+      // raftkvs.tla:205
+      if (asBoolean(isPreVote, $205_11)) {
+        // raftkvs.tla:206
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:205
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $205_28))) return BLOCKED;
-      } else {
         // raftkvs.tla:207
-        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:208
-        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $207_28))) return BLOCKED;
+      } else {
         // raftkvs.tla:209
-        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
+        if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
         // raftkvs.tla:210
-        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
+        if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         // raftkvs.tla:211
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $211_34))) return BLOCKED;
+        if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
         // raftkvs.tla:212
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $212_32))) return BLOCKED;
+        if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
         // raftkvs.tla:213
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $213_34))) return BLOCKED;
+        // raftkvs.tla:214
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $214_32))) return BLOCKED;
+        // raftkvs.tla:215
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $213_34)), () => learnerVotes)) {
-          // raftkvs.tla:213
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $215_34)), () => learnerVotes)) {
+          // raftkvs.tla:215
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
-        // raftkvs.tla:86
-        if (asBoolean(debug(iface), $86_22)) {
-          // raftkvs.tla:86
+        // raftkvs.tla:88
+        if (asBoolean(debug(iface), $88_22)) {
+          // raftkvs.tla:88
           iface.print(makeTuple('election', srvId, term));
         }
       }
@@ -3850,38 +3850,38 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:218
+  // raftkvs.tla:220
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, electorate(iface, members_2)), $218_12)) {
-    // raftkvs.tla:88
-    if (asBoolean(exploreFail(iface), $88_29)) {
-      // raftkvs.tla:88
+  if (lessOrEqual(idx, max(iface, electorate(iface, members_2)), $220_12)) {
+    // raftkvs.tla:90
+    if (asBoolean(exploreFail(iface), $90_29)) {
+      // raftkvs.tla:90
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:220
+    // raftkvs.tla:222
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $220_11) && memberOf(idx, electorate_2(iface, members_3), $220_26)) {
-      // raftkvs.tla:221
-      if (asBoolean(isPreVote, $221_13)) {
-        // raftkvs.tla:98
+    if (notEquals(idx, srvId, $222_11) && memberOf(idx, electorate_2(iface, members_3), $222_26)) {
+      // raftkvs.tla:223
+      if (asBoolean(isPreVote, $223_13)) {
+        // raftkvs.tla:100
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
-        // raftkvs.tla:99
+        const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
+        // raftkvs.tla:101
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $99_10)) {
-          // raftkvs.tla:92
-          if (asBoolean(exploreFail(iface), $92_7)) {
-            // raftkvs.tla:92
+        if (!asBoolean(isLearner, $101_10)) {
+          // raftkvs.tla:94
+          if (asBoolean(exploreFail(iface), $94_7)) {
+            // raftkvs.tla:94
             switch (iface.choose(0, 2)) {
               case 0: {
-                // raftkvs.tla:92
+                // raftkvs.tla:94
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
@@ -3889,31 +3889,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 break;
               }
               default: {
-                // raftkvs.tla:92
+                // raftkvs.tla:94
                 const fd = iface.readAt(frame.fd, to());
                 if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $92_66)) return BLOCKED;
+                if (!asBoolean(fd, $94_66)) return BLOCKED;
               }
             }
           } else {
-            // raftkvs.tla:92
+            // raftkvs.tla:94
             const cluster = iface.readAt(frame.cluster, srvId);
             if (cluster === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
               return BLOCKED;
           }
         } else {
-          // raftkvs.tla:101
+          // raftkvs.tla:103
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // raftkvs.tla:102
+          // raftkvs.tla:104
           if (isUpgraded(iface, known, to())) {
-            // raftkvs.tla:92
-            if (asBoolean(exploreFail(iface), $92_7)) {
-              // raftkvs.tla:92
+            // raftkvs.tla:94
+            if (asBoolean(exploreFail(iface), $94_7)) {
+              // raftkvs.tla:94
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3923,14 +3923,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  if (!asBoolean(fd, $94_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:92
+              // raftkvs.tla:94
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -3939,57 +3939,57 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:104
+            // raftkvs.tla:106
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
-              equals(fieldOf(members_4, 'index', $104_38), 0, $104_38b) &&
-              equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
-              // raftkvs.tla:92
-              if (asBoolean(exploreFail(iface), $92_7)) {
-                // raftkvs.tla:92
+            if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
+              equals(fieldOf(members_4, 'index', $106_38), 0, $106_38b) &&
+              equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
+              // raftkvs.tla:94
+              if (asBoolean(exploreFail(iface), $94_7)) {
+                // raftkvs.tla:94
                 switch (iface.choose(2, 2)) {
                   case 0: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     break;
                   }
                   default: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                    if (!asBoolean(fd, $94_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:92
+                // raftkvs.tla:94
                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:223
+        // raftkvs.tla:225
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $223_20) && equals(currentTerm, term, $223_48)) {
-          // raftkvs.tla:98
+        if (equals(state, candidate(iface), $225_20) && equals(currentTerm, term, $225_48)) {
+          // raftkvs.tla:100
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
-          // raftkvs.tla:99
+          const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
+          // raftkvs.tla:101
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $99_10)) {
-            // raftkvs.tla:92
-            if (asBoolean(exploreFail(iface), $92_7)) {
-              // raftkvs.tla:92
+          if (!asBoolean(isLearner, $101_10)) {
+            // raftkvs.tla:94
+            if (asBoolean(exploreFail(iface), $94_7)) {
+              // raftkvs.tla:94
               switch (iface.choose(3, 2)) {
                 case 0: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
@@ -3997,31 +3997,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  if (!asBoolean(fd, $94_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:92
+              // raftkvs.tla:94
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:101
+            // raftkvs.tla:103
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:102
+            // raftkvs.tla:104
             if (isUpgraded(iface, known, to())) {
-              // raftkvs.tla:92
-              if (asBoolean(exploreFail(iface), $92_7)) {
-                // raftkvs.tla:92
+              // raftkvs.tla:94
+              if (asBoolean(exploreFail(iface), $94_7)) {
+                // raftkvs.tla:94
                 switch (iface.choose(4, 2)) {
                   case 0: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4031,14 +4031,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                     break;
                   }
                   default: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                    if (!asBoolean(fd, $94_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:92
+                // raftkvs.tla:94
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -4047,30 +4047,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   return BLOCKED;
               }
             } else {
-              // raftkvs.tla:104
+              // raftkvs.tla:106
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
-                equals(fieldOf(members_4, 'index', $104_38), 0, $104_38b) &&
-                equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
-                // raftkvs.tla:92
-                if (asBoolean(exploreFail(iface), $92_7)) {
-                  // raftkvs.tla:92
+              if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
+                equals(fieldOf(members_4, 'index', $106_38), 0, $106_38b) &&
+                equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
+                // raftkvs.tla:94
+                if (asBoolean(exploreFail(iface), $94_7)) {
+                  // raftkvs.tla:94
                   switch (iface.choose(5, 2)) {
                     case 0: {
-                      // raftkvs.tla:92
+                      // raftkvs.tla:94
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:92
+                      // raftkvs.tla:94
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $92_66)) return BLOCKED;
+                      if (!asBoolean(fd, $94_66)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                 }
               }
@@ -4079,8 +4079,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:227
-    idx = add(idx, 1, $227_14);
+    // raftkvs.tla:229
+    idx = add(idx, 1, $229_14);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -4125,14 +4125,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:292
+  // raftkvs.tla:294
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -4140,54 +4140,54 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:294
+    // raftkvs.tla:296
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $294_11) && equals(state, candidate(iface), $294_21) &&
+    if (asBoolean(signal, $296_11) && equals(state, candidate(iface), $296_21) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:295
+      // raftkvs.tla:297
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $295_43), $295_36),
-          () => add(lastIndex(iface, xlog), 1, $295_62),
-          $295_29
+          domain(fieldOf(config, 'servers', $297_43), $297_36),
+          () => add(lastIndex(iface, xlog), 1, $297_62),
+          $297_29
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:296
+      // raftkvs.tla:298
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $296_44), $296_37),
-          (j) => equals(j, srvId, $296_66) ? lastIndex(iface, xlog) : 0,
-          $296_30
+          domain(fieldOf(config, 'servers', $298_44), $298_37),
+          (j) => equals(j, srvId, $298_66) ? lastIndex(iface, xlog) : 0,
+          $298_30
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:297
-      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:298
-      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
       // raftkvs.tla:299
-      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+      if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
       // raftkvs.tla:300
-      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:300
-      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:300
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $300_75))) return BLOCKED;
+      if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
       // raftkvs.tla:301
-      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+      // raftkvs.tla:302
+      if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
+      // raftkvs.tla:302
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      // raftkvs.tla:302
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $302_75))) return BLOCKED;
       // raftkvs.tla:303
-      if (greaterThan(fieldOf(config, 'index', $303_13), 0, $303_13b)) {
-        // raftkvs.tla:303
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+      // raftkvs.tla:305
+      if (greaterThan(fieldOf(config, 'index', $305_13), 0, $305_13b)) {
+        // raftkvs.tla:305
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -4197,11 +4197,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:304
+      // raftkvs.tla:306
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:86
-      if (asBoolean(debug(iface), $86_22)) {
-        // raftkvs.tla:86
+      // raftkvs.tla:88
+      if (asBoolean(debug(iface), $88_22)) {
+        // raftkvs.tla:88
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -4249,11 +4249,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:363
-  frame.isOwing = false;
-  // raftkvs.tla:364
-  frame.inBulk = false;
   // raftkvs.tla:365
+  frame.isOwing = false;
+  // raftkvs.tla:366
+  frame.inBulk = false;
+  // raftkvs.tla:367
   frame.heartbeat = false;
 }
 
@@ -4266,49 +4266,49 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:370
+  // raftkvs.tla:372
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $370_11)) return BLOCKED;
-  // raftkvs.tla:371
-  if (asBoolean(isOwing, $371_9)) {
-    // raftkvs.tla:371
+  if (!equals(state, leader(iface), $372_11)) return BLOCKED;
+  // raftkvs.tla:373
+  if (asBoolean(isOwing, $373_9)) {
+    // raftkvs.tla:373
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:372
-  if (asBoolean(inBulk, $372_9)) {
-    // raftkvs.tla:372
+  // raftkvs.tla:374
+  if (asBoolean(inBulk, $374_9)) {
+    // raftkvs.tla:374
     isOwing = false;
   } else {
-    // raftkvs.tla:372
+    // raftkvs.tla:374
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:374
-  if (!asBoolean(heartbeat, $374_10) && !asBoolean(inBulk, $374_24)) {
-    // raftkvs.tla:374
+  // raftkvs.tla:376
+  if (!asBoolean(heartbeat, $376_10) && !asBoolean(inBulk, $376_24)) {
+    // raftkvs.tla:376
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:375
+    // raftkvs.tla:377
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $375_13) ||
-      greaterOrEqual(subtract(lastIndex(iface, log), commitIndex, $375_28), maxAppendEntries(iface), $375_28b)))
+    if (!(equals(arrived, 0, $377_13) ||
+      greaterOrEqual(subtract(lastIndex(iface, log), commitIndex, $377_28), maxAppendEntries(iface), $377_28b)))
       return BLOCKED;
   }
-  // raftkvs.tla:377
+  // raftkvs.tla:379
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -4323,34 +4323,34 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:379
+  // raftkvs.tla:381
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $379_19), $379_12)) {
-    // raftkvs.tla:88
-    if (asBoolean(exploreFail(iface), $88_29)) {
-      // raftkvs.tla:88
+  if (lessOrEqual(idx, len(matchIndex, $381_19), $381_12)) {
+    // raftkvs.tla:90
+    if (asBoolean(exploreFail(iface), $90_29)) {
+      // raftkvs.tla:90
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:381
+    // raftkvs.tla:383
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $381_11) || notEquals(state, leader(iface), $381_26))) {
-      // raftkvs.tla:383
+    if (!(equals(idx, srvId, $383_11) || notEquals(state, leader(iface), $383_26))) {
+      // raftkvs.tla:385
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $383_18) && !asBoolean(heartbeat, $383_43) && !asBoolean(inBulk, $383_57)) {
-        // raftkvs.tla:385
-        if (!asBoolean(isOwing, $385_14)) {
-          // raftkvs.tla:385
+      if (memberOf(idx, spare, $385_18) && !asBoolean(heartbeat, $385_43) && !asBoolean(inBulk, $385_57)) {
+        // raftkvs.tla:387
+        if (!asBoolean(isOwing, $387_14)) {
+          // raftkvs.tla:387
           isOwing = true;
-          // raftkvs.tla:385
+          // raftkvs.tla:387
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:327
+        // raftkvs.tla:329
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -4361,22 +4361,22 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $328_17));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $330_17));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $328_71), 1, $328_71b));
-        // raftkvs.tla:330
+        const prev = lazy(() => subtract(applyFunction(next, idx, $330_71), 1, $330_71b));
+        // raftkvs.tla:332
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $330_39), $330_33) &&
-            lessThan(match(), fieldOf(config, 'index', $330_65), $330_57))) {
-          // raftkvs.tla:332
-          if (asBoolean(heartbeat, $332_11) && asBoolean(sendPulses(iface), $332_24)) {
-            // raftkvs.tla:92
-            if (asBoolean(exploreFail(iface), $92_7)) {
-              // raftkvs.tla:92
+          (memberOf(idx, fieldOf(config, 'leaving', $332_39), $332_33) &&
+            lessThan(match(), fieldOf(config, 'index', $332_65), $332_57))) {
+          // raftkvs.tla:334
+          if (asBoolean(heartbeat, $334_11) && asBoolean(sendPulses(iface), $334_24)) {
+            // raftkvs.tla:94
+            if (asBoolean(exploreFail(iface), $94_7)) {
+              // raftkvs.tla:94
               switch (iface.choose(0, 2)) {
                 case 0: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4386,14 +4386,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  if (!asBoolean(fd, $94_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:92
+              // raftkvs.tla:94
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4402,33 +4402,33 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:333
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $333_19), $333_11)) {
-            // raftkvs.tla:335
-            const entries = equals(match(), prev(), $335_28) ? nextBatch(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:336
-            if (notEquals(entries, emptyTuple, $336_15)) {
-              // raftkvs.tla:336
+          // raftkvs.tla:335
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $335_19), $335_11)) {
+            // raftkvs.tla:337
+            const entries = equals(match(), prev(), $337_28) ? nextBatch(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:338
+            if (notEquals(entries, emptyTuple, $338_15)) {
+              // raftkvs.tla:338
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $336_80), $336_73), 1, $336_73b),
-                  $336_53
+                  () => add(add(prev(), len(entries, $338_80), $338_73), 1, $338_73b),
+                  $338_53
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:337
-            if (asBoolean(heartbeat, $337_15) || notEquals(entries, emptyTuple, $337_28)) {
-              // raftkvs.tla:92
-              if (asBoolean(exploreFail(iface), $92_7)) {
-                // raftkvs.tla:92
+            // raftkvs.tla:339
+            if (asBoolean(heartbeat, $339_15) || notEquals(entries, emptyTuple, $339_28)) {
+              // raftkvs.tla:94
+              if (asBoolean(exploreFail(iface), $94_7)) {
+                // raftkvs.tla:94
                 switch (iface.choose(1, 2)) {
                   case 0: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const commitIndex = iface.readAt(frame.commitIndex, srvId);
                     if (commitIndex === undefined) return BLOCKED;
                     if (!iface.writeAt(
@@ -4445,14 +4445,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                     break;
                   }
                   default: {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const fd = iface.readAt(frame.fd, idx);
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $92_66)) return BLOCKED;
+                    if (!asBoolean(fd, $94_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:92
+                // raftkvs.tla:94
                 const commitIndex = iface.readAt(frame.commitIndex, srvId);
                 if (commitIndex === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -4468,24 +4468,24 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $342_18)) {
-            // raftkvs.tla:342
+          } else if (asBoolean(heartbeat, $344_18)) {
             // raftkvs.tla:344
+            // raftkvs.tla:346
             const active = iface.readAt(frame.transfers, srvId);
             if (active === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent_2 = lazy(
-              () => inDomain(idx, active, $345_31, $345_25)
-                ? applyFunction(active, idx, $345_50)
+              () => inDomain(idx, active, $347_31, $347_25)
+                ? applyFunction(active, idx, $347_50)
                 : newTransfer(iface, snapshot)
             );
-            // raftkvs.tla:92
-            if (asBoolean(exploreFail(iface), $92_7)) {
-              // raftkvs.tla:92
+            // raftkvs.tla:94
+            if (asBoolean(exploreFail(iface), $94_7)) {
+              // raftkvs.tla:94
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -4494,8 +4494,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent_2(), 'snapshot', $346_54),
-                        fieldOf(sent_2(), 'part', $346_69),
+                        fieldOf(sent_2(), 'snapshot', $348_54),
+                        fieldOf(sent_2(), 'part', $348_69),
                         emptyTuple,
                         srvId,
                         idx
@@ -4508,14 +4508,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $92_66)) return BLOCKED;
+                  if (!asBoolean(fd, $94_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:92
+              // raftkvs.tla:94
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -4524,8 +4524,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent_2(), 'snapshot', $346_54),
-                    fieldOf(sent_2(), 'part', $346_69),
+                    fieldOf(sent_2(), 'snapshot', $348_54),
+                    fieldOf(sent_2(), 'part', $348_69),
                     emptyTuple,
                     srvId,
                     idx
@@ -4540,39 +4540,39 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:389
-    idx = add(idx, 1, $389_14);
+    // raftkvs.tla:391
+    idx = add(idx, 1, $391_14);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:391
+  // raftkvs.tla:393
   heartbeat = false;
-  // raftkvs.tla:391
+  // raftkvs.tla:393
   inBulk = false;
-  // raftkvs.tla:392
+  // raftkvs.tla:394
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $392_9)) {
-    // raftkvs.tla:392
+  if (equals(state, leader(iface), $394_9)) {
+    // raftkvs.tla:394
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:393
-    if (lessThan(applyFunction(matched, srvId, $393_11), lastIndex(iface, xlog), $393_11b)) {
-      // raftkvs.tla:394
+    // raftkvs.tla:395
+    if (lessThan(applyFunction(matched, srvId, $395_11), lastIndex(iface, xlog), $395_11b)) {
+      // raftkvs.tla:396
       const isAnswering = iface.readAt(frame.isAnswering, srvId);
       if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $394_16)) return BLOCKED;
-      // raftkvs.tla:395
-      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, applyFunction(matched, srvId, $395_43))))
+      if (!!asBoolean(isAnswering, $396_16)) return BLOCKED;
+      // raftkvs.tla:397
+      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, applyFunction(matched, srvId, $397_43))))
         return BLOCKED;
-      // raftkvs.tla:396
+      // raftkvs.tla:398
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $396_30)
+        except(matched, srvId, () => lastIndex(iface, xlog), $398_30)
       ))
         return BLOCKED;
     }
@@ -4614,7 +4614,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:481
+  // raftkvs.tla:483
   frame.newCommitIndex = 0;
 }
 
@@ -4624,18 +4624,18 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:486
+  // raftkvs.tla:488
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $486_11)) return BLOCKED;
-  // raftkvs.tla:487
+  if (!equals(state, leader(iface), $488_11)) return BLOCKED;
+  // raftkvs.tla:489
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -4645,53 +4645,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = voterMatchIndex(iface, fieldOf(members_2, 'voters', $488_37), matchIndex, joining);
-    // raftkvs.tla:490
+    const matched = voterMatchIndex(iface, fieldOf(members_2, 'voters', $490_37), matchIndex, joining);
+    // raftkvs.tla:492
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $490_32),
-          (k) => greaterThan(applyFunction(matched, k, $490_49), committed, $490_49b),
-          $490_25,
-          $490_13
+          domain(matched, $492_32),
+          (k) => greaterThan(applyFunction(matched, k, $492_49), committed, $492_49b),
+          $492_25,
+          $492_13
         ),
         2,
-        $490_13b
+        $492_13b
       ),
-      cardinality(domain(matched, $490_93), $490_81),
-      $490_13c
+      cardinality(domain(matched, $492_93), $492_81),
+      $492_13c
     ))
       return BLOCKED;
-    // raftkvs.tla:491
+    // raftkvs.tla:493
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:492
-    if (!greaterThan(agreed, committed, $492_15)) return BLOCKED;
     // raftkvs.tla:494
+    if (!greaterThan(agreed, committed, $494_15)) return BLOCKED;
+    // raftkvs.tla:496
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $494_15)) return BLOCKED;
-    // raftkvs.tla:495
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $496_15)) return BLOCKED;
+    // raftkvs.tla:497
     newCommitIndex = agreed;
-    // raftkvs.tla:496
-    if (asBoolean(thrifty(iface), $496_13)) {
-      // raftkvs.tla:497
+    // raftkvs.tla:498
+    if (asBoolean(thrifty(iface), $498_13)) {
+      // raftkvs.tla:499
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $497_34),
-          (k) => lessThan(applyFunction(matched, k, $497_51), agreed, $497_51b),
-          $497_27
+          domain(matched, $499_34),
+          (k) => lessThan(applyFunction(matched, k, $499_51), agreed, $499_51b),
+          $499_27
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:498
+      // raftkvs.tla:500
       if (!iface.writeAt(
         frame.isAnswering,
         srvId,
-        lessOrEqual(subtract(agreed, committed, $498_33), maxAppendEntries(iface), $498_33b)
+        lessOrEqual(subtract(agreed, committed, $500_33), maxAppendEntries(iface), $500_33b)
       ))
         return BLOCKED;
     }
@@ -4703,74 +4703,74 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:503
+  // raftkvs.tla:505
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $503_12)) {
-    // raftkvs.tla:88
-    if (asBoolean(exploreFail(iface), $88_29)) {
-      // raftkvs.tla:88
+  if (lessThan(commitIndex, newCommitIndex, $505_12)) {
+    // raftkvs.tla:90
+    if (asBoolean(exploreFail(iface), $90_29)) {
+      // raftkvs.tla:90
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:506
+    // raftkvs.tla:508
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $507_42)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $509_42)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $507_68) ? far() : add(from_, 1, $507_110)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $509_68) ? far() : add(from_, 1, $509_110)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $508_38), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $510_38), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:472
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $472_47))) return BLOCKED;
-      // raftkvs.tla:472
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $472_78))) return BLOCKED;
-      // raftkvs.tla:472
+      // raftkvs.tla:474
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $474_47))) return BLOCKED;
+      // raftkvs.tla:474
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $474_78))) return BLOCKED;
+      // raftkvs.tla:474
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:510
-      if (equals(fieldOf(entry(), 'term', $510_13), ownTerm(), $510_13b)) {
-        // raftkvs.tla:510
+      // raftkvs.tla:512
+      if (equals(fieldOf(entry(), 'term', $512_13), ownTerm(), $512_13b)) {
+        // raftkvs.tla:512
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $510_73)),
-          lazy(() => applyFunction(applied, 2, $510_85)),
+          lazy(() => applyFunction(applied, 1, $512_73)),
+          lazy(() => applyFunction(applied, 2, $512_85)),
           () => srvId
         );
-        // raftkvs.tla:511
-        if (greaterThan(len(answer_2, $511_15), 0, $511_15b)) {
-          // raftkvs.tla:512
+        // raftkvs.tla:513
+        if (greaterThan(len(answer_2, $513_15), 0, $513_15b)) {
+          // raftkvs.tla:514
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $512_17), 'type', $512_17b),
+            fieldOf(fieldOf(entry(), 'cmd', $514_17), 'type', $514_17b),
             openSession(iface),
-            $512_17c
+            $514_17c
           ) ||
-            equals(fieldOf(fieldOf(entry(), 'cmd', $512_49), 'type', $512_49b), changeServer(iface), $512_49c)) {
-            // raftkvs.tla:513
+            equals(fieldOf(fieldOf(entry(), 'cmd', $514_49), 'type', $514_49b), changeServer(iface), $514_49c)) {
+            // raftkvs.tla:515
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $513_19),
-              withServers(iface, applyFunction(answer_2, 1, $513_48), members_2)
+              fieldOf(entry(), 'client', $515_19),
+              withServers(iface, applyFunction(answer_2, 1, $515_48), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:514
+            // raftkvs.tla:516
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $514_26),
-              applyFunction(answer_2, 1, $514_43)
+              fieldOf(entry(), 'client', $516_26),
+              applyFunction(answer_2, 1, $516_43)
             ))
               return BLOCKED;
           }
@@ -4779,9 +4779,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:519
-  if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
   // raftkvs.tla:521
+  if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
+  // raftkvs.tla:523
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -4790,15 +4790,15 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $521_9) && isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $521_70), commitIndex_2, $521_70b)) {
-    // raftkvs.tla:142
+  if (equals(state, leader(iface), $523_9) && isRemoved(iface, members_2, srvId) &&
+    lessOrEqual(fieldOf(members_3, 'index', $523_70), commitIndex_2, $523_70b)) {
+    // raftkvs.tla:144
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
     if (!iface.writeAt(
       frame.net,
       srvId,
-      requestVoteReply(iface, add(currentTerm, 1, $142_51), false, srvId, srvId)
+      requestVoteReply(iface, add(currentTerm, 1, $144_51), false, srvId, srvId)
     ))
       return BLOCKED;
   }
@@ -4825,25 +4825,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:589
-  frame.leader = nil(iface);
-  // raftkvs.tla:590
-  frame.reqIdx = 0;
   // raftkvs.tla:591
-  frame.isInDoubt = false;
+  frame.leader = nil(iface);
   // raftkvs.tla:592
+  frame.reqIdx = 0;
+  // raftkvs.tla:593
+  frame.isInDoubt = false;
+  // raftkvs.tla:594
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:596
+  // raftkvs.tla:598
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:597
-  reqIdx = add(reqIdx, 1, $597_15);
+  // raftkvs.tla:599
+  reqIdx = add(reqIdx, 1, $599_15);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -4855,82 +4855,82 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:599
+  // raftkvs.tla:601
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $599_9)) {
-    // raftkvs.tla:582
+  if (asBoolean(isAbandoned, $601_9)) {
+    // raftkvs.tla:584
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
-    // raftkvs.tla:582
+    // raftkvs.tla:584
     req = nil(iface);
-    // raftkvs.tla:582
+    // raftkvs.tla:584
     isInDoubt = false;
-    // raftkvs.tla:601
+    // raftkvs.tla:603
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:602
+    // raftkvs.tla:604
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:603
-    if (equals(leader_2, nil(iface), $603_11)) {
-      // raftkvs.tla:603
+    // raftkvs.tla:605
+    if (equals(leader_2, nil(iface), $605_11)) {
+      // raftkvs.tla:605
       const i_set = iface.choices.recall() ?? iface.choices.keep(
         setFilter(
-          domain(known, $603_44),
-          (j) => fieldOf(applyFunction(known, j, $603_59), 'isMember', $603_59b),
-          $603_37
+          domain(known, $605_44),
+          (j) => fieldOf(applyFunction(known, j, $605_59), 'isMember', $605_59b),
+          $605_37
         )
       );
-      const i_count = elementCount(i_set, $603_37);
+      const i_count = elementCount(i_set, $605_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $603_37);
-      // raftkvs.tla:604
+      const i = elementAt(i_set, iface.choose(0, i_count), $605_37);
+      // raftkvs.tla:606
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:604
+          // raftkvs.tla:606
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $604_25)) return BLOCKED;
+          if (!!asBoolean(fd, $606_25)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:604
+          // raftkvs.tla:606
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $604_45)) return BLOCKED;
+          if (!asBoolean(timeout, $606_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:605
+      // raftkvs.tla:607
       leader_2 = i;
     }
-    // raftkvs.tla:607
-    if (equals(session, nil(iface), $607_11) && inDomain(leader_2, known, $607_39, $607_28) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $607_55), 'isOld', $607_55b), $607_55b)) {
-      // raftkvs.tla:607
-      session = fieldOf(req, 'session', $607_89);
+    // raftkvs.tla:609
+    if (equals(session, nil(iface), $609_11) && inDomain(leader_2, known, $609_39, $609_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $609_55), 'isOld', $609_55b), $609_55b)) {
+      // raftkvs.tla:609
+      session = fieldOf(req, 'session', $609_89);
     }
-    // raftkvs.tla:608
-    if (inDomain(leader_2, known, $608_22, $608_11) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $608_39), 'isOld', $608_39b), $608_39b) ||
-        notEquals(session, nil(iface), $608_62) && isVersion1Command(iface, req))) {
-      // raftkvs.tla:92
-      if (asBoolean(exploreFail(iface), $92_7)) {
-        // raftkvs.tla:92
+    // raftkvs.tla:610
+    if (inDomain(leader_2, known, $610_22, $610_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $610_39), 'isOld', $610_39b), $610_39b) ||
+        notEquals(session, nil(iface), $610_62) && isVersion1Command(iface, req))) {
+      // raftkvs.tla:94
+      if (asBoolean(exploreFail(iface), $94_7)) {
+        // raftkvs.tla:94
         switch (iface.choose(2, 2)) {
           case 0: {
-            // raftkvs.tla:92
+            // raftkvs.tla:94
             if (!iface.writeAt(
               frame.net,
               leader_2,
               clientRequest(
                 iface,
-                equals(session, nil(iface), $609_39) ? openSessionCommand(iface, req) : req,
+                equals(session, nil(iface), $611_39) ? openSessionCommand(iface, req) : req,
                 session,
-                equals(session, nil(iface), $610_39) ? fieldOf(req, 'nonce', $610_58) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $610_81), 'cluster', $610_81b),
+                equals(session, nil(iface), $612_39) ? fieldOf(req, 'nonce', $612_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $612_81), 'cluster', $612_81b),
                 iface.self,
                 leader_2
               )
@@ -4939,44 +4939,44 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             break;
           }
           default: {
-            // raftkvs.tla:92
+            // raftkvs.tla:94
             const fd = iface.readAt(frame.fd, leader_2);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $92_66)) return BLOCKED;
+            if (!asBoolean(fd, $94_66)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:92
+        // raftkvs.tla:94
         if (!iface.writeAt(
           frame.net,
           leader_2,
           clientRequest(
             iface,
-            equals(session, nil(iface), $609_39) ? openSessionCommand(iface, req) : req,
+            equals(session, nil(iface), $611_39) ? openSessionCommand(iface, req) : req,
             session,
-            equals(session, nil(iface), $610_39) ? fieldOf(req, 'nonce', $610_58) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $610_81), 'cluster', $610_81b),
+            equals(session, nil(iface), $612_39) ? fieldOf(req, 'nonce', $612_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $612_81), 'cluster', $612_81b),
             iface.self,
             leader_2
           )
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:611
+      // raftkvs.tla:613
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:613
+      // raftkvs.tla:615
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $613_15)) return BLOCKED;
-      // raftkvs.tla:614
+      if (!asBoolean(timeout, $615_15)) return BLOCKED;
+      // raftkvs.tla:616
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:614
+      // raftkvs.tla:616
       leader_2 = nil(iface);
-      // raftkvs.tla:615
+      // raftkvs.tla:617
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -4991,81 +4991,81 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:619
+  // raftkvs.tla:621
   switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:620
+      // raftkvs.tla:622
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:621
-      const message = resp;
-      const result = fieldOf(message, 'mresponse', $621_38);
-      // raftkvs.tla:622
-      resp = nil(iface);
       // raftkvs.tla:623
-      if (notEquals(fieldOf(result, 'session', $623_13), session, $623_13b) ||
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $623_38);
+      // raftkvs.tla:624
+      resp = nil(iface);
+      // raftkvs.tla:625
+      if (notEquals(fieldOf(result, 'session', $625_13), session, $625_13b) ||
         notEquals(
-          fieldOf(result, 'idx', $623_41),
-          equals(session, nil(iface), $623_58) ? fieldOf(req, 'nonce', $623_77) : reqIdx,
-          $623_41b
+          fieldOf(result, 'idx', $625_41),
+          equals(session, nil(iface), $625_58) ? fieldOf(req, 'nonce', $625_77) : reqIdx,
+          $625_41b
         )) {
-        // raftkvs.tla:624
+        // raftkvs.tla:626
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $625_21), $625_21) &&
-        equals(fieldOf(result, 'value', $625_41), storeFull(iface), $625_41b)) {
-        // raftkvs.tla:625
-        // raftkvs.tla:582
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $627_21), $627_21) &&
+        equals(fieldOf(result, 'value', $627_41), storeFull(iface), $627_41b)) {
+        // raftkvs.tla:627
+        // raftkvs.tla:584
         if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
           return BLOCKED;
-        // raftkvs.tla:582
+        // raftkvs.tla:584
         req = nil(iface);
-        // raftkvs.tla:582
+        // raftkvs.tla:584
         isInDoubt = false;
         frame.req = req;
         frame.resp = resp;
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:628
-        leader_2 = fieldOf(message, 'mleaderHint', $628_21);
-        // raftkvs.tla:629
-        if (!asBoolean(fieldOf(message, 'msuccess', $629_16), $629_16) &&
-          (notEquals(leader_2, nil(iface), $629_37) || equals(session, nil(iface), $629_53))) {
-          // raftkvs.tla:630
+        // raftkvs.tla:630
+        leader_2 = fieldOf(message, 'mleaderHint', $630_21);
+        // raftkvs.tla:631
+        if (!asBoolean(fieldOf(message, 'msuccess', $631_16), $631_16) &&
+          (notEquals(leader_2, nil(iface), $631_37) || equals(session, nil(iface), $631_53))) {
+          // raftkvs.tla:632
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $631_22)) {
-          // raftkvs.tla:631
-          // raftkvs.tla:632
-          session = equals(fieldOf(result, 'opened', $632_27), nil(iface), $632_27b)
-            ? fieldOf(req, 'session', $632_52)
-            : fieldOf(result, 'opened', $632_69);
+        } else if (equals(session, nil(iface), $633_22)) {
           // raftkvs.tla:633
+          // raftkvs.tla:634
+          session = equals(fieldOf(result, 'opened', $634_27), nil(iface), $634_27b)
+            ? fieldOf(req, 'session', $634_52)
+            : fieldOf(result, 'opened', $634_69);
+          // raftkvs.tla:635
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:634
-          if (asBoolean(fieldOf(message, 'msuccess', $634_22), $634_22)) {
-            // raftkvs.tla:582
+          // raftkvs.tla:636
+          if (asBoolean(fieldOf(message, 'msuccess', $636_22), $636_22)) {
+            // raftkvs.tla:584
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-            // raftkvs.tla:582
+            // raftkvs.tla:584
             req = nil(iface);
-            // raftkvs.tla:582
+            // raftkvs.tla:584
             isInDoubt = false;
           } else {
-            // raftkvs.tla:582
+            // raftkvs.tla:584
             if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
               return BLOCKED;
-            // raftkvs.tla:582
+            // raftkvs.tla:584
             req = nil(iface);
-            // raftkvs.tla:582
+            // raftkvs.tla:584
             isInDoubt = false;
-            // raftkvs.tla:638
+            // raftkvs.tla:640
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -5078,26 +5078,26 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     default: {
-      // raftkvs.tla:643
+      // raftkvs.tla:645
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $643_12) && !asBoolean(isAbandoned, $643_24)) {
-        // raftkvs.tla:643
+      if (!asBoolean(timeout, $645_12) && !asBoolean(isAbandoned, $645_24)) {
+        // raftkvs.tla:645
         const fd = iface.readAt(frame.fd, leader_2);
         if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $643_45)) return BLOCKED;
-        // raftkvs.tla:643
+        if (!asBoolean(fd, $645_45)) return BLOCKED;
+        // raftkvs.tla:645
         const netLen = iface.readAt(frame.netLen, iface.self);
         if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $643_64)) return BLOCKED;
+        if (!equals(netLen, 0, $645_64)) return BLOCKED;
       }
-      // raftkvs.tla:644
-      isInDoubt = notEquals(session, nil(iface), $644_20);
-      // raftkvs.tla:645
-      leader_2 = nil(iface);
       // raftkvs.tla:646
+      isInDoubt = notEquals(session, nil(iface), $646_20);
+      // raftkvs.tla:647
+      leader_2 = nil(iface);
+      // raftkvs.tla:648
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -5128,22 +5128,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:661
+  // raftkvs.tla:663
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:662
-    if (!greaterThan(fieldOf(config, 'index', $662_13), 0, $662_13b)) return BLOCKED;
-    // raftkvs.tla:663
+    // raftkvs.tla:664
+    if (!greaterThan(fieldOf(config, 'index', $664_13), 0, $664_13b)) return BLOCKED;
+    // raftkvs.tla:665
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -5151,7 +5151,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $664_26) ? applyFunction(matchIndex, srvId, $664_53) : committed
+      () => equals(state, leader(iface), $666_26) ? applyFunction(matchIndex, srvId, $666_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -5160,34 +5160,34 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:667
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $667_23), $667_15) &&
-      greaterOrEqual(written(), committed, $667_37) &&
-      lessOrEqual(fieldOf(config, 'index', $667_61), committed, $667_61b)))
+    // raftkvs.tla:669
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $669_23), $669_15) &&
+      greaterOrEqual(written(), committed, $669_37) &&
+      lessOrEqual(fieldOf(config, 'index', $669_61), committed, $669_61b)))
       return BLOCKED;
-    // raftkvs.tla:668
+    // raftkvs.tla:670
     if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
       return BLOCKED;
-    // raftkvs.tla:669
+    // raftkvs.tla:671
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$42(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $669_58), $669_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $671_58), $671_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:670
+    // raftkvs.tla:672
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $670_13) &&
+    if (equals(state_2, leader(iface), $672_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $670_57), $670_50), $670_38),
+        cardinality(domain(fieldOf(now, 'sessions', $672_57), $672_50), $672_38),
         maxSessions(iface),
-        $670_38b
+        $672_38b
       )) {
-      // raftkvs.tla:672
+      // raftkvs.tla:674
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -5200,16 +5200,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $673_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $675_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:674
+      // raftkvs.tla:676
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:675
+      // raftkvs.tla:677
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -5240,57 +5240,57 @@ class AServerReconfigureFrame extends Frame {
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:754
+  // raftkvs.tla:756
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $754_20));
-    // raftkvs.tla:755
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $756_20));
+    // raftkvs.tla:757
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $755_11)) {
-      // raftkvs.tla:756
+    if (notEquals(state, leader(iface), $757_11)) {
+      // raftkvs.tla:758
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $756_15), nil(iface), $756_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $757_18), 0, $757_18b)) {
-      // raftkvs.tla:757
-      // raftkvs.tla:760
+      if (!notEquals(fieldOf(changesCh, 'msource', $758_15), nil(iface), $758_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $759_18), 0, $759_18b)) {
+      // raftkvs.tla:759
+      // raftkvs.tla:762
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:761
-        if (!equals(fieldOf(known, 'old', $761_17), emptySet, $761_17b)) return BLOCKED;
-        // raftkvs.tla:762
-        if (notEquals(fieldOf(known, 'new', $762_15), founders(iface), $762_15b)) {
-          // raftkvs.tla:762
+        // raftkvs.tla:763
+        if (!equals(fieldOf(known, 'old', $763_17), emptySet, $763_17b)) return BLOCKED;
+        // raftkvs.tla:764
+        if (notEquals(fieldOf(known, 'new', $764_15), founders(iface), $764_15b)) {
+          // raftkvs.tla:764
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $762_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $764_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:736
+      // raftkvs.tla:738
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $764_23),
+          except(config(), 'cluster', incarnation, $766_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $736_63),
-          $736_38
+          () => add(lastIndex(iface, xlog), 1, $738_63),
+          $738_38
         );
-        // raftkvs.tla:737
+        // raftkvs.tla:739
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:738
+        // raftkvs.tla:740
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5306,57 +5306,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$41(/* members: */ indexed),
-                  $739_46
+                  $741_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:740
+        // raftkvs.tla:742
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:741
+        // raftkvs.tla:743
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:743
+      // raftkvs.tla:745
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:765
+      // raftkvs.tla:767
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:767
+          // raftkvs.tla:769
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $767_49));
-          // raftkvs.tla:730
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $769_49));
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
             return BLOCKED;
-          // raftkvs.tla:731
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
-          // raftkvs.tla:769
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
+          // raftkvs.tla:771
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5368,30 +5368,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $770_53), srvId, $770_53b)
+              unionWith(union(reachable, heard, $772_53), srvId, $772_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $771_43),
-              lazy(() => fieldOf(cmd(), 'value', $771_55)),
+              fieldOf(cmd(), 'server', $773_43),
+              lazy(() => fieldOf(cmd(), 'value', $773_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $772_25) &&
+            () => equals(refusal_2(), noValue(iface), $774_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $772_64),
-                fieldOf(sm, 'sessions', $772_81)
+                fieldOf(request, 'msource', $774_64),
+                fieldOf(sm, 'sessions', $774_81)
               )
           );
-          // raftkvs.tla:736
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -5400,17 +5400,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $773_60)),
-                  fieldOf(cmd(), 'value', $773_72)
+                  lazy(() => fieldOf(cmd(), 'server', $775_60)),
+                  fieldOf(cmd(), 'value', $775_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $736_63),
-              $736_38
+              () => add(lastIndex(iface, xlog), 1, $738_63),
+              $738_38
             );
-            // raftkvs.tla:737
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:738
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5422,105 +5422,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $774_27),
+                    /* client: */ fieldOf(request, 'msource', $776_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $774_44),
+                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $776_44),
                       record$41(/* members: */ indexed),
-                      $739_46
+                      $741_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:742
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:743
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:779
+          // raftkvs.tla:781
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $779_21));
-          const j_count = elementCount(j_set, $779_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $781_21));
+          const j_count = elementCount(j_set, $781_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $779_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $781_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $779_51), 'name', $779_51b));
-          // raftkvs.tla:780
-          if (!isMember(iface, config(), j)) return BLOCKED;
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $781_51), 'name', $781_51b));
           // raftkvs.tla:782
+          if (!isMember(iface, config(), j)) return BLOCKED;
+          // raftkvs.tla:784
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $782_15), j, $782_15b), 'name', $782_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $784_15), j, $784_15b), 'name', $784_15c),
             name(),
-            $782_15d
+            $784_15d
           )) {
-            // raftkvs.tla:783
+            // raftkvs.tla:785
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $783_28), $783_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $785_28), $785_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $783_45), 'since', $783_45b),
+                fieldOf(applyFunction(joining_3, j, $785_45), 'since', $785_45b),
                 lastIndex(iface, log),
-                $783_45c
+                $785_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:730
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
             return BLOCKED;
-          // raftkvs.tla:731
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
-          // raftkvs.tla:786
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
+          // raftkvs.tla:788
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $786_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $788_54))
           );
-          // raftkvs.tla:736
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $787_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $789_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $736_63),
-              $736_38
+              () => add(lastIndex(iface, xlog), 1, $738_63),
+              $738_38
             );
-            // raftkvs.tla:737
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:738
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5536,102 +5536,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$41(/* members: */ indexed),
-                      $739_46
+                      $741_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:742
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:743
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:792
+          // raftkvs.tla:794
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $792_35), $792_28),
-                fieldOf(config(), 'voters', $792_52),
-                $792_28b
+                domain(fieldOf(config(), 'servers', $794_35), $794_28),
+                fieldOf(config(), 'voters', $794_52),
+                $794_28b
               ),
               (k) => isMember(iface, config(), k),
-              $792_21
+              $794_21
             )
           );
-          const j_count = elementCount(j_set, $792_21);
+          const j_count = elementCount(j_set, $794_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $792_21);
-          // raftkvs.tla:730
+          const j = elementAt(j_set, iface.choose(2, j_count), $794_21);
+          // raftkvs.tla:732
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $730_9), 0, $730_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $730_29), commitIndex, $730_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
             return BLOCKED;
-          // raftkvs.tla:731
+          // raftkvs.tla:733
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $731_9)) return BLOCKED;
-          // raftkvs.tla:794
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
+          // raftkvs.tla:796
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $794_26, $794_17)) return BLOCKED;
-          // raftkvs.tla:795
+          if (!!inDomain(j, joining, $796_26, $796_17)) return BLOCKED;
+          // raftkvs.tla:797
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $795_17),
+            applyFunction(matchIndex, j, $797_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $795_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $795_63)
+              fieldOf(config(), 'index', $797_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $797_63)
             ),
-            $795_17b
+            $797_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:796
+          // raftkvs.tla:798
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $796_27))) return BLOCKED;
-          // raftkvs.tla:736
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $798_27))) return BLOCKED;
+          // raftkvs.tla:738
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $797_51), $797_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $799_51), $799_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $736_63),
-              $736_38
+              () => add(lastIndex(iface, xlog), 1, $738_63),
+              $738_38
             );
-            // raftkvs.tla:737
+            // raftkvs.tla:739
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:738
+            // raftkvs.tla:740
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5647,33 +5647,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$41(/* members: */ indexed),
-                      $739_46
+                      $741_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:740
+            // raftkvs.tla:742
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $740_56), $740_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:743
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $741_54), $741_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:743
+          // raftkvs.tla:745
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -5710,120 +5710,120 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:878
+  // raftkvs.tla:880
   frame.greeted = emptySet;
 }
 
 function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
   const srvId = frame.srvId;
   let greeted = frame.greeted;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:883
+  // raftkvs.tla:885
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:884
+    // raftkvs.tla:886
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:885
+        // raftkvs.tla:887
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $885_15) &&
-          notEquals(fieldOf(config, 'cluster', $885_43), unknown_(iface), $885_43b)))
+        if (!(equals(cluster, unknown_(iface), $887_15) &&
+          notEquals(fieldOf(config, 'cluster', $887_43), unknown_(iface), $887_43b)))
           return BLOCKED;
-        // raftkvs.tla:886
+        // raftkvs.tla:888
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $886_37), $886_15)) return BLOCKED;
-        // raftkvs.tla:887
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $887_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $888_37), $888_15)) return BLOCKED;
+        // raftkvs.tla:889
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $889_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:889
+        // raftkvs.tla:891
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $889_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $889_52), $889_45, $889_35)))
+        if (!(asBoolean(isLearner, $891_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $891_52), $891_45, $891_35)))
           return BLOCKED;
-        // raftkvs.tla:890
+        // raftkvs.tla:892
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $890_15), srvId, $890_15b), 'name', $890_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $892_15), srvId, $892_15b), 'name', $892_15c),
           incarnation,
-          $890_15d
+          $892_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:891
+        // raftkvs.tla:893
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $891_37), srvId, $891_37b), 'index', $891_37c),
-          $891_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $893_37), srvId, $893_37b), 'index', $893_37c),
+          $893_15
         ))
           return BLOCKED;
-        // raftkvs.tla:145
+        // raftkvs.tla:147
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:145
+        // raftkvs.tla:147
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       case 2: {
-        // raftkvs.tla:894
+        // raftkvs.tla:896
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $894_15) && asBoolean(isVouchedFor, $894_35))) return BLOCKED;
-        // raftkvs.tla:895
+        if (!(asBoolean(isLearner, $896_15) && asBoolean(isVouchedFor, $896_35))) return BLOCKED;
+        // raftkvs.tla:897
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:896
-        if (equals(fieldOf(config, 'index', $896_15), 0, $896_15b) ||
+        // raftkvs.tla:898
+        if (equals(fieldOf(config, 'index', $898_15), 0, $898_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $896_60),
-                  (j) => notEquals(applyFunction(known, j, $896_75), 'new', $896_75b),
-                  $896_53
+                  domain(known, $898_60),
+                  (j) => notEquals(applyFunction(known, j, $898_75), 'new', $898_75b),
+                  $898_53
                 ),
                 srvId,
-                $896_53b
+                $898_53b
               )
             )
           )) {
-          // raftkvs.tla:145
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:145
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:898
+          // raftkvs.tla:900
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:899
+              // raftkvs.tla:901
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $899_55),
-                  (j) => notEquals(applyFunction(known, j, $899_70), 'data', $899_70b),
-                  $899_46
+                  domain(known, $901_55),
+                  (j) => notEquals(applyFunction(known, j, $901_70), 'data', $901_70b),
+                  $901_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:900
+              // raftkvs.tla:902
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $900_19)) return BLOCKED;
-              // raftkvs.tla:864
+              if (!asBoolean(foundingTimeout, $902_19)) return BLOCKED;
+              // raftkvs.tla:866
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -5839,8 +5839,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $865_34),
-                  fieldOf(last(), 'index', $865_58),
+                  add(commitIndex, 1, $867_34),
+                  fieldOf(last(), 'index', $867_58),
                   sm,
                   smDomain
                 )
@@ -5850,27 +5850,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $866_17),
+                    except(config, 'cluster', incarnation, $868_17),
                     'voters',
-                    () => makeSet([srvId], $866_75),
-                    $866_17
+                    () => makeSet([srvId], $868_75),
+                    $868_17
                   ),
                   'leaving',
                   emptySet,
-                  $866_17
+                  $868_17
                 )
               );
-              // raftkvs.tla:683
+              // raftkvs.tla:685
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $683_49))
+                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $685_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:684
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $684_17)))
+              // raftkvs.tla:686
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $686_17)))
                 return BLOCKED;
-              // raftkvs.tla:685
+              // raftkvs.tla:687
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -5879,70 +5879,70 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$45(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $867_26)
+                    /* sm: */ applyFunction(applied(), 1, $869_26)
                   ),
-                  $685_22
+                  $687_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:686
+              // raftkvs.tla:688
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:687
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $867_26))) return BLOCKED;
-              // raftkvs.tla:687
+              // raftkvs.tla:689
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $869_26))) return BLOCKED;
+              // raftkvs.tla:689
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $867_26), 'data', $687_48), $687_41)
+                domain(fieldOf(applyFunction(applied(), 1, $869_26), 'data', $689_48), $689_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:687
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $687_81))) return BLOCKED;
-              // raftkvs.tla:868
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $868_23))) return BLOCKED;
-              // raftkvs.tla:145
+              // raftkvs.tla:689
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $689_81))) return BLOCKED;
+              // raftkvs.tla:870
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $870_23))) return BLOCKED;
+              // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:145
+              // raftkvs.tla:147
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:850
+              // raftkvs.tla:852
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:850
+                  // raftkvs.tla:852
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $902_49), srvId, $902_49b),
-                        $902_27
+                        unionWith(domain(known, $904_49), srvId, $904_49b),
+                        $904_27
                       ),
                       greeted,
-                      $850_22
+                      $852_22
                     )
                   );
-                  const j_count = elementCount(j_set, $850_22);
+                  const j_count = elementCount(j_set, $852_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $850_22);
-                  // raftkvs.tla:851
+                  const j = elementAt(j_set, iface.choose(3, j_count), $852_22);
+                  // raftkvs.tla:853
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:98
+                  // raftkvs.tla:100
                   {
                     const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
-                    // raftkvs.tla:99
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
+                    // raftkvs.tla:101
                     const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                     if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $99_10)) {
-                      // raftkvs.tla:92
-                      if (asBoolean(exploreFail(iface), $92_7)) {
-                        // raftkvs.tla:92
+                    if (!asBoolean(isLearner_2, $101_10)) {
+                      // raftkvs.tla:94
+                      if (asBoolean(exploreFail(iface), $94_7)) {
+                        // raftkvs.tla:94
                         switch (iface.choose(4, 2)) {
                           case 0: {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             const cluster = iface.readAt(frame.cluster, srvId);
                             if (cluster === undefined) return BLOCKED;
                             if (!iface.writeAt(
@@ -5954,14 +5954,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             break;
                           }
                           default: {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $92_66)) return BLOCKED;
+                            if (!asBoolean(fd, $94_66)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:92
+                        // raftkvs.tla:94
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -5972,17 +5972,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           return BLOCKED;
                       }
                     } else {
-                      // raftkvs.tla:101
+                      // raftkvs.tla:103
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:102
+                      // raftkvs.tla:104
                       if (isUpgraded(iface, known_2, to())) {
-                        // raftkvs.tla:92
-                        if (asBoolean(exploreFail(iface), $92_7)) {
-                          // raftkvs.tla:92
+                        // raftkvs.tla:94
+                        if (asBoolean(exploreFail(iface), $94_7)) {
+                          // raftkvs.tla:94
                           switch (iface.choose(5, 2)) {
                             case 0: {
-                              // raftkvs.tla:92
+                              // raftkvs.tla:94
                               const cluster = iface.readAt(frame.cluster, srvId);
                               if (cluster === undefined) return BLOCKED;
                               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5996,14 +5996,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                               break;
                             }
                             default: {
-                              // raftkvs.tla:92
+                              // raftkvs.tla:94
                               const fd = iface.readAt(frame.fd, to());
                               if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $92_66)) return BLOCKED;
+                              if (!asBoolean(fd, $94_66)) return BLOCKED;
                             }
                           }
                         } else {
-                          // raftkvs.tla:92
+                          // raftkvs.tla:94
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -6016,49 +6016,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             return BLOCKED;
                         }
                       } else {
-                        // raftkvs.tla:104
+                        // raftkvs.tla:106
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $104_25), $104_18) &&
-                          equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
-                          equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
-                          // raftkvs.tla:92
-                          if (asBoolean(exploreFail(iface), $92_7)) {
-                            // raftkvs.tla:92
+                        if (memberOf(to(), fieldOf(known_2, 'old', $106_25), $106_18) &&
+                          equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
+                          // raftkvs.tla:94
+                          if (asBoolean(exploreFail(iface), $94_7)) {
+                            // raftkvs.tla:94
                             switch (iface.choose(6, 2)) {
                               case 0: {
-                                // raftkvs.tla:92
+                                // raftkvs.tla:94
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                                 break;
                               }
                               default: {
-                                // raftkvs.tla:92
+                                // raftkvs.tla:94
                                 const fd = iface.readAt(frame.fd, to());
                                 if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $92_66)) return BLOCKED;
+                                if (!asBoolean(fd, $94_66)) return BLOCKED;
                               }
                             }
                           } else {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           }
                         }
                       }
                     }
                   }
-                  // raftkvs.tla:853
-                  greeted = unionWith(greeted, j, $853_16);
-                  // raftkvs.tla:854
+                  // raftkvs.tla:855
+                  greeted = unionWith(greeted, j, $855_16);
+                  // raftkvs.tla:856
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:856
+                  // raftkvs.tla:858
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $856_11) && asBoolean(joinTimeout, $856_27)))
+                  if (!(notEquals(greeted, emptySet, $858_11) && asBoolean(joinTimeout, $858_27)))
                     return BLOCKED;
-                  // raftkvs.tla:857
+                  // raftkvs.tla:859
                   greeted = emptySet;
                 }
               }
@@ -6068,98 +6068,98 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:905
+        // raftkvs.tla:907
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $905_15) && memberOf(srvId, founders(iface), $905_35))) return BLOCKED;
-        // raftkvs.tla:906
+        if (!(asBoolean(isLearner, $907_15) && memberOf(srvId, founders(iface), $907_35))) return BLOCKED;
+        // raftkvs.tla:908
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $906_15)) return BLOCKED;
-        // raftkvs.tla:907
+        if (!equals(lastIndex(iface, log), 0, $908_15)) return BLOCKED;
+        // raftkvs.tla:909
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $907_23);
-        // raftkvs.tla:908
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $909_23);
+        // raftkvs.tla:910
         if (!forAll(
-          domain(known, $908_26),
-          (j) => notEquals(applyFunction(known, j, $908_41), 'data', $908_41b),
-          $908_17
+          domain(known, $910_26),
+          (j) => notEquals(applyFunction(known, j, $910_41), 'data', $910_41b),
+          $910_17
         ))
           return BLOCKED;
-        // raftkvs.tla:909
-        if (equals(contacts(iface), makeSet([srvId], $909_26), $909_15)) {
-          // raftkvs.tla:910
+        // raftkvs.tla:911
+        if (equals(contacts(iface), makeSet([srvId], $911_26), $911_15)) {
+          // raftkvs.tla:912
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $910_19)) return BLOCKED;
-          // raftkvs.tla:145
+          if (!asBoolean(foundingTimeout, $912_19)) return BLOCKED;
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:145
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $912_41), $912_22)) {
-          // raftkvs.tla:912
-          // raftkvs.tla:145
+        } else if (subsetOf(contacts(iface), domain(known, $914_41), $914_22)) {
+          // raftkvs.tla:914
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:145
+          // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:913
+          // raftkvs.tla:915
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:914
+          // raftkvs.tla:916
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:915
+              // raftkvs.tla:917
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $915_35),
-                  (j) => equals(applyFunction(known, j, $915_50), 'new', $915_50b),
-                  $915_28
+                  domain(known, $917_35),
+                  (j) => equals(applyFunction(known, j, $917_50), 'new', $917_50b),
+                  $917_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:916
+              // raftkvs.tla:918
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $916_19)) return BLOCKED;
-              // raftkvs.tla:145
+              if (!asBoolean(foundingTimeout, $918_19)) return BLOCKED;
+              // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:145
+              // raftkvs.tla:147
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:917
+              // raftkvs.tla:919
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:850
+              // raftkvs.tla:852
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:850
+                  // raftkvs.tla:852
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $918_38), $918_27), greeted, $850_22)
+                    difference(difference(contacts(iface), domain(known, $920_38), $920_27), greeted, $852_22)
                   );
-                  const j_count = elementCount(j_set, $850_22);
+                  const j_count = elementCount(j_set, $852_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $850_22);
-                  // raftkvs.tla:851
+                  const j = elementAt(j_set, iface.choose(9, j_count), $852_22);
+                  // raftkvs.tla:853
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:98
+                  // raftkvs.tla:100
                   {
                     const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
-                    // raftkvs.tla:99
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
+                    // raftkvs.tla:101
                     const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                     if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $99_10)) {
-                      // raftkvs.tla:92
-                      if (asBoolean(exploreFail(iface), $92_7)) {
-                        // raftkvs.tla:92
+                    if (!asBoolean(isLearner_2, $101_10)) {
+                      // raftkvs.tla:94
+                      if (asBoolean(exploreFail(iface), $94_7)) {
+                        // raftkvs.tla:94
                         switch (iface.choose(10, 2)) {
                           case 0: {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             const cluster = iface.readAt(frame.cluster, srvId);
                             if (cluster === undefined) return BLOCKED;
                             if (!iface.writeAt(
@@ -6171,14 +6171,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             break;
                           }
                           default: {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $92_66)) return BLOCKED;
+                            if (!asBoolean(fd, $94_66)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:92
+                        // raftkvs.tla:94
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -6189,17 +6189,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           return BLOCKED;
                       }
                     } else {
-                      // raftkvs.tla:101
+                      // raftkvs.tla:103
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:102
+                      // raftkvs.tla:104
                       if (isUpgraded(iface, known_2, to())) {
-                        // raftkvs.tla:92
-                        if (asBoolean(exploreFail(iface), $92_7)) {
-                          // raftkvs.tla:92
+                        // raftkvs.tla:94
+                        if (asBoolean(exploreFail(iface), $94_7)) {
+                          // raftkvs.tla:94
                           switch (iface.choose(11, 2)) {
                             case 0: {
-                              // raftkvs.tla:92
+                              // raftkvs.tla:94
                               const cluster = iface.readAt(frame.cluster, srvId);
                               if (cluster === undefined) return BLOCKED;
                               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -6213,14 +6213,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                               break;
                             }
                             default: {
-                              // raftkvs.tla:92
+                              // raftkvs.tla:94
                               const fd = iface.readAt(frame.fd, to());
                               if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $92_66)) return BLOCKED;
+                              if (!asBoolean(fd, $94_66)) return BLOCKED;
                             }
                           }
                         } else {
-                          // raftkvs.tla:92
+                          // raftkvs.tla:94
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -6233,49 +6233,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             return BLOCKED;
                         }
                       } else {
-                        // raftkvs.tla:104
+                        // raftkvs.tla:106
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $104_25), $104_18) &&
-                          equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
-                          equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
-                          // raftkvs.tla:92
-                          if (asBoolean(exploreFail(iface), $92_7)) {
-                            // raftkvs.tla:92
+                        if (memberOf(to(), fieldOf(known_2, 'old', $106_25), $106_18) &&
+                          equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
+                          // raftkvs.tla:94
+                          if (asBoolean(exploreFail(iface), $94_7)) {
+                            // raftkvs.tla:94
                             switch (iface.choose(12, 2)) {
                               case 0: {
-                                // raftkvs.tla:92
+                                // raftkvs.tla:94
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                                 break;
                               }
                               default: {
-                                // raftkvs.tla:92
+                                // raftkvs.tla:94
                                 const fd = iface.readAt(frame.fd, to());
                                 if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $92_66)) return BLOCKED;
+                                if (!asBoolean(fd, $94_66)) return BLOCKED;
                               }
                             }
                           } else {
-                            // raftkvs.tla:92
+                            // raftkvs.tla:94
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           }
                         }
                       }
                     }
                   }
-                  // raftkvs.tla:853
-                  greeted = unionWith(greeted, j, $853_16);
-                  // raftkvs.tla:854
+                  // raftkvs.tla:855
+                  greeted = unionWith(greeted, j, $855_16);
+                  // raftkvs.tla:856
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:856
+                  // raftkvs.tla:858
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $856_11) && asBoolean(joinTimeout, $856_27)))
+                  if (!(notEquals(greeted, emptySet, $858_11) && asBoolean(joinTimeout, $858_27)))
                     return BLOCKED;
-                  // raftkvs.tla:857
+                  // raftkvs.tla:859
                   greeted = emptySet;
                 }
               }
@@ -6342,21 +6342,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:975
-  frame.idx = 1;
-  // raftkvs.tla:976
-  frame.reply = emptyTuple;
   // raftkvs.tla:977
-  frame.waiting = emptySet;
+  frame.idx = 1;
   // raftkvs.tla:978
-  frame.reads = emptyTuple;
+  frame.reply = emptyTuple;
   // raftkvs.tla:979
-  frame.asked = emptyTuple;
-  // raftkvs.tla:979
-  frame.round = 0;
+  frame.waiting = emptySet;
   // raftkvs.tla:980
-  frame.confirmed = emptySet;
+  frame.reads = emptyTuple;
   // raftkvs.tla:981
+  frame.asked = emptyTuple;
+  // raftkvs.tla:981
+  frame.round = 0;
+  // raftkvs.tla:982
+  frame.confirmed = emptySet;
+  // raftkvs.tla:983
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -6372,152 +6372,152 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let confirmed = frame.confirmed;
   let next = frame.next;
   let incoming = frame.incoming;
-  // raftkvs.tla:88
-  if (asBoolean(exploreFail(iface), $88_29)) {
-    // raftkvs.tla:88
+  // raftkvs.tla:90
+  if (asBoolean(exploreFail(iface), $90_29)) {
+    // raftkvs.tla:90
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:986
+  // raftkvs.tla:988
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:987
+      // raftkvs.tla:989
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:988
-      if (memberOf(fieldOf(m, 'mtype', $988_11), clientRequests(iface), $988_11b)) {
-        // raftkvs.tla:988
+      // raftkvs.tla:990
+      if (memberOf(fieldOf(m, 'mtype', $990_11), clientRequests(iface), $990_11b)) {
+        // raftkvs.tla:990
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
-        // raftkvs.tla:542
+        // raftkvs.tla:544
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $542_7)) {
-          // raftkvs.tla:543
-          if (lessOrEqual(cardinality(waiting, $543_9), maxSessions(iface), $543_9b)) {
-            // raftkvs.tla:543
-            waiting = unionWith(waiting, m, $543_59);
+        if (notEquals(state, leader(iface), $544_7)) {
+          // raftkvs.tla:545
+          if (lessOrEqual(cardinality(waiting, $545_9), maxSessions(iface), $545_9b)) {
+            // raftkvs.tla:545
+            waiting = unionWith(waiting, m, $545_59);
           }
         } else {
-          // raftkvs.tla:544
-          if (!(inDomain('mcluster', m, $544_29, $544_14) &&
-            notEquals(fieldOf(m, 'mcluster', $544_41), fieldOf(config, 'cluster', $544_54), $544_41b))) {
-            // raftkvs.tla:546
-            if (equals(fieldOf(m, 'mtype', $546_14), clientCommandRequest(iface), $546_14b) &&
-              equals(fieldOf(config, 'index', $546_48), 0, $546_48b)) {
-              // raftkvs.tla:548
+          // raftkvs.tla:546
+          if (!(inDomain('mcluster', m, $546_29, $546_14) &&
+            notEquals(fieldOf(m, 'mcluster', $546_41), fieldOf(config, 'cluster', $546_54), $546_41b))) {
+            // raftkvs.tla:548
+            if (equals(fieldOf(m, 'mtype', $548_14), clientCommandRequest(iface), $548_14b) &&
+              equals(fieldOf(config, 'index', $548_48), 0, $548_48b)) {
+              // raftkvs.tla:550
               const known = iface.read(frame.versions);
               if (known === undefined) return BLOCKED;
-              // raftkvs.tla:549
-              if (equals(fieldOf(fieldOf(m, 'mcmd', $549_11), 'type', $549_11b), openSession(iface), $549_11c) &&
-                notEquals(fieldOf(fieldOf(m, 'mcmd', $549_40), 'value', $549_40b), 'guest', $549_40c) &&
-                notEquals(fieldOf(known, 'new', $549_66), founders(iface), $549_66b)) {
-                // raftkvs.tla:550
+              // raftkvs.tla:551
+              if (equals(fieldOf(fieldOf(m, 'mcmd', $551_11), 'type', $551_11b), openSession(iface), $551_11c) &&
+                notEquals(fieldOf(fieldOf(m, 'mcmd', $551_40), 'value', $551_40b), 'guest', $551_40c) &&
+                notEquals(fieldOf(known, 'new', $551_66), founders(iface), $551_66b)) {
+                // raftkvs.tla:552
                 if (!iface.writeAt(
                   frame.net,
-                  fieldOf(m, 'msource', $550_13),
+                  fieldOf(m, 'msource', $552_13),
                   openedResponse(
                     iface,
-                    fieldOf(m, 'mcmd', $550_42),
+                    fieldOf(m, 'mcmd', $552_42),
                     nil(iface),
                     srvId,
-                    fieldOf(m, 'msource', $550_62)
+                    fieldOf(m, 'msource', $552_62)
                   )
                 ))
                   return BLOCKED;
               }
             } else if (equals(
-              fieldOf(fieldOf(m, 'mcmd', $553_14), 'type', $553_14b),
+              fieldOf(fieldOf(m, 'mcmd', $555_14), 'type', $555_14b),
               changeServer(iface),
-              $553_14c
+              $555_14c
             )) {
-              // raftkvs.tla:553
-              // raftkvs.tla:554
+              // raftkvs.tla:555
+              // raftkvs.tla:556
               if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
             } else {
-              // raftkvs.tla:555
+              // raftkvs.tla:557
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const committed = iface.readAt(frame.commitIndex, srvId);
               if (committed === undefined) return BLOCKED;
               const term = iface.readAt(frame.currentTerm, srvId);
               if (term === undefined) return BLOCKED;
-              // raftkvs.tla:556
-              if (isRead(iface, fieldOf(m, 'mcmd', $556_16)) &&
-                equals(termAt(iface, xlog, committed), term, $556_27)) {
-                // raftkvs.tla:558
-                reads = append(reads, m, $558_16);
+              // raftkvs.tla:558
+              if (isRead(iface, fieldOf(m, 'mcmd', $558_16)) &&
+                equals(termAt(iface, xlog, committed), term, $558_27)) {
+                // raftkvs.tla:560
+                reads = append(reads, m, $560_16);
               } else {
-                // raftkvs.tla:559
+                // raftkvs.tla:561
                 const isFull = iface.readAt(frame.isFull, srvId);
                 if (isFull === undefined) return BLOCKED;
                 const sm = iface.readAt(frame.sm, srvId);
                 if (sm === undefined) return BLOCKED;
-                if (asBoolean(isFull, $559_16) &&
+                if (asBoolean(isFull, $561_16) &&
                   needsRoom$lazy(
                     iface,
-                    fieldOf(m, 'mcmd', $559_43),
-                    lazy(() => fieldOf(m, 'msource', $559_51)),
+                    fieldOf(m, 'mcmd', $561_43),
+                    lazy(() => fieldOf(m, 'msource', $561_51)),
                     () => sm
                   )) {
-                  // raftkvs.tla:561
+                  // raftkvs.tla:563
                   const sm_2 = iface.readAt(frame.sm, srvId);
                   if (sm_2 === undefined) return BLOCKED;
-                  if (notEquals(clusterOf(iface, m), unknown_(iface), $561_11) ||
+                  if (notEquals(clusterOf(iface, m), unknown_(iface), $563_11) ||
                     lessOrEqual(
-                      fieldOf(fieldOf(m, 'mcmd', $561_37), 'session', $561_37b),
-                      fieldOf(sm_2, 'opened', $561_55),
-                      $561_37c
+                      fieldOf(fieldOf(m, 'mcmd', $563_37), 'session', $563_37b),
+                      fieldOf(sm_2, 'opened', $563_55),
+                      $563_37c
                     )) {
-                    // raftkvs.tla:562
+                    // raftkvs.tla:564
                     if (!iface.writeAt(
                       frame.net,
-                      fieldOf(m, 'msource', $562_13),
+                      fieldOf(m, 'msource', $564_13),
                       clientResponse(
                         iface,
-                        fieldOf(m, 'mcmd', $562_42),
+                        fieldOf(m, 'mcmd', $564_42),
                         false,
                         storeFull(iface),
                         false,
                         nil(iface),
                         srvId,
-                        fieldOf(m, 'msource', $562_87)
+                        fieldOf(m, 'msource', $564_87)
                       )
                     ))
                       return BLOCKED;
                   }
                 } else if (lessThan(
-                  len(fieldOf(fieldOf(m, 'mcmd', $564_20), 'value', $564_20b), $564_16),
+                  len(fieldOf(fieldOf(m, 'mcmd', $566_20), 'value', $566_20b), $566_16),
                   longValue(iface),
-                  $564_16b
+                  $566_16b
                 ) ||
                   !isPending(iface, m, xlog, committed, term)) {
-                  // raftkvs.tla:564
-                  // raftkvs.tla:315
+                  // raftkvs.tla:566
+                  // raftkvs.tla:317
                   const entry = lazy(
                     () => record$2(
                       /* term: */ term,
-                      /* client: */ fieldOf(m, 'msource', $315_44),
-                      /* cmd: */ fieldOf(m, 'mcmd', $315_63)
+                      /* client: */ fieldOf(m, 'msource', $317_44),
+                      /* cmd: */ fieldOf(m, 'mcmd', $317_63)
                     )
                   );
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
                   const isOnlyVoter = lazy(
-                    () => equals(cardinality(fieldOf(config, 'voters', $316_64), $316_52), 1, $316_52b)
+                    () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
                   );
-                  // raftkvs.tla:317
-                  if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry))) return BLOCKED;
                   // raftkvs.tla:319
+                  if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry))) return BLOCKED;
+                  // raftkvs.tla:321
                   if (exists(
-                    interval(1, len(matched, $319_21), $319_18),
-                    (j) => equals(applyFunction(matched, j, $319_36), lastIndex(iface, xlog), $319_36b) &&
-                      (notEquals(j, srvId, $319_69) || isOnlyVoter()),
-                    $319_9
+                    interval(1, len(matched, $321_21), $321_18),
+                    (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
+                      (notEquals(j, srvId, $321_69) || isOnlyVoter()),
+                    $321_9
                   )) {
-                    // raftkvs.tla:320
+                    // raftkvs.tla:322
                     if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                   }
                 }
@@ -6526,165 +6526,165 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:989
+        // raftkvs.tla:991
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:833
+          // raftkvs.tla:835
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $833_29) && notEquals(clusterOf(iface, m), unknown_(iface), $833_49)) {
-            // raftkvs.tla:826
+          if (asBoolean(isLearner, $835_29) && notEquals(clusterOf(iface, m), unknown_(iface), $835_49)) {
+            // raftkvs.tla:828
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
-              (equals('data', 'data', $826_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69), 'data', $826_69b))) {
-              // raftkvs.tla:827
+            if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
+              (equals('data', 'data', $828_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69), 'data', $828_69b))) {
+              // raftkvs.tla:829
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $827_24), 'data'), origins_3, $827_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $829_24), 'data'), origins_3, $829_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:828
+              // raftkvs.tla:830
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:833
+          // raftkvs.tla:835
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $833_29) && notEquals(clusterOf(iface, m), unknown_(iface), $833_49)) {
-            // raftkvs.tla:826
+          if (asBoolean(isLearner, $835_29) && notEquals(clusterOf(iface, m), unknown_(iface), $835_49)) {
+            // raftkvs.tla:828
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
-              (equals('data', 'data', $826_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69), 'data', $826_69b))) {
-              // raftkvs.tla:827
+            if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
+              (equals('data', 'data', $828_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69), 'data', $828_69b))) {
+              // raftkvs.tla:829
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $827_24), 'data'), origins_3, $827_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $829_24), 'data'), origins_3, $829_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:828
+              // raftkvs.tla:830
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:952
-          if (notEquals(fieldOf(m, 'mtype', $952_7), preVoteRequest(iface), $952_7b)) {
-            // raftkvs.tla:113
+          // raftkvs.tla:954
+          if (notEquals(fieldOf(m, 'mtype', $954_7), preVoteRequest(iface), $954_7b)) {
+            // raftkvs.tla:115
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $952_46), currentTerm, $113_7)) {
-              // raftkvs.tla:114
+            if (greaterThan(fieldOf(m, 'mterm', $954_46), currentTerm, $115_7)) {
+              // raftkvs.tla:116
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $114_9)) {
-                // raftkvs.tla:115
-                if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+              if (equals(state, leader(iface), $116_9)) {
                 // raftkvs.tla:117
+                if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+                // raftkvs.tla:119
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $117_42);
-                  // raftkvs.tla:118
-                  if (lessThan(written, lastIndex(iface, xlog), $118_13)) {
-                    // raftkvs.tla:118
+                  const written = applyFunction(matchIndex, srvId, $119_42);
+                  // raftkvs.tla:120
+                  if (lessThan(written, lastIndex(iface, xlog), $120_13)) {
+                    // raftkvs.tla:120
                     if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written))) return BLOCKED;
                   }
                 }
-                // raftkvs.tla:121
+                // raftkvs.tla:123
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $121_52), $121_49),
-                      (k) => applyFunction(reads_2, k, $121_32),
-                      $121_31
+                      interval(1, len(reads_2, $123_52), $123_49),
+                      (k) => applyFunction(reads_2, k, $123_32),
+                      $123_31
                     ),
-                    $121_18
+                    $123_18
                   ),
                   setMap(
-                    interval(1, len(asked_2, $121_90), $121_87),
-                    (k) => applyFunction(asked_2, k, $121_70),
-                    $121_69
+                    interval(1, len(asked_2, $123_90), $123_87),
+                    (k) => applyFunction(asked_2, k, $123_70),
+                    $123_69
                   ),
-                  $121_18b
+                  $123_18b
                 );
-                // raftkvs.tla:122
+                // raftkvs.tla:124
                 reads = emptyTuple;
-                // raftkvs.tla:122
+                // raftkvs.tla:124
                 asked = emptyTuple;
-                // raftkvs.tla:122
+                // raftkvs.tla:124
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:86
-                if (asBoolean(debug(iface), $86_22)) {
-                  // raftkvs.tla:86
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $952_46)));
+                // raftkvs.tla:88
+                if (asBoolean(debug(iface), $88_22)) {
+                  // raftkvs.tla:88
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $954_46)));
                 }
               }
-              // raftkvs.tla:125
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $952_46))) return BLOCKED;
-              // raftkvs.tla:126
-              if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:127
-              if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $954_46))) return BLOCKED;
               // raftkvs.tla:128
+              if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+              // raftkvs.tla:129
+              if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+              // raftkvs.tla:130
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:953
-          if (memberOf(fieldOf(m, 'mtype', $953_7), followerResponses(iface), $953_7b)) {
-            // raftkvs.tla:941
+          // raftkvs.tla:955
+          if (memberOf(fieldOf(m, 'mtype', $955_7), followerResponses(iface), $955_7b)) {
+            // raftkvs.tla:943
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $941_7), currentTerm, $941_7b) &&
-              equals(state, leader(iface), $941_39) &&
-              inDomain(fieldOf(m, 'msource', $941_64), matchIndex, $941_78, $941_64b)) {
-              // raftkvs.tla:942
-              if (equals(fieldOf(m, 'mtype', $942_9), appendEntriesResponse(iface), $942_9b)) {
-                // raftkvs.tla:943
+            if (equals(fieldOf(m, 'mterm', $943_7), currentTerm, $943_7b) &&
+              equals(state, leader(iface), $943_39) &&
+              inDomain(fieldOf(m, 'msource', $943_64), matchIndex, $943_78, $943_64b)) {
+              // raftkvs.tla:944
+              if (equals(fieldOf(m, 'mtype', $944_9), appendEntriesResponse(iface), $944_9b)) {
+                // raftkvs.tla:945
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $943_11), lastIndex(iface, log), $943_11b)) {
-                  // raftkvs.tla:812
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $945_11), lastIndex(iface, log), $945_11b)) {
+                  // raftkvs.tla:814
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:813
-                    if (notEquals(name(), unknown_(iface), $813_9)) {
-                      // raftkvs.tla:814
-                      if (!inDomain(fieldOf(m, 'msource', $943_66), learners, $814_17, $814_11) ||
+                    // raftkvs.tla:815
+                    if (notEquals(name(), unknown_(iface), $815_9)) {
+                      // raftkvs.tla:816
+                      if (!inDomain(fieldOf(m, 'msource', $945_66), learners, $816_17, $816_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $943_66), $814_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $945_66), $816_36),
                             'name',
-                            $814_36b
+                            $816_36b
                           ),
                           name(),
-                          $814_36c
+                          $816_36c
                         )) {
-                        // raftkvs.tla:815
+                        // raftkvs.tla:817
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -6692,171 +6692,171 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $943_66),
+                              fieldOf(m, 'msource', $945_66),
                               record$46(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $815_27
+                            $817_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:816
+                        // raftkvs.tla:818
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $943_66), 0, $816_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $945_66), 0, $818_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $943_66), learners, $818_22, $818_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $818_41), $818_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $945_66), learners, $820_22, $820_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $820_41), $820_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $818_55),
+                        fieldOf(m, 'mmatchIndex', $820_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $943_66), $818_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $945_66), $820_71),
                           'since',
-                          $818_71b
+                          $820_71b
                         ),
-                        $818_55b
+                        $820_55b
                       )) {
-                      // raftkvs.tla:818
-                      // raftkvs.tla:819
+                      // raftkvs.tla:820
+                      // raftkvs.tla:821
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $943_66))
+                        without(iface, learners, fieldOf(m, 'msource', $945_66))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:439
-                  const j = lazy(() => fieldOf(m, 'msource', $439_13));
+                  // raftkvs.tla:441
+                  const j = lazy(() => fieldOf(m, 'msource', $441_13));
                   const xlog = iface.readAt(frame.log, srvId);
                   if (xlog === undefined) return BLOCKED;
                   const next_2 = iface.readAt(frame.nextIndex, srvId);
                   if (next_2 === undefined) return BLOCKED;
                   const matched = iface.readAt(frame.matchIndex, srvId);
                   if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:440
-                  if (asBoolean(fieldOf(m, 'msuccess', $440_9), $440_9)) {
-                    // raftkvs.tla:441
+                  // raftkvs.tla:442
+                  if (asBoolean(fieldOf(m, 'msuccess', $442_9), $442_9)) {
+                    // raftkvs.tla:443
                     const active = iface.readAt(frame.transfers, srvId);
                     if (active === undefined) return BLOCKED;
                     {
-                      // raftkvs.tla:442
-                      if (inDomain(j(), active, $442_19, $442_13) &&
+                      // raftkvs.tla:444
+                      if (inDomain(j(), active, $444_19, $444_13) &&
                         greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $442_36),
+                          fieldOf(m, 'mmatchIndex', $444_36),
                           lesser(
                             iface,
                             fieldOf(
-                              fieldOf(applyFunction(active, j(), $442_60), 'snapshot', $442_60b),
+                              fieldOf(applyFunction(active, j(), $444_60), 'snapshot', $444_60b),
                               'index',
-                              $442_60c
+                              $444_60c
                             ),
-                            fieldOf(xlog, 'index', $442_86)
+                            fieldOf(xlog, 'index', $444_86)
                           ),
-                          $442_36b
+                          $444_36b
                         )) {
-                        // raftkvs.tla:443
+                        // raftkvs.tla:445
                         if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
                           return BLOCKED;
                       }
                     }
-                    // raftkvs.tla:446
+                    // raftkvs.tla:448
                     if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $446_11),
-                      applyFunction(matched, j(), $446_27),
-                      $446_11b
+                      fieldOf(m, 'mmatchIndex', $448_11),
+                      applyFunction(matched, j(), $448_27),
+                      $448_11b
                     )) {
-                      // raftkvs.tla:447
+                      // raftkvs.tla:449
                       if (!iface.writeAt(
                         frame.matchIndex,
                         srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $447_53), $447_30)
+                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $449_53), $449_30)
                       ))
                         return BLOCKED;
-                      // raftkvs.tla:448
+                      // raftkvs.tla:450
                       if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $448_13),
-                        subtract(applyFunction(next_2, j(), $448_30), 1, $448_30b),
-                        $448_13b
+                        fieldOf(m, 'mmatchIndex', $450_13),
+                        subtract(applyFunction(next_2, j(), $450_30), 1, $450_30b),
+                        $450_13b
                       )) {
-                        // raftkvs.tla:449
+                        // raftkvs.tla:451
                         if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $449_15),
-                          applyFunction(next_2, j(), $449_32),
-                          $449_15b
+                          fieldOf(m, 'mmatchIndex', $451_15),
+                          applyFunction(next_2, j(), $451_32),
+                          $451_15b
                         )) {
-                          // raftkvs.tla:449
+                          // raftkvs.tla:451
                           if (!iface.writeAt(
                             frame.nextIndex,
                             srvId,
                             except(
                               next_2,
                               j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $449_83), 1, $449_83b),
-                              $449_63
+                              () => add(fieldOf(m, 'mmatchIndex', $451_83), 1, $451_83b),
+                              $451_63
                             )
                           ))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:450
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $450_33), $450_15)) {
-                          // raftkvs.tla:450
+                        // raftkvs.tla:452
+                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $452_33), $452_15)) {
+                          // raftkvs.tla:452
                           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                         }
                       }
-                    } else if (notEquals(asked, emptyTuple, $452_18) && notMemberOf(j(), confirmed, $452_34)) {
-                      // raftkvs.tla:452
-                      // raftkvs.tla:453
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $453_30), round, srvId, j()));
+                    } else if (notEquals(asked, emptyTuple, $454_18) && notMemberOf(j(), confirmed, $454_34)) {
+                      // raftkvs.tla:454
+                      // raftkvs.tla:455
+                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $455_30), round, srvId, j()));
                     }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $455_16), 0, $455_16b)) {
-                    // raftkvs.tla:455
+                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $457_16), 0, $457_16b)) {
                     // raftkvs.tla:457
+                    // raftkvs.tla:459
                     const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $457_24),
-                      applyFunction(matched, j(), $457_42),
-                      $457_24b
+                      fieldOf(m, 'mprevLogIndex', $459_24),
+                      applyFunction(matched, j(), $459_42),
+                      $459_24b
                     )
-                      ? applyFunction(matched, j(), $457_58)
+                      ? applyFunction(matched, j(), $459_58)
                       : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $457_92), known));
+                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $459_92), known));
                     const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $458_33), $458_26)
+                      () => lessThan(prev(), fieldOf(xlog, 'index', $460_33), $460_26)
                         ? emptyTuple
                         : nextBatch(iface, xlog, prev())
                     );
-                    // raftkvs.tla:459
-                    if (lessThan(known, applyFunction(matched, j(), $459_21), $459_13)) {
-                      // raftkvs.tla:459
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $459_56)))
+                    // raftkvs.tla:461
+                    if (lessThan(known, applyFunction(matched, j(), $461_21), $461_13)) {
+                      // raftkvs.tla:461
+                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $461_56)))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:460
+                    // raftkvs.tla:462
                     if (!iface.writeAt(
                       frame.nextIndex,
                       srvId,
                       except(
                         next_2,
                         j(),
-                        () => add(add(prev(), len(entries(), $460_56), $460_49), 1, $460_49b),
-                        $460_29
+                        () => add(add(prev(), len(entries(), $462_56), $462_49), 1, $462_49b),
+                        $462_29
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:461
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $461_21), $461_13)) {
-                      // raftkvs.tla:462
+                    // raftkvs.tla:463
+                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $463_21), $463_13)) {
+                      // raftkvs.tla:464
                       const commitIndex = iface.readAt(frame.commitIndex, srvId);
                       if (commitIndex === undefined) return BLOCKED;
                       reply = makeTuple(
                         appendEntries(
                           iface,
-                          fieldOf(m, 'mterm', $462_36),
+                          fieldOf(m, 'mterm', $464_36),
                           xlog,
                           prev(),
                           entries(),
@@ -6866,17 +6866,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         )
                       );
                     } else {
-                      // raftkvs.tla:463
+                      // raftkvs.tla:465
                       const transfers = iface.readAt(frame.transfers, srvId);
                       if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $463_29, $463_20)) {
-                        // raftkvs.tla:464
+                      if (!inDomain(j(), transfers, $465_29, $465_20)) {
+                        // raftkvs.tla:466
                         const snapshot = iface.readAt(frame.snapshot, srvId);
                         if (snapshot === undefined) return BLOCKED;
                         reply = makeTuple(
                           installSnapshot(
                             iface,
-                            fieldOf(m, 'mterm', $464_38),
+                            fieldOf(m, 'mterm', $466_38),
                             snapshot,
                             0,
                             emptyTuple,
@@ -6888,199 +6888,199 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $945_14), installSnapshotResponse(iface), $945_14b)) {
-                // raftkvs.tla:945
-                // raftkvs.tla:713
-                const j = lazy(() => fieldOf(m, 'msource', $713_13));
+              } else if (equals(fieldOf(m, 'mtype', $947_14), installSnapshotResponse(iface), $947_14b)) {
+                // raftkvs.tla:947
+                // raftkvs.tla:715
+                const j = lazy(() => fieldOf(m, 'msource', $715_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $714_24, $714_18)
-                    ? applyFunction(active, j(), $714_43)
+                  () => inDomain(j(), active, $716_24, $716_18)
+                    ? applyFunction(active, j(), $716_43)
                     : fresh()
                 );
-                // raftkvs.tla:715
+                // raftkvs.tla:717
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $715_9),
-                  fieldOf(log, 'index', $715_32),
-                  $715_9b
+                  applyFunction(nextIndex, j(), $717_9),
+                  fieldOf(log, 'index', $717_32),
+                  $717_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $715_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $715_63), 'index', $715_63b),
-                    $715_52b
+                    fieldOf(m, 'mindex', $717_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $717_63), 'index', $717_63b),
+                    $717_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $715_85), fieldOf(was(), 'part', $715_96), $715_85b)) {
-                  // raftkvs.tla:716
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $716_39), fresh);
+                  equals(fieldOf(m, 'masked', $717_85), fieldOf(was(), 'part', $717_96), $717_85b)) {
+                  // raftkvs.tla:718
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $718_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $716_79), 'sm', $716_79b),
-                      fieldOf(acked, 'to', $716_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $718_79), 'sm', $718_79b),
+                      fieldOf(acked, 'to', $718_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:718
+                  // raftkvs.tla:720
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent_2), active, $718_29)
+                    mergeFunctions(singletonFunction(j(), sent_2), active, $720_29)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:719
+                  // raftkvs.tla:721
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $719_36),
-                      fieldOf(sent_2, 'snapshot', $719_45),
-                      fieldOf(sent_2, 'part', $719_60),
+                      fieldOf(m, 'mterm', $721_36),
+                      fieldOf(sent_2, 'snapshot', $721_45),
+                      fieldOf(sent_2, 'part', $721_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $946_14), 0, $946_14b)) {
-                // raftkvs.tla:946
-                // raftkvs.tla:946
+              } else if (equals(fieldOf(m, 'mround', $948_14), 0, $948_14b)) {
+                // raftkvs.tla:948
+                // raftkvs.tla:948
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $946_65), $946_46)
+                  unionWith(heard, fieldOf(m, 'msource', $948_65), $948_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $947_14), round, $947_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $947_34)) {
-                // raftkvs.tla:947
-                // raftkvs.tla:947
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $947_89), $947_73);
+              } else if (equals(fieldOf(m, 'mround', $949_14), round, $949_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $949_34)) {
+                // raftkvs.tla:949
+                // raftkvs.tla:949
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $949_89), $949_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $954_12), leaderRequests(iface), $954_12b)) {
-            // raftkvs.tla:954
-            // raftkvs.tla:928
+          } else if (memberOf(fieldOf(m, 'mtype', $956_12), leaderRequests(iface), $956_12b)) {
+            // raftkvs.tla:956
+            // raftkvs.tla:930
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $928_7), currentTerm, $928_7b)) {
-              // raftkvs.tla:930
+            if (lessThan(fieldOf(m, 'mterm', $930_7), currentTerm, $930_7b)) {
+              // raftkvs.tla:932
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $930_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $932_75))
               );
             } else {
-              // raftkvs.tla:134
+              // raftkvs.tla:136
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $134_10))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $134_10);
-              // raftkvs.tla:135
+              if (!notEquals(state, leader(iface), $136_10))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $136_10);
+              // raftkvs.tla:137
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $135_7)) {
-                // raftkvs.tla:135
+              if (equals(state_2, candidate(iface), $137_7)) {
+                // raftkvs.tla:137
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:136
+              // raftkvs.tla:138
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $932_18), $136_7)) {
-                // raftkvs.tla:136
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $932_18))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $934_18), $138_7)) {
+                // raftkvs.tla:138
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $934_18))) return BLOCKED;
               }
-              // raftkvs.tla:137
+              // raftkvs.tla:139
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:138
+              // raftkvs.tla:140
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:933
-              if (equals(fieldOf(m, 'mtype', $933_9), appendEntriesRequest(iface), $933_9b)) {
-                // raftkvs.tla:404
+              // raftkvs.tla:935
+              if (equals(fieldOf(m, 'mtype', $935_9), appendEntriesRequest(iface), $935_9b)) {
+                // raftkvs.tla:406
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $404_35);
-                const entries = lazy(() => fieldOf(m, 'mentries', $404_62));
-                // raftkvs.tla:405
-                if (!hasEntry$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $405_31)))) {
-                  // raftkvs.tla:407
+                const prev = fieldOf(m, 'mprevLogIndex', $406_35);
+                const entries = lazy(() => fieldOf(m, 'mentries', $406_62));
+                // raftkvs.tla:407
+                if (!hasEntry$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $407_31)))) {
+                  // raftkvs.tla:409
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   reply = makeTuple(
                     appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $407_37),
+                      fieldOf(m, 'mterm', $409_37),
                       false,
                       rejectHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $408_44)
+                      fieldOf(m, 'msource', $410_44)
                     )
                   );
                 } else {
-                  // raftkvs.tla:409
-                  const last = add(prev, len(entries(), $409_32), $409_25);
-                  const agreed = lastMatchingIndex(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $410_37), last));
                   // raftkvs.tla:411
-                  if (lessThan(agreed, last, $411_11)) {
-                    // raftkvs.tla:411
+                  const last = add(prev, len(entries(), $411_32), $411_25);
+                  const agreed = lastMatchingIndex(iface, xlog, prev, entries(), 0);
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $412_37), last));
+                  // raftkvs.tla:413
+                  if (lessThan(agreed, last, $413_11)) {
+                    // raftkvs.tla:413
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $411_54), 1, $411_54b),
-                        len(entries(), $411_73),
-                        $411_38
+                        add(subtract(agreed, prev, $413_54), 1, $413_54b),
+                        len(entries(), $413_73),
+                        $413_38
                       )
                     );
                     const newLog = lazy(() => truncateAndAppend$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:414
-                    if (lessThan(agreed, lastIndex(iface, xlog), $414_13)) {
-                      // raftkvs.tla:414
+                    // raftkvs.tla:416
+                    if (lessThan(agreed, lastIndex(iface, xlog), $416_13)) {
+                      // raftkvs.tla:416
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
                         record$42(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $414_81)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $416_81)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:416
+                    // raftkvs.tla:418
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
                       record$15(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:417
-                    if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
                     // raftkvs.tla:419
+                    if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
+                    // raftkvs.tla:421
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $419_13), agreed, $419_13b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $421_13), agreed, $421_13b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:420
+                      // raftkvs.tla:422
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $420_49)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $422_49)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:424
+                  // raftkvs.tla:426
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   if (greaterOrEqual(
@@ -7090,149 +7090,149 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       idx,
                       add(
                         commitIndex,
-                        equals(len(entries(), $424_61), 0, $424_61b) ? 1 : maxApply(iface),
-                        $424_37
+                        equals(len(entries(), $426_61), 0, $426_61b) ? 1 : maxApply(iface),
+                        $426_37
                       )
                     ),
-                    $424_11
+                    $426_11
                   )) {
-                    // raftkvs.tla:425
-                    idx = add(committed(), 1, $425_16);
+                    // raftkvs.tla:427
+                    idx = add(committed(), 1, $427_16);
                   }
-                  // raftkvs.tla:428
+                  // raftkvs.tla:430
                   const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                   if (isLearner_2 === undefined) return BLOCKED;
-                  if (asBoolean(isLearner_2, $428_11)) {
-                    // raftkvs.tla:429
+                  if (asBoolean(isLearner_2, $430_11)) {
+                    // raftkvs.tla:431
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $429_16), emptySet, $429_16b) &&
-                      equals(fieldOf(members_2, 'index', $429_37), 0, $429_37b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $429_73), $429_65) &&
-                      (equals(last, 0, $430_16) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $430_51), $430_28))) {
-                      // raftkvs.tla:145
+                    if (notEquals(fieldOf(versions, 'old', $431_16), emptySet, $431_16b) &&
+                      equals(fieldOf(members_2, 'index', $431_37), 0, $431_37b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $431_73), $431_65) &&
+                      (equals(last, 0, $432_16) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $432_51), $432_28))) {
+                      // raftkvs.tla:147
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:145
+                      // raftkvs.tla:147
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:432
+                  // raftkvs.tla:434
                   reply = makeTuple(
                     appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $432_37),
+                      fieldOf(m, 'mterm', $434_37),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $432_71)
+                      fieldOf(m, 'msource', $434_71)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $934_14), readIndexRequest(iface), $934_14b)) {
-                // raftkvs.tla:934
-                // raftkvs.tla:934
+              } else if (equals(fieldOf(m, 'mtype', $936_14), readIndexRequest(iface), $936_14b)) {
+                // raftkvs.tla:936
+                // raftkvs.tla:936
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $934_70),
-                    fieldOf(m, 'mround', $934_79),
+                    fieldOf(m, 'mterm', $936_70),
+                    fieldOf(m, 'mround', $936_79),
                     srvId,
-                    fieldOf(m, 'msource', $934_96)
+                    fieldOf(m, 'msource', $936_96)
                   )
                 );
               } else {
-                // raftkvs.tla:692
+                // raftkvs.tla:694
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $692_66),
+                    fieldOf(m, 'mterm', $694_66),
                     true,
-                    fieldOf(m, 'mindex', $692_81),
-                    fieldOf(m, 'mindex', $692_91),
+                    fieldOf(m, 'mindex', $694_81),
+                    fieldOf(m, 'mindex', $694_91),
                     srvId,
-                    fieldOf(m, 'msource', $692_108)
+                    fieldOf(m, 'msource', $694_108)
                   )
                 );
-                // raftkvs.tla:693
+                // raftkvs.tla:695
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $693_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $693_40))
+                  fieldOf(m, 'mindex', $695_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $695_40))
                 )) {
-                  // raftkvs.tla:694
-                  reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $695_16), emptyTuple, $695_16b) ||
-                  notEquals(
-                    fieldOf(m, 'mpart', $695_37),
-                    add(fieldOf(had(), 'part', $695_47), 1, $695_47b),
-                    $695_37b
-                  )) {
-                  // raftkvs.tla:695
                   // raftkvs.tla:696
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $697_16), emptyTuple, $697_16b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $697_37),
+                    add(fieldOf(had(), 'part', $697_47), 1, $697_47b),
+                    $697_37b
+                  )) {
+                  // raftkvs.tla:697
+                  // raftkvs.tla:698
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $696_39),
+                      fieldOf(m, 'mterm', $698_39),
                       m,
-                      fieldOf(had(), 'part', $696_51)
+                      fieldOf(had(), 'part', $698_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:697
-                  const content = applyFunction(fieldOf(m, 'mcontent', $697_28), 1, $697_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $697_72)));
+                  // raftkvs.tla:699
+                  const content = applyFunction(fieldOf(m, 'mcontent', $699_28), 1, $699_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $699_72)));
                   const last = lazy(
                     () => record$22(
-                      /* index: */ fieldOf(m, 'mindex', $698_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $698_55)
+                      /* index: */ fieldOf(m, 'mindex', $700_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $700_55)
                     )
                   );
-                  // raftkvs.tla:699
-                  if (!asBoolean(fieldOf(content, 'isLast', $699_12), $699_12)) {
-                    // raftkvs.tla:700
+                  // raftkvs.tla:701
+                  if (!asBoolean(fieldOf(content, 'isLast', $701_12), $701_12)) {
+                    // raftkvs.tla:702
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $700_42), $700_21),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $702_42), $702_21),
                         'data',
-                        () => fieldOf(new_(), 'data', $700_60),
-                        $700_21
+                        () => fieldOf(new_(), 'data', $702_60),
+                        $702_21
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $700_83),
-                      $700_21
+                      () => fieldOf(new_(), 'sessions', $702_83),
+                      $702_21
                     );
-                    // raftkvs.tla:701
+                    // raftkvs.tla:703
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $701_41),
+                        fieldOf(m, 'mterm', $703_41),
                         m,
-                        fieldOf(m, 'mpart', $701_53)
+                        fieldOf(m, 'mpart', $703_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:683
+                    // raftkvs.tla:685
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $683_49))
+                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $685_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:684
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $684_17)))
+                    // raftkvs.tla:686
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $686_17)))
                       return BLOCKED;
-                    // raftkvs.tla:685
+                    // raftkvs.tla:687
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -7240,40 +7240,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         last(),
                         record$45(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $703_23),
+                          /* members: */ fieldOf(m, 'mmembers', $705_23),
                           /* sm: */ new_()
                         ),
-                        $685_22
+                        $687_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:686
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $703_23))) return BLOCKED;
-                    // raftkvs.tla:687
+                    // raftkvs.tla:688
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $705_23))) return BLOCKED;
+                    // raftkvs.tla:689
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:687
+                    // raftkvs.tla:689
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $687_48), $687_41)
+                      domain(fieldOf(new_(), 'data', $689_48), $689_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:687
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $687_81)))
+                    // raftkvs.tla:689
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $689_81)))
                       return BLOCKED;
-                    // raftkvs.tla:704
+                    // raftkvs.tla:706
                     idx = 1;
-                    // raftkvs.tla:704
+                    // raftkvs.tla:706
                     incoming = noParts(iface, 0, 0);
-                    // raftkvs.tla:705
+                    // raftkvs.tla:707
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $955_12), requestVoteRequest(iface), $955_12b)) {
-            // raftkvs.tla:955
-            // raftkvs.tla:234
+          } else if (equals(fieldOf(m, 'mtype', $957_12), requestVoteRequest(iface), $957_12b)) {
+            // raftkvs.tla:957
+            // raftkvs.tla:236
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -7281,48 +7281,48 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $234_20), currentTerm, $234_20b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $235_46)], $235_40), $235_20) &&
+              const grant = equals(fieldOf(m, 'mterm', $236_20), currentTerm, $236_20b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $237_46)], $237_40), $237_20) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:237
+              // raftkvs.tla:239
               if (grant) {
-                // raftkvs.tla:238
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $238_26))) return BLOCKED;
-                // raftkvs.tla:239
+                // raftkvs.tla:240
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $240_26))) return BLOCKED;
+                // raftkvs.tla:241
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:241
+              // raftkvs.tla:243
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $241_67))
+                requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $243_67))
               );
             }
-            // raftkvs.tla:837
+            // raftkvs.tla:839
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $837_7)) {
-              // raftkvs.tla:838
+            if (asBoolean(isLearner_2, $839_7)) {
+              // raftkvs.tla:840
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $838_9), fieldOf(versions, 'old', $838_23), $838_9b)) {
-                // raftkvs.tla:826
+              if (memberOf(fieldOf(m, 'msource', $840_9), fieldOf(versions, 'old', $840_23), $840_9b)) {
+                // raftkvs.tla:828
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $838_55), 0, $838_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $840_55), 0, $840_55b) ? 'new' : 'data',
                     'data',
-                    $826_50
+                    $828_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69),
                       'data',
-                      $826_69b
+                      $828_69b
                     ))) {
-                  // raftkvs.tla:827
+                  // raftkvs.tla:829
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -7330,71 +7330,71 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $827_24),
-                        equals(fieldOf(m, 'mlastLogIndex', $838_55), 0, $838_55b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $829_24),
+                        equals(fieldOf(m, 'mlastLogIndex', $840_55), 0, $840_55b) ? 'new' : 'data'
                       ),
                       origins_3,
-                      $827_23
+                      $829_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:828
+                  // raftkvs.tla:830
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $956_12), requestVoteResponse(iface), $956_12b)) {
-            // raftkvs.tla:956
-            // raftkvs.tla:251
+          } else if (equals(fieldOf(m, 'mtype', $958_12), requestVoteResponse(iface), $958_12b)) {
+            // raftkvs.tla:958
+            // raftkvs.tla:253
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $251_7), currentTerm, $251_7b) &&
-              equals(state, candidate(iface), $251_39)) {
-              // raftkvs.tla:252
+            if (equals(fieldOf(m, 'mterm', $253_7), currentTerm, $253_7b) &&
+              equals(state, candidate(iface), $253_39)) {
+              // raftkvs.tla:254
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $252_58), $252_30)
+                unionWith(votesResponded, fieldOf(m, 'msource', $254_58), $254_30)
               ))
                 return BLOCKED;
-              // raftkvs.tla:253
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $253_9), $253_9)) {
-                // raftkvs.tla:246
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $246_7)) {
-                  // raftkvs.tla:246
+              // raftkvs.tla:255
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $255_9), $255_9)) {
+                // raftkvs.tla:248
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $248_7)) {
+                  // raftkvs.tla:248
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $246_82), $246_56)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $248_82), $248_56)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:255
+                // raftkvs.tla:257
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $255_49), $255_23);
-                // raftkvs.tla:256
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $257_49), $257_23);
+                // raftkvs.tla:258
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:257
+                // raftkvs.tla:259
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:257
+                  // raftkvs.tla:259
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $957_12), preVoteRequest(iface), $957_12b)) {
-            // raftkvs.tla:957
-            // raftkvs.tla:265
+          } else if (equals(fieldOf(m, 'mtype', $959_12), preVoteRequest(iface), $959_12b)) {
+            // raftkvs.tla:959
+            // raftkvs.tla:267
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -7402,68 +7402,68 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $265_18) &&
-                (equals(leader_2, nil(iface), $265_44) || asBoolean(leaseTimeout, $265_67))
+              () => notEquals(state, leader(iface), $267_18) &&
+                (equals(leader_2, nil(iface), $267_44) || asBoolean(leaseTimeout, $267_67))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $266_27), currentTerm, $266_27b) &&
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $268_27), currentTerm, $268_27b) &&
               isUpToDate(iface, m, log);
-            // raftkvs.tla:268
-            if (grant && lessThan(fieldOf(m, 'msource', $268_18), srvId, $268_18b)) {
-              // raftkvs.tla:268
+            // raftkvs.tla:270
+            if (grant && lessThan(fieldOf(m, 'msource', $270_18), srvId, $270_18b)) {
+              // raftkvs.tla:270
               if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
             }
-            // raftkvs.tla:269
+            // raftkvs.tla:271
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteReply(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $269_49),
+                fieldOf(m, 'mterm', $271_49),
                 grant,
                 srvId,
-                fieldOf(m, 'msource', $269_72)
+                fieldOf(m, 'msource', $271_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $958_12), preVoteResponse(iface), $958_12b)) {
-            // raftkvs.tla:958
-            // raftkvs.tla:274
+          } else if (equals(fieldOf(m, 'mtype', $960_12), preVoteResponse(iface), $960_12b)) {
+            // raftkvs.tla:960
+            // raftkvs.tla:276
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $274_7), $274_7) &&
-              equals(fieldOf(m, 'masked', $274_25), add(currentTerm, 1, $274_36), $274_25b) &&
-              notEquals(preVotes, emptySet, $274_62)) {
-              // raftkvs.tla:246
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $246_7)) {
-                // raftkvs.tla:246
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $276_7), $276_7) &&
+              equals(fieldOf(m, 'masked', $276_25), add(currentTerm, 1, $276_36), $276_25b) &&
+              notEquals(preVotes, emptySet, $276_62)) {
+              // raftkvs.tla:248
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $248_7)) {
+                // raftkvs.tla:248
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $246_82), $246_56)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $248_82), $248_56)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:276
+              // raftkvs.tla:278
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $276_46), $276_24)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $278_46), $278_24)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $959_12), joinRequest(iface), $959_12b)) {
-            // raftkvs.tla:959
-            // raftkvs.tla:960
+          } else if (equals(fieldOf(m, 'mtype', $961_12), joinRequest(iface), $961_12b)) {
+            // raftkvs.tla:961
+            // raftkvs.tla:962
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -7473,38 +7473,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $960_60),
+                equals(lastIndex(iface, log), 0, $962_60),
                 srvId,
-                fieldOf(m, 'msource', $960_94)
+                fieldOf(m, 'msource', $962_94)
               )
             );
           } else {
-            // raftkvs.tla:843
+            // raftkvs.tla:845
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $843_7) &&
-              equals(fieldOf(m, 'mincarnation', $843_27), incarnation, $843_27b)) {
-              // raftkvs.tla:826
+            if (asBoolean(isLearner_2, $845_7) &&
+              equals(fieldOf(m, 'mincarnation', $845_27), incarnation, $845_27b)) {
+              // raftkvs.tla:828
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $826_7), origins, $826_24, $826_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $844_22), $844_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $846_22), $846_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $844_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $846_53) ? 'empty' : 'new',
                   'data',
-                  $826_50
+                  $828_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $826_84), $826_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69),
                     'data',
-                    $826_69b
+                    $828_69b
                   ))) {
-                // raftkvs.tla:827
+                // raftkvs.tla:829
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -7512,37 +7512,37 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $827_24),
-                      !asBoolean(fieldOf(m, 'misEmpty', $844_22), $844_22)
+                      fieldOf(m, 'msource', $829_24),
+                      !asBoolean(fieldOf(m, 'misEmpty', $846_22), $846_22)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $844_53) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $846_53) ? 'empty' : 'new'
                     ),
                     origins_3,
-                    $827_23
+                    $829_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:828
+                // raftkvs.tla:830
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:964
-          if (greaterThan(len(reply, $964_7), 0, $964_7b)) {
-            // raftkvs.tla:98
+          // raftkvs.tla:966
+          if (greaterThan(len(reply, $966_7), 0, $966_7b)) {
+            // raftkvs.tla:100
             {
-              const plain = lazy(() => applyFunction(reply, 1, $964_36));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $98_31));
-              // raftkvs.tla:99
+              const plain = lazy(() => applyFunction(reply, 1, $966_36));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
+              // raftkvs.tla:101
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
               if (isLearner_2 === undefined) return BLOCKED;
-              if (!asBoolean(isLearner_2, $99_10)) {
-                // raftkvs.tla:92
-                if (asBoolean(exploreFail(iface), $92_7)) {
-                  // raftkvs.tla:92
+              if (!asBoolean(isLearner_2, $101_10)) {
+                // raftkvs.tla:94
+                if (asBoolean(exploreFail(iface), $94_7)) {
+                  // raftkvs.tla:94
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:92
+                      // raftkvs.tla:94
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
                       if (!iface.writeAt(
@@ -7554,14 +7554,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       break;
                     }
                     default: {
-                      // raftkvs.tla:92
+                      // raftkvs.tla:94
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $92_66)) return BLOCKED;
+                      if (!asBoolean(fd, $94_66)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:92
+                  // raftkvs.tla:94
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -7572,17 +7572,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:101
+                // raftkvs.tla:103
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:102
+                // raftkvs.tla:104
                 if (isUpgraded(iface, known, to())) {
-                  // raftkvs.tla:92
-                  if (asBoolean(exploreFail(iface), $92_7)) {
-                    // raftkvs.tla:92
+                  // raftkvs.tla:94
+                  if (asBoolean(exploreFail(iface), $94_7)) {
+                    // raftkvs.tla:94
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:92
+                        // raftkvs.tla:94
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7596,14 +7596,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         break;
                       }
                       default: {
-                        // raftkvs.tla:92
+                        // raftkvs.tla:94
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $92_66)) return BLOCKED;
+                        if (!asBoolean(fd, $94_66)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:92
+                    // raftkvs.tla:94
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7612,42 +7612,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:104
+                  // raftkvs.tla:106
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $104_25), $104_18) &&
-                    equals(fieldOf(members_2, 'index', $104_38), 0, $104_38b) &&
-                    equals(fieldOf(plain(), 'mtype', $104_66), appendEntriesResponse(iface), $104_66b)) {
-                    // raftkvs.tla:92
-                    if (asBoolean(exploreFail(iface), $92_7)) {
-                      // raftkvs.tla:92
+                  if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
+                    equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
+                    equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
+                    // raftkvs.tla:94
+                    if (asBoolean(exploreFail(iface), $94_7)) {
+                      // raftkvs.tla:94
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:92
+                          // raftkvs.tla:94
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:92
+                          // raftkvs.tla:94
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $92_66)) return BLOCKED;
+                          if (!asBoolean(fd, $94_66)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:92
+                      // raftkvs.tla:94
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:964
+            // raftkvs.tla:966
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:991
+      // raftkvs.tla:993
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -7660,9 +7660,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:572
-      if (!notEquals(waiting, emptySet, $572_9)) return BLOCKED;
-      // raftkvs.tla:573
+      // raftkvs.tla:574
+      if (!notEquals(waiting, emptySet, $574_9)) return BLOCKED;
+      // raftkvs.tla:575
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
@@ -7671,24 +7671,24 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         const hint_set = iface.choices.recall() ?? iface.choices.keep(
           leaderHints(iface, srvId, leader_2, config)
         );
-        const hint_count = elementCount(hint_set, $573_43);
+        const hint_count = elementCount(hint_set, $575_43);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $573_43);
-        // raftkvs.tla:574
-        if (notEquals(hint, srvId, $574_9)) {
-          // raftkvs.tla:574
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $575_43);
+        // raftkvs.tla:576
+        if (notEquals(hint, srvId, $576_9)) {
+          // raftkvs.tla:576
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $574_32)) return BLOCKED;
+          if (!!asBoolean(fd, $576_32)) return BLOCKED;
         }
-        // raftkvs.tla:575
-        const request = choose(waiting, () => true, $575_21);
-        // raftkvs.tla:576
-        waiting = differenceWith(waiting, request, $576_18);
         // raftkvs.tla:577
+        const request = choose(waiting, () => true, $577_21);
+        // raftkvs.tla:578
+        waiting = differenceWith(waiting, request, $578_18);
+        // raftkvs.tla:579
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $577_11),
+          fieldOf(request, 'msource', $579_11),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -7697,26 +7697,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:996
-      if (!(notEquals(reads, emptyTuple, $996_13) && equals(asked, emptyTuple, $996_29))) return BLOCKED;
-      // raftkvs.tla:997
+      // raftkvs.tla:998
+      if (!(notEquals(reads, emptyTuple, $998_13) && equals(asked, emptyTuple, $998_29))) return BLOCKED;
+      // raftkvs.tla:999
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:997
-        if (!(equals(arrived, 0, $997_46) ||
-          greaterOrEqual(len(reads, $997_61), maxAppendEntries(iface), $997_61b)))
+        // raftkvs.tla:999
+        if (!(equals(arrived, 0, $999_46) ||
+          greaterOrEqual(len(reads, $999_61), maxAppendEntries(iface), $999_61b)))
           return BLOCKED;
       }
-      // raftkvs.tla:998
-      asked = reads;
-      // raftkvs.tla:998
-      reads = emptyTuple;
-      // raftkvs.tla:998
-      round = add(round, 1, $998_49);
-      // raftkvs.tla:999
-      confirmed = makeSet([srvId], $999_20);
       // raftkvs.tla:1000
+      asked = reads;
+      // raftkvs.tla:1000
+      reads = emptyTuple;
+      // raftkvs.tla:1000
+      round = add(round, 1, $1000_49);
+      // raftkvs.tla:1001
+      confirmed = makeSet([srvId], $1001_20);
+      // raftkvs.tla:1002
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -7726,42 +7726,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1011
-      if (!notEquals(asked, emptyTuple, $1011_13)) return BLOCKED;
-      // raftkvs.tla:1012
+      // raftkvs.tla:1013
+      if (!notEquals(asked, emptyTuple, $1013_13)) return BLOCKED;
+      // raftkvs.tla:1014
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:529
-      if (!greaterThan(idx, 1, $529_9)) return BLOCKED;
-      // raftkvs.tla:530
+      // raftkvs.tla:531
+      if (!greaterThan(idx, 1, $531_9)) return BLOCKED;
+      // raftkvs.tla:532
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $530_48), add(from_, maxApply(iface), $530_57));
-        // raftkvs.tla:531
-        if (lessThan(from_, to, $531_9)) {
-          // raftkvs.tla:531
+        const to = lesser(iface, subtract(idx, 1, $532_48), add(from_, maxApply(iface), $532_57));
+        // raftkvs.tla:533
+        if (lessThan(from_, to, $533_9)) {
+          // raftkvs.tla:533
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $531_57), to, sm, smDomain);
-          // raftkvs.tla:472
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $472_47))) return BLOCKED;
-          // raftkvs.tla:472
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $472_78))) return BLOCKED;
-          // raftkvs.tla:472
+          const applied = applyLog(iface, log, add(from_, 1, $533_57), to, sm, smDomain);
+          // raftkvs.tla:474
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $474_47))) return BLOCKED;
+          // raftkvs.tla:474
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $474_78))) return BLOCKED;
+          // raftkvs.tla:474
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:534
-        if (equals(to, subtract(idx, 1, $534_14), $534_9)) {
-          // raftkvs.tla:534
+        // raftkvs.tla:536
+        if (equals(to, subtract(idx, 1, $536_14), $536_9)) {
+          // raftkvs.tla:536
           idx = 1;
         }
       }
@@ -7775,27 +7775,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1002
+  // raftkvs.tla:1004
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1002_22), $1002_14)) {
-    // raftkvs.tla:88
-    if (asBoolean(exploreFail(iface), $88_29)) {
-      // raftkvs.tla:88
+  if (lessOrEqual(next, len(matchIndex, $1004_22), $1004_14)) {
+    // raftkvs.tla:90
+    if (asBoolean(exploreFail(iface), $90_29)) {
+      // raftkvs.tla:90
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1004
+    // raftkvs.tla:1006
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1004_13) && memberOf(next, fieldOf(members_2, 'voters', $1004_38), $1004_29)) {
-      // raftkvs.tla:92
-      if (asBoolean(exploreFail(iface), $92_7)) {
-        // raftkvs.tla:92
+    if (notEquals(next, srvId, $1006_13) && memberOf(next, fieldOf(members_2, 'voters', $1006_38), $1006_29)) {
+      // raftkvs.tla:94
+      if (asBoolean(exploreFail(iface), $94_7)) {
+        // raftkvs.tla:94
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:92
+            // raftkvs.tla:94
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -7809,14 +7809,14 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             break;
           }
           default: {
-            // raftkvs.tla:92
+            // raftkvs.tla:94
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $92_66)) return BLOCKED;
+            if (!asBoolean(fd, $94_66)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:92
+        // raftkvs.tla:94
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -7829,8 +7829,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1007
-    next = add(next, 1, $1007_17);
+    // raftkvs.tla:1009
+    next = add(next, 1, $1009_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -7840,39 +7840,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1014
-  if (notEquals(asked, emptyTuple, $1014_14)) {
-    // raftkvs.tla:88
-    if (asBoolean(exploreFail(iface), $88_29)) {
-      // raftkvs.tla:88
+  // raftkvs.tla:1016
+  if (notEquals(asked, emptyTuple, $1016_14)) {
+    // raftkvs.tla:90
+    if (asBoolean(exploreFail(iface), $90_29)) {
+      // raftkvs.tla:90
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $88_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1016
+    // raftkvs.tla:1018
     {
-      const request = lazy(() => head(asked, $1016_25));
-      // raftkvs.tla:1017
+      const request = lazy(() => head(asked, $1018_25));
+      // raftkvs.tla:1019
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1017_15),
+        fieldOf(request(), 'msource', $1019_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1017_48),
+          fieldOf(request(), 'mcmd', $1019_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1017_97)
+          fieldOf(request(), 'msource', $1019_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1019
-    asked = tail(asked, $1019_18);
+    // raftkvs.tla:1021
+    asked = tail(asked, $1021_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -7889,14 +7889,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1103
+  // raftkvs.tla:1105
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1104
+  // raftkvs.tla:1106
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -9322,742 +9322,742 @@ const $ModelEnvironment_130_6 = site('ModelEnvironment.tla', 130, 6, '[i \\in Se
 const $ModelEnvironment_131_12 = site('ModelEnvironment.tla', 131, 12, 'i = 1');
 const $ModelEnvironment_131_76 = site('ModelEnvironment.tla', 131, 76, 'Command(Members) @@ [members |-> grown]');
 const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
-const $86_22 = site('raftkvs.tla', 86, 22, 'Debug');
 const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
 const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');
-const $88_29 = site('raftkvs.tla', 88, 29, 'ExploreFail');
-const $88_50 = site('raftkvs.tla', 88, 50, 'netEnabled[srvId]');
-const $92_7 = site('raftkvs.tla', 92, 7, 'ExploreFail');
-const $92_66 = site('raftkvs.tla', 92, 66, 'fd[dest]');
-const $98_31 = site('raftkvs.tla', 98, 31, 'plain.mdest');
-const $99_10 = site('raftkvs.tla', 99, 10, 'isLearner[srvId]');
-const $104_18 = site('raftkvs.tla', 104, 18, 'to \\in known.old');
-const $104_25 = site('raftkvs.tla', 104, 25, 'known.old');
-const $104_38 = site('raftkvs.tla', 104, 38, 'members[srvId].index');
-const $104_38b = site('raftkvs.tla', 104, 38, 'members[srvId].index = 0');
-const $104_66 = site('raftkvs.tla', 104, 66, 'plain.mtype');
-const $104_66b = site('raftkvs.tla', 104, 66, 'plain.mtype = AppendEntriesResponse');
-const $113_7 = site('raftkvs.tla', 113, 7, 'term > currentTerm[srvId]');
-const $114_9 = site('raftkvs.tla', 114, 9, 'state[srvId] = Leader');
-const $117_42 = site('raftkvs.tla', 117, 42, 'matchIndex[srvId][srvId]');
-const $118_13 = site('raftkvs.tla', 118, 13, 'written < LastIndex(xlog)');
-const $121_18 = site('raftkvs.tla', 121, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $121_18b = site('raftkvs.tla', 121, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $121_31 = site('raftkvs.tla', 121, 31, '{reads[k] : k \\in 1..Len(reads)}');
-const $121_32 = site('raftkvs.tla', 121, 32, 'reads[k]');
-const $121_49 = site('raftkvs.tla', 121, 49, '1..Len(reads)');
-const $121_52 = site('raftkvs.tla', 121, 52, 'Len(reads)');
-const $121_69 = site('raftkvs.tla', 121, 69, '{asked[k] : k \\in 1..Len(asked)}');
-const $121_70 = site('raftkvs.tla', 121, 70, 'asked[k]');
-const $121_87 = site('raftkvs.tla', 121, 87, '1..Len(asked)');
-const $121_90 = site('raftkvs.tla', 121, 90, 'Len(asked)');
-const $134_10 = site('raftkvs.tla', 134, 10, 'state[srvId] # Leader');
-const $135_7 = site('raftkvs.tla', 135, 7, 'state[srvId] = Candidate');
-const $136_7 = site('raftkvs.tla', 136, 7, 'leader[srvId] # source');
-const $142_51 = site('raftkvs.tla', 142, 51, 'currentTerm[srvId] + 1');
-const $151_9 = site('raftkvs.tla', 151, 9, 'SendPulses');
-const $151_23 = site('raftkvs.tla', 151, 23, 'quorumTimeout');
-const $152_9 = site('raftkvs.tla', 152, 9, 'netLen[srvId] = 0');
-const $153_34 = site('raftkvs.tla', 153, 34, 'heard[srvId] \\cup {srvId}');
-const $161_41 = site('raftkvs.tla', 161, 41, 'srvId \\in config.leaving');
-const $161_51 = site('raftkvs.tla', 161, 51, 'config.leaving');
-const $161_69 = site('raftkvs.tla', 161, 69, 'commitIndex[srvId] < config.index');
-const $161_90 = site('raftkvs.tla', 161, 90, 'config.index');
-const $163_11 = site('raftkvs.tla', 163, 11, 'LastIndex(log[srvId]) > 0');
-const $165_9 = site('raftkvs.tla', 165, 9, 'Contacts \\cup config.voters');
-const $165_9b = site('raftkvs.tla', 165, 9, 'Contacts \\cup config.voters = {srvId}');
-const $165_23 = site('raftkvs.tla', 165, 23, 'config.voters');
-const $165_39 = site('raftkvs.tla', 165, 39, '{srvId}');
-const $165_56 = site('raftkvs.tla', 165, 56, 'foundingTimeout');
-const $165_75 = site('raftkvs.tla', 165, 75, 'origins[srvId] = <<>>');
-const $184_9 = site('raftkvs.tla', 184, 9, 'state[srvId] = Leader');
-const $189_31 = site('raftkvs.tla', 189, 31, 'learns');
-const $190_15 = site('raftkvs.tla', 190, 15, 'leaderTimeout');
-const $191_15 = site('raftkvs.tla', 191, 15, 'netLen[srvId] = 0');
-const $192_22 = site('raftkvs.tla', 192, 22, 'config.index');
-const $192_22b = site('raftkvs.tla', 192, 22, 'config.index > 0');
-const $192_42 = site('raftkvs.tla', 192, 42, 'learns');
-const $192_52 = site('raftkvs.tla', 192, 52, 'versions.new');
-const $192_52b = site('raftkvs.tla', 192, 52, 'versions.new = Founders');
-const $194_15 = site('raftkvs.tla', 194, 15, 'preVotes[srvId] # {}');
-const $194_39 = site('raftkvs.tla', 194, 39, 'leader[srvId] = Nil');
-const $194_62 = site('raftkvs.tla', 194, 62, 'term = currentTerm[srvId] + 1');
-const $194_69 = site('raftkvs.tla', 194, 69, 'currentTerm[srvId] + 1');
-const $198_15 = site('raftkvs.tla', 198, 15, 'currentTerm[srvId] + 1');
-const $203_11 = site('raftkvs.tla', 203, 11, 'isPreVote');
-const $205_28 = site('raftkvs.tla', 205, 28, '{srvId}');
-const $211_34 = site('raftkvs.tla', 211, 34, '{srvId}');
-const $212_32 = site('raftkvs.tla', 212, 32, '{srvId}');
+const $88_22 = site('raftkvs.tla', 88, 22, 'Debug');
+const $90_29 = site('raftkvs.tla', 90, 29, 'ExploreFail');
+const $90_50 = site('raftkvs.tla', 90, 50, 'netEnabled[srvId]');
+const $94_7 = site('raftkvs.tla', 94, 7, 'ExploreFail');
+const $94_66 = site('raftkvs.tla', 94, 66, 'fd[dest]');
+const $100_31 = site('raftkvs.tla', 100, 31, 'plain.mdest');
+const $101_10 = site('raftkvs.tla', 101, 10, 'isLearner[srvId]');
+const $106_18 = site('raftkvs.tla', 106, 18, 'to \\in known.old');
+const $106_25 = site('raftkvs.tla', 106, 25, 'known.old');
+const $106_38 = site('raftkvs.tla', 106, 38, 'members[srvId].index');
+const $106_38b = site('raftkvs.tla', 106, 38, 'members[srvId].index = 0');
+const $106_66 = site('raftkvs.tla', 106, 66, 'plain.mtype');
+const $106_66b = site('raftkvs.tla', 106, 66, 'plain.mtype = AppendEntriesResponse');
+const $115_7 = site('raftkvs.tla', 115, 7, 'term > currentTerm[srvId]');
+const $116_9 = site('raftkvs.tla', 116, 9, 'state[srvId] = Leader');
+const $119_42 = site('raftkvs.tla', 119, 42, 'matchIndex[srvId][srvId]');
+const $120_13 = site('raftkvs.tla', 120, 13, 'written < LastIndex(xlog)');
+const $123_18 = site('raftkvs.tla', 123, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $123_18b = site('raftkvs.tla', 123, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $123_31 = site('raftkvs.tla', 123, 31, '{reads[k] : k \\in 1..Len(reads)}');
+const $123_32 = site('raftkvs.tla', 123, 32, 'reads[k]');
+const $123_49 = site('raftkvs.tla', 123, 49, '1..Len(reads)');
+const $123_52 = site('raftkvs.tla', 123, 52, 'Len(reads)');
+const $123_69 = site('raftkvs.tla', 123, 69, '{asked[k] : k \\in 1..Len(asked)}');
+const $123_70 = site('raftkvs.tla', 123, 70, 'asked[k]');
+const $123_87 = site('raftkvs.tla', 123, 87, '1..Len(asked)');
+const $123_90 = site('raftkvs.tla', 123, 90, 'Len(asked)');
+const $136_10 = site('raftkvs.tla', 136, 10, 'state[srvId] # Leader');
+const $137_7 = site('raftkvs.tla', 137, 7, 'state[srvId] = Candidate');
+const $138_7 = site('raftkvs.tla', 138, 7, 'leader[srvId] # source');
+const $144_51 = site('raftkvs.tla', 144, 51, 'currentTerm[srvId] + 1');
+const $153_9 = site('raftkvs.tla', 153, 9, 'SendPulses');
+const $153_23 = site('raftkvs.tla', 153, 23, 'quorumTimeout');
+const $154_9 = site('raftkvs.tla', 154, 9, 'netLen[srvId] = 0');
+const $155_34 = site('raftkvs.tla', 155, 34, 'heard[srvId] \\cup {srvId}');
+const $163_41 = site('raftkvs.tla', 163, 41, 'srvId \\in config.leaving');
+const $163_51 = site('raftkvs.tla', 163, 51, 'config.leaving');
+const $163_69 = site('raftkvs.tla', 163, 69, 'commitIndex[srvId] < config.index');
+const $163_90 = site('raftkvs.tla', 163, 90, 'config.index');
+const $165_11 = site('raftkvs.tla', 165, 11, 'LastIndex(log[srvId]) > 0');
+const $167_9 = site('raftkvs.tla', 167, 9, 'Contacts \\cup config.voters');
+const $167_9b = site('raftkvs.tla', 167, 9, 'Contacts \\cup config.voters = {srvId}');
+const $167_23 = site('raftkvs.tla', 167, 23, 'config.voters');
+const $167_39 = site('raftkvs.tla', 167, 39, '{srvId}');
+const $167_56 = site('raftkvs.tla', 167, 56, 'foundingTimeout');
+const $167_75 = site('raftkvs.tla', 167, 75, 'origins[srvId] = <<>>');
+const $186_9 = site('raftkvs.tla', 186, 9, 'state[srvId] = Leader');
+const $191_31 = site('raftkvs.tla', 191, 31, 'learns');
+const $192_15 = site('raftkvs.tla', 192, 15, 'leaderTimeout');
+const $193_15 = site('raftkvs.tla', 193, 15, 'netLen[srvId] = 0');
+const $194_22 = site('raftkvs.tla', 194, 22, 'config.index');
+const $194_22b = site('raftkvs.tla', 194, 22, 'config.index > 0');
+const $194_42 = site('raftkvs.tla', 194, 42, 'learns');
+const $194_52 = site('raftkvs.tla', 194, 52, 'versions.new');
+const $194_52b = site('raftkvs.tla', 194, 52, 'versions.new = Founders');
+const $196_15 = site('raftkvs.tla', 196, 15, 'preVotes[srvId] # {}');
+const $196_39 = site('raftkvs.tla', 196, 39, 'leader[srvId] = Nil');
+const $196_62 = site('raftkvs.tla', 196, 62, 'term = currentTerm[srvId] + 1');
+const $196_69 = site('raftkvs.tla', 196, 69, 'currentTerm[srvId] + 1');
+const $200_15 = site('raftkvs.tla', 200, 15, 'currentTerm[srvId] + 1');
+const $205_11 = site('raftkvs.tla', 205, 11, 'isPreVote');
+const $207_28 = site('raftkvs.tla', 207, 28, '{srvId}');
 const $213_34 = site('raftkvs.tla', 213, 34, '{srvId}');
-const $218_12 = site('raftkvs.tla', 218, 12, 'idx <= Max(Electorate(members[srvId]))');
-const $220_11 = site('raftkvs.tla', 220, 11, 'idx # srvId');
-const $220_26 = site('raftkvs.tla', 220, 26, 'idx \\in Electorate(members[srvId])');
-const $221_13 = site('raftkvs.tla', 221, 13, 'isPreVote');
-const $223_20 = site('raftkvs.tla', 223, 20, 'state[srvId] = Candidate');
-const $223_48 = site('raftkvs.tla', 223, 48, 'currentTerm[srvId] = term');
-const $227_14 = site('raftkvs.tla', 227, 14, 'idx + 1');
-const $234_20 = site('raftkvs.tla', 234, 20, 'm.mterm');
-const $234_20b = site('raftkvs.tla', 234, 20, 'm.mterm = currentTerm[srvId]');
-const $235_20 = site('raftkvs.tla', 235, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $235_40 = site('raftkvs.tla', 235, 40, '{Nil, m.msource}');
-const $235_46 = site('raftkvs.tla', 235, 46, 'm.msource');
-const $238_26 = site('raftkvs.tla', 238, 26, 'm.msource');
-const $241_67 = site('raftkvs.tla', 241, 67, 'm.msource');
-const $246_7 = site('raftkvs.tla', 246, 7, 'LearnerOf(m) # Unknown');
-const $246_56 = site('raftkvs.tla', 246, 56, 'learnerVotes[srvId] \\cup {m.msource}');
-const $246_82 = site('raftkvs.tla', 246, 82, 'm.msource');
-const $251_7 = site('raftkvs.tla', 251, 7, 'm.mterm');
-const $251_7b = site('raftkvs.tla', 251, 7, 'm.mterm = currentTerm[srvId]');
-const $251_39 = site('raftkvs.tla', 251, 39, 'state[srvId] = Candidate');
-const $252_30 = site('raftkvs.tla', 252, 30, 'votesResponded[srvId] \\cup {m.msource}');
-const $252_58 = site('raftkvs.tla', 252, 58, 'm.msource');
-const $253_9 = site('raftkvs.tla', 253, 9, 'm.mvoteGranted');
-const $255_23 = site('raftkvs.tla', 255, 23, 'votesGranted[srvId] \\cup {m.msource}');
-const $255_49 = site('raftkvs.tla', 255, 49, 'm.msource');
-const $265_18 = site('raftkvs.tla', 265, 18, 'state[srvId] # Leader');
-const $265_44 = site('raftkvs.tla', 265, 44, 'leader[srvId] = Nil');
-const $265_67 = site('raftkvs.tla', 265, 67, 'leaseTimeout');
-const $266_27 = site('raftkvs.tla', 266, 27, 'm.mterm');
-const $266_27b = site('raftkvs.tla', 266, 27, 'm.mterm > currentTerm[srvId]');
-const $268_18 = site('raftkvs.tla', 268, 18, 'm.msource');
-const $268_18b = site('raftkvs.tla', 268, 18, 'm.msource < srvId');
-const $269_49 = site('raftkvs.tla', 269, 49, 'm.mterm');
-const $269_72 = site('raftkvs.tla', 269, 72, 'm.msource');
-const $274_7 = site('raftkvs.tla', 274, 7, 'm.mvoteGranted');
-const $274_25 = site('raftkvs.tla', 274, 25, 'm.masked');
-const $274_25b = site('raftkvs.tla', 274, 25, 'm.masked = currentTerm[srvId] + 1');
-const $274_36 = site('raftkvs.tla', 274, 36, 'currentTerm[srvId] + 1');
-const $274_62 = site('raftkvs.tla', 274, 62, 'preVotes[srvId] # {}');
-const $276_24 = site('raftkvs.tla', 276, 24, 'preVotes[srvId] \\cup {m.msource}');
-const $276_46 = site('raftkvs.tla', 276, 46, 'm.msource');
-const $294_11 = site('raftkvs.tla', 294, 11, 'signal');
-const $294_21 = site('raftkvs.tla', 294, 21, 'state[srvId] = Candidate');
-const $295_29 = site('raftkvs.tla', 295, 29, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $295_36 = site('raftkvs.tla', 295, 36, 'DOMAIN config.servers');
-const $295_43 = site('raftkvs.tla', 295, 43, 'config.servers');
-const $295_62 = site('raftkvs.tla', 295, 62, 'LastIndex(xlog) + 1');
-const $296_30 = site('raftkvs.tla', 296, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $296_37 = site('raftkvs.tla', 296, 37, 'DOMAIN config.servers');
-const $296_44 = site('raftkvs.tla', 296, 44, 'config.servers');
-const $296_66 = site('raftkvs.tla', 296, 66, 'j = srvId');
-const $300_75 = site('raftkvs.tla', 300, 75, 'config.voters');
-const $303_13 = site('raftkvs.tla', 303, 13, 'config.index');
-const $303_13b = site('raftkvs.tla', 303, 13, 'config.index > 0');
-const $315_44 = site('raftkvs.tla', 315, 44, 'm.msource');
-const $315_63 = site('raftkvs.tla', 315, 63, 'm.mcmd');
-const $316_52 = site('raftkvs.tla', 316, 52, 'Cardinality(config.voters)');
-const $316_52b = site('raftkvs.tla', 316, 52, 'Cardinality(config.voters) = 1');
-const $316_64 = site('raftkvs.tla', 316, 64, 'config.voters');
-const $319_9 = site('raftkvs.tla', 319, 9, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $319_18 = site('raftkvs.tla', 319, 18, '1..Len(matched)');
-const $319_21 = site('raftkvs.tla', 319, 21, 'Len(matched)');
-const $319_36 = site('raftkvs.tla', 319, 36, 'matched[j]');
-const $319_36b = site('raftkvs.tla', 319, 36, 'matched[j] = LastIndex(xlog)');
-const $319_69 = site('raftkvs.tla', 319, 69, 'j # srvId');
-const $328_17 = site('raftkvs.tla', 328, 17, 'matchIndex[srvId][j]');
-const $328_71 = site('raftkvs.tla', 328, 71, 'next[j]');
-const $328_71b = site('raftkvs.tla', 328, 71, 'next[j] - 1');
-const $330_33 = site('raftkvs.tla', 330, 33, 'j \\in config.leaving');
-const $330_39 = site('raftkvs.tla', 330, 39, 'config.leaving');
-const $330_57 = site('raftkvs.tla', 330, 57, 'match < config.index');
-const $330_65 = site('raftkvs.tla', 330, 65, 'config.index');
-const $332_11 = site('raftkvs.tla', 332, 11, 'heartbeat');
-const $332_24 = site('raftkvs.tla', 332, 24, 'SendPulses');
-const $333_11 = site('raftkvs.tla', 333, 11, 'prev >= xlog.index');
-const $333_19 = site('raftkvs.tla', 333, 19, 'xlog.index');
-const $335_28 = site('raftkvs.tla', 335, 28, 'match = prev');
-const $336_15 = site('raftkvs.tla', 336, 15, 'entries # <<>>');
-const $336_53 = site('raftkvs.tla', 336, 53, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
-const $336_73 = site('raftkvs.tla', 336, 73, 'prev + Len(entries)');
-const $336_73b = site('raftkvs.tla', 336, 73, 'prev + Len(entries) + 1');
-const $336_80 = site('raftkvs.tla', 336, 80, 'Len(entries)');
-const $337_15 = site('raftkvs.tla', 337, 15, 'heartbeat');
-const $337_28 = site('raftkvs.tla', 337, 28, 'entries # <<>>');
-const $342_18 = site('raftkvs.tla', 342, 18, 'heartbeat');
-const $345_25 = site('raftkvs.tla', 345, 25, 'j \\in DOMAIN active');
-const $345_31 = site('raftkvs.tla', 345, 31, 'DOMAIN active');
-const $345_50 = site('raftkvs.tla', 345, 50, 'active[j]');
-const $346_54 = site('raftkvs.tla', 346, 54, 'sent.snapshot');
-const $346_69 = site('raftkvs.tla', 346, 69, 'sent.part');
-const $370_11 = site('raftkvs.tla', 370, 11, 'state[srvId] = Leader');
-const $371_9 = site('raftkvs.tla', 371, 9, 'isOwing');
-const $372_9 = site('raftkvs.tla', 372, 9, 'inBulk');
-const $374_10 = site('raftkvs.tla', 374, 10, 'heartbeat');
-const $374_24 = site('raftkvs.tla', 374, 24, 'inBulk');
-const $375_13 = site('raftkvs.tla', 375, 13, 'arrived = 0');
-const $375_28 = site('raftkvs.tla', 375, 28, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $375_28b = site('raftkvs.tla', 375, 28, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $379_12 = site('raftkvs.tla', 379, 12, 'idx <= Len(matchIndex[srvId])');
-const $379_19 = site('raftkvs.tla', 379, 19, 'Len(matchIndex[srvId])');
-const $381_11 = site('raftkvs.tla', 381, 11, 'idx = srvId');
-const $381_26 = site('raftkvs.tla', 381, 26, 'state[srvId] # Leader');
-const $383_18 = site('raftkvs.tla', 383, 18, 'idx \\in spare[srvId]');
-const $383_43 = site('raftkvs.tla', 383, 43, 'heartbeat');
-const $383_57 = site('raftkvs.tla', 383, 57, 'inBulk');
-const $385_14 = site('raftkvs.tla', 385, 14, 'isOwing');
-const $389_14 = site('raftkvs.tla', 389, 14, 'idx + 1');
-const $392_9 = site('raftkvs.tla', 392, 9, 'state[srvId] = Leader');
-const $393_11 = site('raftkvs.tla', 393, 11, 'matched[srvId]');
-const $393_11b = site('raftkvs.tla', 393, 11, 'matched[srvId] < LastIndex(xlog)');
-const $394_16 = site('raftkvs.tla', 394, 16, 'isAnswering[srvId]');
-const $395_43 = site('raftkvs.tla', 395, 43, 'matched[srvId]');
-const $396_30 = site('raftkvs.tla', 396, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $404_35 = site('raftkvs.tla', 404, 35, 'm.mprevLogIndex');
-const $404_62 = site('raftkvs.tla', 404, 62, 'm.mentries');
-const $405_31 = site('raftkvs.tla', 405, 31, 'm.mprevLogTerm');
-const $407_37 = site('raftkvs.tla', 407, 37, 'm.mterm');
-const $408_44 = site('raftkvs.tla', 408, 44, 'm.msource');
-const $409_25 = site('raftkvs.tla', 409, 25, 'prev + Len(entries)');
-const $409_32 = site('raftkvs.tla', 409, 32, 'Len(entries)');
-const $410_37 = site('raftkvs.tla', 410, 37, 'm.mcommitIndex');
-const $411_11 = site('raftkvs.tla', 411, 11, 'agreed < last');
-const $411_38 = site('raftkvs.tla', 411, 38, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $411_54 = site('raftkvs.tla', 411, 54, 'agreed - prev');
-const $411_54b = site('raftkvs.tla', 411, 54, 'agreed - prev + 1');
-const $411_73 = site('raftkvs.tla', 411, 73, 'Len(entries)');
-const $414_13 = site('raftkvs.tla', 414, 13, 'agreed < LastIndex(xlog)');
-const $414_81 = site('raftkvs.tla', 414, 81, 'LastIndex(xlog) - agreed');
-const $419_13 = site('raftkvs.tla', 419, 13, 'members[srvId].index');
-const $419_13b = site('raftkvs.tla', 419, 13, 'members[srvId].index > agreed');
-const $420_49 = site('raftkvs.tla', 420, 49, 'snapshot[srvId].members');
-const $424_11 = site('raftkvs.tla', 424, 11, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
-const $424_37 = site('raftkvs.tla', 424, 37, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
-const $424_61 = site('raftkvs.tla', 424, 61, 'Len(entries)');
-const $424_61b = site('raftkvs.tla', 424, 61, 'Len(entries) = 0');
-const $425_16 = site('raftkvs.tla', 425, 16, 'committed + 1');
-const $428_11 = site('raftkvs.tla', 428, 11, 'isLearner[srvId]');
-const $429_16 = site('raftkvs.tla', 429, 16, 'versions.old');
-const $429_16b = site('raftkvs.tla', 429, 16, 'versions.old # {}');
-const $429_37 = site('raftkvs.tla', 429, 37, 'members[srvId].index');
-const $429_37b = site('raftkvs.tla', 429, 37, 'members[srvId].index = 0');
-const $429_65 = site('raftkvs.tla', 429, 65, 'last >= m.mcommitIndex');
-const $429_73 = site('raftkvs.tla', 429, 73, 'm.mcommitIndex');
-const $430_16 = site('raftkvs.tla', 430, 16, 'last = 0');
-const $430_28 = site('raftkvs.tla', 430, 28, 'LastTerm(log[srvId]) = m.mterm');
-const $430_51 = site('raftkvs.tla', 430, 51, 'm.mterm');
-const $432_37 = site('raftkvs.tla', 432, 37, 'm.mterm');
-const $432_71 = site('raftkvs.tla', 432, 71, 'm.msource');
-const $439_13 = site('raftkvs.tla', 439, 13, 'm.msource');
-const $440_9 = site('raftkvs.tla', 440, 9, 'm.msuccess');
-const $442_13 = site('raftkvs.tla', 442, 13, 'j \\in DOMAIN active');
-const $442_19 = site('raftkvs.tla', 442, 19, 'DOMAIN active');
-const $442_36 = site('raftkvs.tla', 442, 36, 'm.mmatchIndex');
-const $442_36b = site('raftkvs.tla', 442, 36, 'm.mmatchIndex >= Lesser(active[j].snapshot.index, xlog.index)');
-const $442_60 = site('raftkvs.tla', 442, 60, 'active[j]');
-const $442_60b = site('raftkvs.tla', 442, 60, 'active[j].snapshot');
-const $442_60c = site('raftkvs.tla', 442, 60, 'active[j].snapshot.index');
-const $442_86 = site('raftkvs.tla', 442, 86, 'xlog.index');
-const $446_11 = site('raftkvs.tla', 446, 11, 'm.mmatchIndex');
-const $446_11b = site('raftkvs.tla', 446, 11, 'm.mmatchIndex > matched[j]');
-const $446_27 = site('raftkvs.tla', 446, 27, 'matched[j]');
-const $447_30 = site('raftkvs.tla', 447, 30, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $447_53 = site('raftkvs.tla', 447, 53, 'm.mmatchIndex');
-const $448_13 = site('raftkvs.tla', 448, 13, 'm.mmatchIndex');
-const $448_13b = site('raftkvs.tla', 448, 13, 'm.mmatchIndex >= next[j] - 1');
-const $448_30 = site('raftkvs.tla', 448, 30, 'next[j]');
-const $448_30b = site('raftkvs.tla', 448, 30, 'next[j] - 1');
-const $449_15 = site('raftkvs.tla', 449, 15, 'm.mmatchIndex');
-const $449_15b = site('raftkvs.tla', 449, 15, 'm.mmatchIndex >= next[j]');
-const $449_32 = site('raftkvs.tla', 449, 32, 'next[j]');
-const $449_63 = site('raftkvs.tla', 449, 63, '[next EXCEPT ![j] = m.mmatchIndex + 1]');
-const $449_83 = site('raftkvs.tla', 449, 83, 'm.mmatchIndex');
-const $449_83b = site('raftkvs.tla', 449, 83, 'm.mmatchIndex + 1');
-const $450_15 = site('raftkvs.tla', 450, 15, 'LastIndex(xlog) > m.mmatchIndex');
-const $450_33 = site('raftkvs.tla', 450, 33, 'm.mmatchIndex');
-const $452_18 = site('raftkvs.tla', 452, 18, 'asked # <<>>');
-const $452_34 = site('raftkvs.tla', 452, 34, 'j \\notin confirmed');
-const $453_30 = site('raftkvs.tla', 453, 30, 'm.mterm');
-const $455_16 = site('raftkvs.tla', 455, 16, 'm.mprevLogIndex');
-const $455_16b = site('raftkvs.tla', 455, 16, 'm.mprevLogIndex > 0');
-const $457_24 = site('raftkvs.tla', 457, 24, 'm.mprevLogIndex');
-const $457_24b = site('raftkvs.tla', 457, 24, 'm.mprevLogIndex > matched[j]');
-const $457_42 = site('raftkvs.tla', 457, 42, 'matched[j]');
-const $457_58 = site('raftkvs.tla', 457, 58, 'matched[j]');
-const $457_92 = site('raftkvs.tla', 457, 92, 'm.mmatchIndex');
-const $458_26 = site('raftkvs.tla', 458, 26, 'prev < xlog.index');
-const $458_33 = site('raftkvs.tla', 458, 33, 'xlog.index');
-const $459_13 = site('raftkvs.tla', 459, 13, 'known < matched[j]');
-const $459_21 = site('raftkvs.tla', 459, 21, 'matched[j]');
-const $459_56 = site('raftkvs.tla', 459, 56, '[matched EXCEPT ![j] = known]');
-const $460_29 = site('raftkvs.tla', 460, 29, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
-const $460_49 = site('raftkvs.tla', 460, 49, 'prev + Len(entries)');
-const $460_49b = site('raftkvs.tla', 460, 49, 'prev + Len(entries) + 1');
-const $460_56 = site('raftkvs.tla', 460, 56, 'Len(entries)');
-const $461_13 = site('raftkvs.tla', 461, 13, 'prev >= xlog.index');
-const $461_21 = site('raftkvs.tla', 461, 21, 'xlog.index');
-const $462_36 = site('raftkvs.tla', 462, 36, 'm.mterm');
-const $463_20 = site('raftkvs.tla', 463, 20, 'j \\notin DOMAIN transfers[srvId]');
-const $463_29 = site('raftkvs.tla', 463, 29, 'DOMAIN transfers[srvId]');
-const $464_38 = site('raftkvs.tla', 464, 38, 'm.mterm');
-const $472_47 = site('raftkvs.tla', 472, 47, 'result[1]');
-const $472_78 = site('raftkvs.tla', 472, 78, 'result[2]');
-const $486_11 = site('raftkvs.tla', 486, 11, 'state[srvId] = Leader');
-const $488_37 = site('raftkvs.tla', 488, 37, 'members[srvId].voters');
-const $490_13 = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $490_13b = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $490_13c = site('raftkvs.tla', 490, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $490_25 = site('raftkvs.tla', 490, 25, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $490_32 = site('raftkvs.tla', 490, 32, 'DOMAIN matched');
-const $490_49 = site('raftkvs.tla', 490, 49, 'matched[k]');
-const $490_49b = site('raftkvs.tla', 490, 49, 'matched[k] > committed');
-const $490_81 = site('raftkvs.tla', 490, 81, 'Cardinality(DOMAIN matched)');
-const $490_93 = site('raftkvs.tla', 490, 93, 'DOMAIN matched');
-const $492_15 = site('raftkvs.tla', 492, 15, 'agreed > committed');
-const $494_15 = site('raftkvs.tla', 494, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $496_13 = site('raftkvs.tla', 496, 13, 'Thrifty');
-const $497_27 = site('raftkvs.tla', 497, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $497_34 = site('raftkvs.tla', 497, 34, 'DOMAIN matched');
-const $497_51 = site('raftkvs.tla', 497, 51, 'matched[k]');
-const $497_51b = site('raftkvs.tla', 497, 51, 'matched[k] < agreed');
-const $498_33 = site('raftkvs.tla', 498, 33, 'agreed - committed');
-const $498_33b = site('raftkvs.tla', 498, 33, 'agreed - committed <= MaxAppendEntries');
-const $503_12 = site('raftkvs.tla', 503, 12, 'commitIndex[srvId] < newCommitIndex');
-const $507_42 = site('raftkvs.tla', 507, 42, 'from + MaxApply');
-const $507_68 = site('raftkvs.tla', 507, 68, 'TermAt(xlog, far) < ownTerm');
-const $507_110 = site('raftkvs.tla', 507, 110, 'from + 1');
-const $508_38 = site('raftkvs.tla', 508, 38, 'from + 1');
-const $510_13 = site('raftkvs.tla', 510, 13, 'entry.term');
-const $510_13b = site('raftkvs.tla', 510, 13, 'entry.term = ownTerm');
-const $510_73 = site('raftkvs.tla', 510, 73, 'applied[1]');
-const $510_85 = site('raftkvs.tla', 510, 85, 'applied[2]');
-const $511_15 = site('raftkvs.tla', 511, 15, 'Len(answer)');
-const $511_15b = site('raftkvs.tla', 511, 15, 'Len(answer) > 0');
-const $512_17 = site('raftkvs.tla', 512, 17, 'entry.cmd');
-const $512_17b = site('raftkvs.tla', 512, 17, 'entry.cmd.type');
-const $512_17c = site('raftkvs.tla', 512, 17, 'entry.cmd.type = OpenSession');
-const $512_49 = site('raftkvs.tla', 512, 49, 'entry.cmd');
-const $512_49b = site('raftkvs.tla', 512, 49, 'entry.cmd.type');
-const $512_49c = site('raftkvs.tla', 512, 49, 'entry.cmd.type = ChangeServer');
-const $513_19 = site('raftkvs.tla', 513, 19, 'entry.client');
-const $513_48 = site('raftkvs.tla', 513, 48, 'answer[1]');
-const $514_26 = site('raftkvs.tla', 514, 26, 'entry.client');
-const $514_43 = site('raftkvs.tla', 514, 43, 'answer[1]');
-const $521_9 = site('raftkvs.tla', 521, 9, 'state[srvId] = Leader');
-const $521_70 = site('raftkvs.tla', 521, 70, 'members[srvId].index');
-const $521_70b = site('raftkvs.tla', 521, 70, 'members[srvId].index <= commitIndex[srvId]');
-const $529_9 = site('raftkvs.tla', 529, 9, 'idx > 1');
-const $530_48 = site('raftkvs.tla', 530, 48, 'idx - 1');
-const $530_57 = site('raftkvs.tla', 530, 57, 'from + MaxApply');
-const $531_9 = site('raftkvs.tla', 531, 9, 'from < to');
-const $531_57 = site('raftkvs.tla', 531, 57, 'from + 1');
-const $534_9 = site('raftkvs.tla', 534, 9, 'to = idx - 1');
-const $534_14 = site('raftkvs.tla', 534, 14, 'idx - 1');
-const $542_7 = site('raftkvs.tla', 542, 7, 'state[srvId] # Leader');
-const $543_9 = site('raftkvs.tla', 543, 9, 'Cardinality(waiting)');
-const $543_9b = site('raftkvs.tla', 543, 9, 'Cardinality(waiting) <= MaxSessions');
-const $543_59 = site('raftkvs.tla', 543, 59, 'waiting \\cup {m}');
-const $544_14 = site('raftkvs.tla', 544, 14, '"mcluster" \\in DOMAIN m');
-const $544_29 = site('raftkvs.tla', 544, 29, 'DOMAIN m');
-const $544_41 = site('raftkvs.tla', 544, 41, 'm.mcluster');
-const $544_41b = site('raftkvs.tla', 544, 41, 'm.mcluster # config.cluster');
-const $544_54 = site('raftkvs.tla', 544, 54, 'config.cluster');
-const $546_14 = site('raftkvs.tla', 546, 14, 'm.mtype');
-const $546_14b = site('raftkvs.tla', 546, 14, 'm.mtype = ClientCommandRequest');
-const $546_48 = site('raftkvs.tla', 546, 48, 'config.index');
-const $546_48b = site('raftkvs.tla', 546, 48, 'config.index = 0');
-const $549_11 = site('raftkvs.tla', 549, 11, 'm.mcmd');
-const $549_11b = site('raftkvs.tla', 549, 11, 'm.mcmd.type');
-const $549_11c = site('raftkvs.tla', 549, 11, 'm.mcmd.type = OpenSession');
-const $549_40 = site('raftkvs.tla', 549, 40, 'm.mcmd');
-const $549_40b = site('raftkvs.tla', 549, 40, 'm.mcmd.value');
-const $549_40c = site('raftkvs.tla', 549, 40, 'm.mcmd.value # "guest"');
-const $549_66 = site('raftkvs.tla', 549, 66, 'known.new');
-const $549_66b = site('raftkvs.tla', 549, 66, 'known.new # Founders');
-const $550_13 = site('raftkvs.tla', 550, 13, 'm.msource');
-const $550_42 = site('raftkvs.tla', 550, 42, 'm.mcmd');
-const $550_62 = site('raftkvs.tla', 550, 62, 'm.msource');
-const $553_14 = site('raftkvs.tla', 553, 14, 'm.mcmd');
-const $553_14b = site('raftkvs.tla', 553, 14, 'm.mcmd.type');
-const $553_14c = site('raftkvs.tla', 553, 14, 'm.mcmd.type = ChangeServer');
-const $556_16 = site('raftkvs.tla', 556, 16, 'm.mcmd');
-const $556_27 = site('raftkvs.tla', 556, 27, 'TermAt(xlog, committed) = term');
-const $558_16 = site('raftkvs.tla', 558, 16, 'Append(reads, m)');
-const $559_16 = site('raftkvs.tla', 559, 16, 'isFull[srvId]');
-const $559_43 = site('raftkvs.tla', 559, 43, 'm.mcmd');
-const $559_51 = site('raftkvs.tla', 559, 51, 'm.msource');
-const $561_11 = site('raftkvs.tla', 561, 11, 'ClusterOf(m) # Unknown');
-const $561_37 = site('raftkvs.tla', 561, 37, 'm.mcmd');
-const $561_37b = site('raftkvs.tla', 561, 37, 'm.mcmd.session');
-const $561_37c = site('raftkvs.tla', 561, 37, 'm.mcmd.session <= sm[srvId].opened');
-const $561_55 = site('raftkvs.tla', 561, 55, 'sm[srvId].opened');
-const $562_13 = site('raftkvs.tla', 562, 13, 'm.msource');
-const $562_42 = site('raftkvs.tla', 562, 42, 'm.mcmd');
-const $562_87 = site('raftkvs.tla', 562, 87, 'm.msource');
-const $564_16 = site('raftkvs.tla', 564, 16, 'Len(m.mcmd.value)');
-const $564_16b = site('raftkvs.tla', 564, 16, 'Len(m.mcmd.value) < LongValue');
-const $564_20 = site('raftkvs.tla', 564, 20, 'm.mcmd');
-const $564_20b = site('raftkvs.tla', 564, 20, 'm.mcmd.value');
-const $572_9 = site('raftkvs.tla', 572, 9, 'waiting # {}');
-const $573_43 = site('raftkvs.tla', 573, 43, 'LeaderHints(srvId, leader[srvId], config)');
-const $574_9 = site('raftkvs.tla', 574, 9, 'hint # srvId');
-const $574_32 = site('raftkvs.tla', 574, 32, 'fd[hint]');
-const $575_21 = site('raftkvs.tla', 575, 21, 'CHOOSE r \\in waiting : TRUE');
-const $576_18 = site('raftkvs.tla', 576, 18, 'waiting \\ {request}');
-const $577_11 = site('raftkvs.tla', 577, 11, 'request.msource');
-const $597_15 = site('raftkvs.tla', 597, 15, 'reqIdx + 1');
-const $599_9 = site('raftkvs.tla', 599, 9, 'isAbandoned');
-const $603_11 = site('raftkvs.tla', 603, 11, 'leader = Nil');
-const $603_37 = site('raftkvs.tla', 603, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $603_44 = site('raftkvs.tla', 603, 44, 'DOMAIN known');
-const $603_59 = site('raftkvs.tla', 603, 59, 'known[j]');
-const $603_59b = site('raftkvs.tla', 603, 59, 'known[j].isMember');
-const $604_25 = site('raftkvs.tla', 604, 25, 'fd[i]');
-const $604_45 = site('raftkvs.tla', 604, 45, 'timeout');
-const $607_11 = site('raftkvs.tla', 607, 11, 'session = Nil');
-const $607_28 = site('raftkvs.tla', 607, 28, 'leader \\in DOMAIN known');
-const $607_39 = site('raftkvs.tla', 607, 39, 'DOMAIN known');
-const $607_55 = site('raftkvs.tla', 607, 55, 'known[leader]');
-const $607_55b = site('raftkvs.tla', 607, 55, 'known[leader].isOld');
-const $607_89 = site('raftkvs.tla', 607, 89, 'req.session');
-const $608_11 = site('raftkvs.tla', 608, 11, 'leader \\in DOMAIN known');
-const $608_22 = site('raftkvs.tla', 608, 22, 'DOMAIN known');
-const $608_39 = site('raftkvs.tla', 608, 39, 'known[leader]');
-const $608_39b = site('raftkvs.tla', 608, 39, 'known[leader].isOld');
-const $608_62 = site('raftkvs.tla', 608, 62, 'session # Nil');
-const $609_39 = site('raftkvs.tla', 609, 39, 'session = Nil');
-const $610_39 = site('raftkvs.tla', 610, 39, 'session = Nil');
-const $610_58 = site('raftkvs.tla', 610, 58, 'req.nonce');
-const $610_81 = site('raftkvs.tla', 610, 81, 'known[leader]');
-const $610_81b = site('raftkvs.tla', 610, 81, 'known[leader].cluster');
-const $613_15 = site('raftkvs.tla', 613, 15, 'timeout');
-const $621_38 = site('raftkvs.tla', 621, 38, 'message.mresponse');
-const $623_13 = site('raftkvs.tla', 623, 13, 'result.session');
-const $623_13b = site('raftkvs.tla', 623, 13, 'result.session # session');
-const $623_41 = site('raftkvs.tla', 623, 41, 'result.idx');
-const $623_41b = site('raftkvs.tla', 623, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $623_58 = site('raftkvs.tla', 623, 58, 'session = Nil');
-const $623_77 = site('raftkvs.tla', 623, 77, 'req.nonce');
-const $625_21 = site('raftkvs.tla', 625, 21, 'message.msuccess');
-const $625_41 = site('raftkvs.tla', 625, 41, 'result.value');
-const $625_41b = site('raftkvs.tla', 625, 41, 'result.value = StoreFull');
-const $628_21 = site('raftkvs.tla', 628, 21, 'message.mleaderHint');
-const $629_16 = site('raftkvs.tla', 629, 16, 'message.msuccess');
-const $629_37 = site('raftkvs.tla', 629, 37, 'leader # Nil');
-const $629_53 = site('raftkvs.tla', 629, 53, 'session = Nil');
-const $631_22 = site('raftkvs.tla', 631, 22, 'session = Nil');
-const $632_27 = site('raftkvs.tla', 632, 27, 'result.opened');
-const $632_27b = site('raftkvs.tla', 632, 27, 'result.opened = Nil');
-const $632_52 = site('raftkvs.tla', 632, 52, 'req.session');
-const $632_69 = site('raftkvs.tla', 632, 69, 'result.opened');
-const $634_22 = site('raftkvs.tla', 634, 22, 'message.msuccess');
-const $643_12 = site('raftkvs.tla', 643, 12, 'timeout');
-const $643_24 = site('raftkvs.tla', 643, 24, 'isAbandoned');
-const $643_45 = site('raftkvs.tla', 643, 45, 'fd[leader]');
-const $643_64 = site('raftkvs.tla', 643, 64, 'netLen[self] = 0');
-const $644_20 = site('raftkvs.tla', 644, 20, 'session # Nil');
-const $662_13 = site('raftkvs.tla', 662, 13, 'config.index');
-const $662_13b = site('raftkvs.tla', 662, 13, 'config.index > 0');
-const $664_26 = site('raftkvs.tla', 664, 26, 'state[srvId] = Leader');
-const $664_53 = site('raftkvs.tla', 664, 53, 'matchIndex[srvId][srvId]');
-const $667_15 = site('raftkvs.tla', 667, 15, 'start > xlog.index');
-const $667_23 = site('raftkvs.tla', 667, 23, 'xlog.index');
-const $667_37 = site('raftkvs.tla', 667, 37, 'written >= committed');
-const $667_61 = site('raftkvs.tla', 667, 61, 'config.index');
-const $667_61b = site('raftkvs.tla', 667, 61, 'config.index <= committed');
-const $669_50 = site('raftkvs.tla', 669, 50, 'start - xlog.index');
-const $669_58 = site('raftkvs.tla', 669, 58, 'xlog.index');
-const $670_13 = site('raftkvs.tla', 670, 13, 'state[srvId] = Leader');
-const $670_38 = site('raftkvs.tla', 670, 38, 'Cardinality(DOMAIN now.sessions)');
-const $670_38b = site('raftkvs.tla', 670, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $670_50 = site('raftkvs.tla', 670, 50, 'DOMAIN now.sessions');
-const $670_57 = site('raftkvs.tla', 670, 57, 'now.sessions');
-const $673_90 = site('raftkvs.tla', 673, 90, 'before.sm');
-const $683_49 = site('raftkvs.tla', 683, 49, 'last.index');
-const $684_17 = site('raftkvs.tla', 684, 17, 'last @@ [entries |-> <<>>]');
-const $685_22 = site('raftkvs.tla', 685, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $687_41 = site('raftkvs.tla', 687, 41, 'DOMAIN xsm.data');
-const $687_48 = site('raftkvs.tla', 687, 48, 'xsm.data');
-const $687_81 = site('raftkvs.tla', 687, 81, 'last.index');
-const $692_66 = site('raftkvs.tla', 692, 66, 'm.mterm');
-const $692_81 = site('raftkvs.tla', 692, 81, 'm.mindex');
-const $692_91 = site('raftkvs.tla', 692, 91, 'm.mindex');
-const $692_108 = site('raftkvs.tla', 692, 108, 'm.msource');
-const $693_30 = site('raftkvs.tla', 693, 30, 'm.mindex');
-const $693_40 = site('raftkvs.tla', 693, 40, 'm.mindexTerm');
-const $695_16 = site('raftkvs.tla', 695, 16, 'm.mcontent');
-const $695_16b = site('raftkvs.tla', 695, 16, 'm.mcontent = <<>>');
-const $695_37 = site('raftkvs.tla', 695, 37, 'm.mpart');
-const $695_37b = site('raftkvs.tla', 695, 37, 'm.mpart # had.part + 1');
-const $695_47 = site('raftkvs.tla', 695, 47, 'had.part');
-const $695_47b = site('raftkvs.tla', 695, 47, 'had.part + 1');
-const $696_39 = site('raftkvs.tla', 696, 39, 'm.mterm');
-const $696_51 = site('raftkvs.tla', 696, 51, 'had.part');
-const $697_28 = site('raftkvs.tla', 697, 28, 'm.mcontent');
-const $697_28b = site('raftkvs.tla', 697, 28, 'm.mcontent[1]');
-const $697_72 = site('raftkvs.tla', 697, 72, 'm.mopened');
-const $698_36 = site('raftkvs.tla', 698, 36, 'm.mindex');
-const $698_55 = site('raftkvs.tla', 698, 55, 'm.mindexTerm');
-const $699_12 = site('raftkvs.tla', 699, 12, 'content.isLast');
-const $700_21 = site('raftkvs.tla', 700, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $700_42 = site('raftkvs.tla', 700, 42, 'm.mpart');
-const $700_60 = site('raftkvs.tla', 700, 60, 'new.data');
-const $700_83 = site('raftkvs.tla', 700, 83, 'new.sessions');
-const $701_41 = site('raftkvs.tla', 701, 41, 'm.mterm');
-const $701_53 = site('raftkvs.tla', 701, 53, 'm.mpart');
-const $703_23 = site('raftkvs.tla', 703, 23, 'm.mmembers');
-const $713_13 = site('raftkvs.tla', 713, 13, 'm.msource');
-const $714_18 = site('raftkvs.tla', 714, 18, 'j \\in DOMAIN active');
-const $714_24 = site('raftkvs.tla', 714, 24, 'DOMAIN active');
-const $714_43 = site('raftkvs.tla', 714, 43, 'active[j]');
-const $715_9 = site('raftkvs.tla', 715, 9, 'nextIndex[srvId][j]');
-const $715_9b = site('raftkvs.tla', 715, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $715_32 = site('raftkvs.tla', 715, 32, 'log[srvId].index');
-const $715_52 = site('raftkvs.tla', 715, 52, 'm.mindex');
-const $715_52b = site('raftkvs.tla', 715, 52, 'm.mindex = was.snapshot.index');
-const $715_63 = site('raftkvs.tla', 715, 63, 'was.snapshot');
-const $715_63b = site('raftkvs.tla', 715, 63, 'was.snapshot.index');
-const $715_85 = site('raftkvs.tla', 715, 85, 'm.masked');
-const $715_85b = site('raftkvs.tla', 715, 85, 'm.masked = was.part');
-const $715_96 = site('raftkvs.tla', 715, 96, 'was.part');
-const $716_39 = site('raftkvs.tla', 716, 39, 'm.mpart');
-const $716_79 = site('raftkvs.tla', 716, 79, 'acked.snapshot');
-const $716_79b = site('raftkvs.tla', 716, 79, 'acked.snapshot.sm');
-const $716_98 = site('raftkvs.tla', 716, 98, 'acked.to');
-const $718_29 = site('raftkvs.tla', 718, 29, '(j :> sent) @@ active');
-const $719_36 = site('raftkvs.tla', 719, 36, 'm.mterm');
-const $719_45 = site('raftkvs.tla', 719, 45, 'sent.snapshot');
-const $719_60 = site('raftkvs.tla', 719, 60, 'sent.part');
-const $730_9 = site('raftkvs.tla', 730, 9, 'config.index');
-const $730_9b = site('raftkvs.tla', 730, 9, 'config.index > 0');
-const $730_29 = site('raftkvs.tla', 730, 29, 'config.index');
-const $730_29b = site('raftkvs.tla', 730, 29, 'config.index <= commitIndex[srvId]');
-const $731_9 = site('raftkvs.tla', 731, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $736_38 = site('raftkvs.tla', 736, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $736_63 = site('raftkvs.tla', 736, 63, 'LastIndex(xlog) + 1');
-const $739_46 = site('raftkvs.tla', 739, 46, 'command @@ [members |-> indexed]');
-const $740_52 = site('raftkvs.tla', 740, 52, 'Len(indexed.servers)');
-const $740_56 = site('raftkvs.tla', 740, 56, 'indexed.servers');
-const $741_50 = site('raftkvs.tla', 741, 50, 'Len(indexed.servers)');
-const $741_54 = site('raftkvs.tla', 741, 54, 'indexed.servers');
-const $754_20 = site('raftkvs.tla', 754, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $755_11 = site('raftkvs.tla', 755, 11, 'state[srvId] # Leader');
-const $756_15 = site('raftkvs.tla', 756, 15, 'changesCh[srvId].msource');
-const $756_15b = site('raftkvs.tla', 756, 15, 'changesCh[srvId].msource # Nil');
-const $757_18 = site('raftkvs.tla', 757, 18, 'config.index');
-const $757_18b = site('raftkvs.tla', 757, 18, 'config.index = 0');
-const $761_17 = site('raftkvs.tla', 761, 17, 'known.old');
-const $761_17b = site('raftkvs.tla', 761, 17, 'known.old = {}');
-const $762_15 = site('raftkvs.tla', 762, 15, 'known.new');
-const $762_15b = site('raftkvs.tla', 762, 15, 'known.new # Founders');
-const $762_45 = site('raftkvs.tla', 762, 45, 'LastIndex(log[srvId]) = 0');
-const $764_23 = site('raftkvs.tla', 764, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $767_49 = site('raftkvs.tla', 767, 49, 'request.mcmd');
-const $770_53 = site('raftkvs.tla', 770, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $770_53b = site('raftkvs.tla', 770, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $771_43 = site('raftkvs.tla', 771, 43, 'cmd.server');
-const $771_55 = site('raftkvs.tla', 771, 55, 'cmd.value');
-const $772_25 = site('raftkvs.tla', 772, 25, 'refusal = NoValue');
-const $772_64 = site('raftkvs.tla', 772, 64, 'request.msource');
-const $772_81 = site('raftkvs.tla', 772, 81, 'sm[srvId].sessions');
-const $773_60 = site('raftkvs.tla', 773, 60, 'cmd.server');
-const $773_72 = site('raftkvs.tla', 773, 72, 'cmd.value');
-const $774_27 = site('raftkvs.tla', 774, 27, 'request.msource');
-const $774_44 = site('raftkvs.tla', 774, 44, 'cmd @@ [refusal |-> refusal]');
-const $779_21 = site('raftkvs.tla', 779, 21, 'DOMAIN joining[srvId]');
-const $779_51 = site('raftkvs.tla', 779, 51, 'joining[srvId][j]');
-const $779_51b = site('raftkvs.tla', 779, 51, 'joining[srvId][j].name');
-const $782_15 = site('raftkvs.tla', 782, 15, 'config.incarnations');
-const $782_15b = site('raftkvs.tla', 782, 15, 'config.incarnations[j]');
-const $782_15c = site('raftkvs.tla', 782, 15, 'config.incarnations[j].name');
-const $782_15d = site('raftkvs.tla', 782, 15, 'config.incarnations[j].name = name');
-const $783_19 = site('raftkvs.tla', 783, 19, 'j \\notin config.voters');
-const $783_28 = site('raftkvs.tla', 783, 28, 'config.voters');
-const $783_45 = site('raftkvs.tla', 783, 45, 'joining[srvId][j]');
-const $783_45b = site('raftkvs.tla', 783, 45, 'joining[srvId][j].since');
-const $783_45c = site('raftkvs.tla', 783, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $786_54 = site('raftkvs.tla', 786, 54, 'LastIndex(log[srvId]) + 1');
-const $787_27 = site('raftkvs.tla', 787, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $792_21 = site('raftkvs.tla', 792, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $792_28 = site('raftkvs.tla', 792, 28, 'DOMAIN config.servers');
-const $792_28b = site('raftkvs.tla', 792, 28, 'DOMAIN config.servers \\ config.voters');
-const $792_35 = site('raftkvs.tla', 792, 35, 'config.servers');
-const $792_52 = site('raftkvs.tla', 792, 52, 'config.voters');
-const $794_17 = site('raftkvs.tla', 794, 17, 'j \\notin DOMAIN joining[srvId]');
-const $794_26 = site('raftkvs.tla', 794, 26, 'DOMAIN joining[srvId]');
-const $795_17 = site('raftkvs.tla', 795, 17, 'matchIndex[srvId][j]');
-const $795_17b = site('raftkvs.tla', 795, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $795_49 = site('raftkvs.tla', 795, 49, 'config.index');
-const $795_63 = site('raftkvs.tla', 795, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $796_27 = site('raftkvs.tla', 796, 27, 'heard[srvId] \\cup {j}');
-const $797_25 = site('raftkvs.tla', 797, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $797_51 = site('raftkvs.tla', 797, 51, '@ \\cup {j}');
-const $813_9 = site('raftkvs.tla', 813, 9, 'name # Unknown');
-const $814_11 = site('raftkvs.tla', 814, 11, 'j \\in DOMAIN learners');
-const $814_17 = site('raftkvs.tla', 814, 17, 'DOMAIN learners');
-const $814_36 = site('raftkvs.tla', 814, 36, 'learners[j]');
-const $814_36b = site('raftkvs.tla', 814, 36, 'learners[j].name');
-const $814_36c = site('raftkvs.tla', 814, 36, 'learners[j].name # name');
-const $815_27 = site('raftkvs.tla', 815, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $816_30 = site('raftkvs.tla', 816, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $818_16 = site('raftkvs.tla', 818, 16, 'j \\in DOMAIN learners');
-const $818_22 = site('raftkvs.tla', 818, 22, 'DOMAIN learners');
-const $818_41 = site('raftkvs.tla', 818, 41, 'm.msuccess');
-const $818_55 = site('raftkvs.tla', 818, 55, 'm.mmatchIndex');
-const $818_55b = site('raftkvs.tla', 818, 55, 'm.mmatchIndex > learners[j].since');
-const $818_71 = site('raftkvs.tla', 818, 71, 'learners[j]');
-const $818_71b = site('raftkvs.tla', 818, 71, 'learners[j].since');
-const $826_7 = site('raftkvs.tla', 826, 7, 'm.msource');
-const $826_7b = site('raftkvs.tla', 826, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $826_24 = site('raftkvs.tla', 826, 24, 'DOMAIN origins[srvId]');
-const $826_50 = site('raftkvs.tla', 826, 50, 'origin = "data"');
-const $826_69 = site('raftkvs.tla', 826, 69, 'origins[srvId][m.msource]');
-const $826_69b = site('raftkvs.tla', 826, 69, 'origins[srvId][m.msource] # "data"');
-const $826_84 = site('raftkvs.tla', 826, 84, 'm.msource');
-const $827_23 = site('raftkvs.tla', 827, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $827_24 = site('raftkvs.tla', 827, 24, 'm.msource');
-const $833_29 = site('raftkvs.tla', 833, 29, 'isLearner[srvId]');
-const $833_49 = site('raftkvs.tla', 833, 49, 'ClusterOf(m) # Unknown');
-const $837_7 = site('raftkvs.tla', 837, 7, 'isLearner[srvId]');
-const $838_9 = site('raftkvs.tla', 838, 9, 'm.msource');
-const $838_9b = site('raftkvs.tla', 838, 9, 'm.msource \\in versions.old');
-const $838_23 = site('raftkvs.tla', 838, 23, 'versions.old');
-const $838_55 = site('raftkvs.tla', 838, 55, 'm.mlastLogIndex');
-const $838_55b = site('raftkvs.tla', 838, 55, 'm.mlastLogIndex = 0');
-const $843_7 = site('raftkvs.tla', 843, 7, 'isLearner[srvId]');
-const $843_27 = site('raftkvs.tla', 843, 27, 'm.mincarnation');
-const $843_27b = site('raftkvs.tla', 843, 27, 'm.mincarnation = incarnation[srvId]');
-const $844_22 = site('raftkvs.tla', 844, 22, 'm.misEmpty');
-const $844_53 = site('raftkvs.tla', 844, 53, 'LearnerOf(m) = Unknown');
-const $850_22 = site('raftkvs.tla', 850, 22, 'silent \\ greeted');
-const $853_16 = site('raftkvs.tla', 853, 16, 'greeted \\cup {j}');
-const $856_11 = site('raftkvs.tla', 856, 11, 'greeted # {}');
-const $856_27 = site('raftkvs.tla', 856, 27, 'joinTimeout');
-const $865_34 = site('raftkvs.tla', 865, 34, 'commitIndex[srvId] + 1');
-const $865_58 = site('raftkvs.tla', 865, 58, 'last.index');
-const $866_17 = site('raftkvs.tla', 866, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $866_75 = site('raftkvs.tla', 866, 75, '{srvId}');
-const $867_26 = site('raftkvs.tla', 867, 26, 'applied[1]');
-const $868_23 = site('raftkvs.tla', 868, 23, 'alone.cluster');
-const $885_15 = site('raftkvs.tla', 885, 15, 'cluster[srvId] = Unknown');
-const $885_43 = site('raftkvs.tla', 885, 43, 'config.cluster');
-const $885_43b = site('raftkvs.tla', 885, 43, 'config.cluster # Unknown');
-const $886_15 = site('raftkvs.tla', 886, 15, 'commitIndex[srvId] >= config.index');
-const $886_37 = site('raftkvs.tla', 886, 37, 'config.index');
-const $887_27 = site('raftkvs.tla', 887, 27, 'config.cluster');
-const $889_15 = site('raftkvs.tla', 889, 15, 'isLearner[srvId]');
-const $889_35 = site('raftkvs.tla', 889, 35, 'srvId \\in DOMAIN config.incarnations');
-const $889_45 = site('raftkvs.tla', 889, 45, 'DOMAIN config.incarnations');
-const $889_52 = site('raftkvs.tla', 889, 52, 'config.incarnations');
-const $890_15 = site('raftkvs.tla', 890, 15, 'config.incarnations');
-const $890_15b = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId]');
-const $890_15c = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId].name');
-const $890_15d = site('raftkvs.tla', 890, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $891_15 = site('raftkvs.tla', 891, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $891_37 = site('raftkvs.tla', 891, 37, 'config.incarnations');
-const $891_37b = site('raftkvs.tla', 891, 37, 'config.incarnations[srvId]');
-const $891_37c = site('raftkvs.tla', 891, 37, 'config.incarnations[srvId].index');
-const $894_15 = site('raftkvs.tla', 894, 15, 'isLearner[srvId]');
-const $894_35 = site('raftkvs.tla', 894, 35, 'isVouchedFor[srvId]');
-const $896_15 = site('raftkvs.tla', 896, 15, 'config.index');
-const $896_15b = site('raftkvs.tla', 896, 15, 'config.index = 0');
-const $896_53 = site('raftkvs.tla', 896, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $896_53b = site('raftkvs.tla', 896, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $896_60 = site('raftkvs.tla', 896, 60, 'DOMAIN known');
-const $896_75 = site('raftkvs.tla', 896, 75, 'known[j]');
-const $896_75b = site('raftkvs.tla', 896, 75, 'known[j] # "new"');
-const $899_46 = site('raftkvs.tla', 899, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $899_55 = site('raftkvs.tla', 899, 55, 'DOMAIN known');
-const $899_70 = site('raftkvs.tla', 899, 70, 'known[j]');
-const $899_70b = site('raftkvs.tla', 899, 70, 'known[j] # "data"');
-const $900_19 = site('raftkvs.tla', 900, 19, 'foundingTimeout');
-const $902_27 = site('raftkvs.tla', 902, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $902_49 = site('raftkvs.tla', 902, 49, 'DOMAIN known');
-const $902_49b = site('raftkvs.tla', 902, 49, 'DOMAIN known \\cup {srvId}');
-const $905_15 = site('raftkvs.tla', 905, 15, 'isLearner[srvId]');
-const $905_35 = site('raftkvs.tla', 905, 35, 'srvId \\in Founders');
-const $906_15 = site('raftkvs.tla', 906, 15, 'LastIndex(log[srvId]) = 0');
-const $907_23 = site('raftkvs.tla', 907, 23, '(srvId :> "new") @@ origins[srvId]');
-const $908_17 = site('raftkvs.tla', 908, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $908_26 = site('raftkvs.tla', 908, 26, 'DOMAIN known');
-const $908_41 = site('raftkvs.tla', 908, 41, 'known[j]');
-const $908_41b = site('raftkvs.tla', 908, 41, 'known[j] # "data"');
-const $909_15 = site('raftkvs.tla', 909, 15, 'Contacts = {srvId}');
-const $909_26 = site('raftkvs.tla', 909, 26, '{srvId}');
-const $910_19 = site('raftkvs.tla', 910, 19, 'foundingTimeout');
-const $912_22 = site('raftkvs.tla', 912, 22, 'Contacts \\subseteq DOMAIN known');
-const $912_41 = site('raftkvs.tla', 912, 41, 'DOMAIN known');
-const $915_28 = site('raftkvs.tla', 915, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $915_35 = site('raftkvs.tla', 915, 35, 'DOMAIN known');
-const $915_50 = site('raftkvs.tla', 915, 50, 'known[j]');
-const $915_50b = site('raftkvs.tla', 915, 50, 'known[j] = "new"');
-const $916_19 = site('raftkvs.tla', 916, 19, 'foundingTimeout');
-const $918_27 = site('raftkvs.tla', 918, 27, 'Contacts \\ DOMAIN known');
-const $918_38 = site('raftkvs.tla', 918, 38, 'DOMAIN known');
-const $928_7 = site('raftkvs.tla', 928, 7, 'm.mterm');
-const $928_7b = site('raftkvs.tla', 928, 7, 'm.mterm < currentTerm[srvId]');
-const $930_75 = site('raftkvs.tla', 930, 75, 'm.msource');
-const $932_18 = site('raftkvs.tla', 932, 18, 'm.msource');
-const $933_9 = site('raftkvs.tla', 933, 9, 'm.mtype');
-const $933_9b = site('raftkvs.tla', 933, 9, 'm.mtype = AppendEntriesRequest');
-const $934_14 = site('raftkvs.tla', 934, 14, 'm.mtype');
-const $934_14b = site('raftkvs.tla', 934, 14, 'm.mtype = ReadIndexRequest');
-const $934_70 = site('raftkvs.tla', 934, 70, 'm.mterm');
-const $934_79 = site('raftkvs.tla', 934, 79, 'm.mround');
-const $934_96 = site('raftkvs.tla', 934, 96, 'm.msource');
-const $941_7 = site('raftkvs.tla', 941, 7, 'm.mterm');
-const $941_7b = site('raftkvs.tla', 941, 7, 'm.mterm = currentTerm[srvId]');
-const $941_39 = site('raftkvs.tla', 941, 39, 'state[srvId] = Leader');
-const $941_64 = site('raftkvs.tla', 941, 64, 'm.msource');
-const $941_64b = site('raftkvs.tla', 941, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $941_78 = site('raftkvs.tla', 941, 78, 'DOMAIN matchIndex[srvId]');
-const $942_9 = site('raftkvs.tla', 942, 9, 'm.mtype');
-const $942_9b = site('raftkvs.tla', 942, 9, 'm.mtype = AppendEntriesResponse');
-const $943_11 = site('raftkvs.tla', 943, 11, 'm.mmatchIndex');
-const $943_11b = site('raftkvs.tla', 943, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $943_66 = site('raftkvs.tla', 943, 66, 'm.msource');
-const $945_14 = site('raftkvs.tla', 945, 14, 'm.mtype');
-const $945_14b = site('raftkvs.tla', 945, 14, 'm.mtype = InstallSnapshotResponse');
-const $946_14 = site('raftkvs.tla', 946, 14, 'm.mround');
-const $946_14b = site('raftkvs.tla', 946, 14, 'm.mround = 0');
-const $946_46 = site('raftkvs.tla', 946, 46, 'heard[srvId] \\cup {m.msource}');
-const $946_65 = site('raftkvs.tla', 946, 65, 'm.msource');
-const $947_14 = site('raftkvs.tla', 947, 14, 'm.mround');
-const $947_14b = site('raftkvs.tla', 947, 14, 'm.mround = round');
-const $947_34 = site('raftkvs.tla', 947, 34, 'LearnerOf(m) = Unknown');
-const $947_73 = site('raftkvs.tla', 947, 73, 'confirmed \\cup {m.msource}');
-const $947_89 = site('raftkvs.tla', 947, 89, 'm.msource');
-const $952_7 = site('raftkvs.tla', 952, 7, 'm.mtype');
-const $952_7b = site('raftkvs.tla', 952, 7, 'm.mtype # PreVoteRequest');
-const $952_46 = site('raftkvs.tla', 952, 46, 'm.mterm');
-const $953_7 = site('raftkvs.tla', 953, 7, 'm.mtype');
-const $953_7b = site('raftkvs.tla', 953, 7, 'm.mtype \\in FollowerResponses');
-const $954_12 = site('raftkvs.tla', 954, 12, 'm.mtype');
-const $954_12b = site('raftkvs.tla', 954, 12, 'm.mtype \\in LeaderRequests');
-const $955_12 = site('raftkvs.tla', 955, 12, 'm.mtype');
-const $955_12b = site('raftkvs.tla', 955, 12, 'm.mtype = RequestVoteRequest');
+const $214_32 = site('raftkvs.tla', 214, 32, '{srvId}');
+const $215_34 = site('raftkvs.tla', 215, 34, '{srvId}');
+const $220_12 = site('raftkvs.tla', 220, 12, 'idx <= Max(Electorate(members[srvId]))');
+const $222_11 = site('raftkvs.tla', 222, 11, 'idx # srvId');
+const $222_26 = site('raftkvs.tla', 222, 26, 'idx \\in Electorate(members[srvId])');
+const $223_13 = site('raftkvs.tla', 223, 13, 'isPreVote');
+const $225_20 = site('raftkvs.tla', 225, 20, 'state[srvId] = Candidate');
+const $225_48 = site('raftkvs.tla', 225, 48, 'currentTerm[srvId] = term');
+const $229_14 = site('raftkvs.tla', 229, 14, 'idx + 1');
+const $236_20 = site('raftkvs.tla', 236, 20, 'm.mterm');
+const $236_20b = site('raftkvs.tla', 236, 20, 'm.mterm = currentTerm[srvId]');
+const $237_20 = site('raftkvs.tla', 237, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $237_40 = site('raftkvs.tla', 237, 40, '{Nil, m.msource}');
+const $237_46 = site('raftkvs.tla', 237, 46, 'm.msource');
+const $240_26 = site('raftkvs.tla', 240, 26, 'm.msource');
+const $243_67 = site('raftkvs.tla', 243, 67, 'm.msource');
+const $248_7 = site('raftkvs.tla', 248, 7, 'LearnerOf(m) # Unknown');
+const $248_56 = site('raftkvs.tla', 248, 56, 'learnerVotes[srvId] \\cup {m.msource}');
+const $248_82 = site('raftkvs.tla', 248, 82, 'm.msource');
+const $253_7 = site('raftkvs.tla', 253, 7, 'm.mterm');
+const $253_7b = site('raftkvs.tla', 253, 7, 'm.mterm = currentTerm[srvId]');
+const $253_39 = site('raftkvs.tla', 253, 39, 'state[srvId] = Candidate');
+const $254_30 = site('raftkvs.tla', 254, 30, 'votesResponded[srvId] \\cup {m.msource}');
+const $254_58 = site('raftkvs.tla', 254, 58, 'm.msource');
+const $255_9 = site('raftkvs.tla', 255, 9, 'm.mvoteGranted');
+const $257_23 = site('raftkvs.tla', 257, 23, 'votesGranted[srvId] \\cup {m.msource}');
+const $257_49 = site('raftkvs.tla', 257, 49, 'm.msource');
+const $267_18 = site('raftkvs.tla', 267, 18, 'state[srvId] # Leader');
+const $267_44 = site('raftkvs.tla', 267, 44, 'leader[srvId] = Nil');
+const $267_67 = site('raftkvs.tla', 267, 67, 'leaseTimeout');
+const $268_27 = site('raftkvs.tla', 268, 27, 'm.mterm');
+const $268_27b = site('raftkvs.tla', 268, 27, 'm.mterm > currentTerm[srvId]');
+const $270_18 = site('raftkvs.tla', 270, 18, 'm.msource');
+const $270_18b = site('raftkvs.tla', 270, 18, 'm.msource < srvId');
+const $271_49 = site('raftkvs.tla', 271, 49, 'm.mterm');
+const $271_72 = site('raftkvs.tla', 271, 72, 'm.msource');
+const $276_7 = site('raftkvs.tla', 276, 7, 'm.mvoteGranted');
+const $276_25 = site('raftkvs.tla', 276, 25, 'm.masked');
+const $276_25b = site('raftkvs.tla', 276, 25, 'm.masked = currentTerm[srvId] + 1');
+const $276_36 = site('raftkvs.tla', 276, 36, 'currentTerm[srvId] + 1');
+const $276_62 = site('raftkvs.tla', 276, 62, 'preVotes[srvId] # {}');
+const $278_24 = site('raftkvs.tla', 278, 24, 'preVotes[srvId] \\cup {m.msource}');
+const $278_46 = site('raftkvs.tla', 278, 46, 'm.msource');
+const $296_11 = site('raftkvs.tla', 296, 11, 'signal');
+const $296_21 = site('raftkvs.tla', 296, 21, 'state[srvId] = Candidate');
+const $297_29 = site('raftkvs.tla', 297, 29, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $297_36 = site('raftkvs.tla', 297, 36, 'DOMAIN config.servers');
+const $297_43 = site('raftkvs.tla', 297, 43, 'config.servers');
+const $297_62 = site('raftkvs.tla', 297, 62, 'LastIndex(xlog) + 1');
+const $298_30 = site('raftkvs.tla', 298, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $298_37 = site('raftkvs.tla', 298, 37, 'DOMAIN config.servers');
+const $298_44 = site('raftkvs.tla', 298, 44, 'config.servers');
+const $298_66 = site('raftkvs.tla', 298, 66, 'j = srvId');
+const $302_75 = site('raftkvs.tla', 302, 75, 'config.voters');
+const $305_13 = site('raftkvs.tla', 305, 13, 'config.index');
+const $305_13b = site('raftkvs.tla', 305, 13, 'config.index > 0');
+const $317_44 = site('raftkvs.tla', 317, 44, 'm.msource');
+const $317_63 = site('raftkvs.tla', 317, 63, 'm.mcmd');
+const $318_52 = site('raftkvs.tla', 318, 52, 'Cardinality(config.voters)');
+const $318_52b = site('raftkvs.tla', 318, 52, 'Cardinality(config.voters) = 1');
+const $318_64 = site('raftkvs.tla', 318, 64, 'config.voters');
+const $321_9 = site('raftkvs.tla', 321, 9, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $321_18 = site('raftkvs.tla', 321, 18, '1..Len(matched)');
+const $321_21 = site('raftkvs.tla', 321, 21, 'Len(matched)');
+const $321_36 = site('raftkvs.tla', 321, 36, 'matched[j]');
+const $321_36b = site('raftkvs.tla', 321, 36, 'matched[j] = LastIndex(xlog)');
+const $321_69 = site('raftkvs.tla', 321, 69, 'j # srvId');
+const $330_17 = site('raftkvs.tla', 330, 17, 'matchIndex[srvId][j]');
+const $330_71 = site('raftkvs.tla', 330, 71, 'next[j]');
+const $330_71b = site('raftkvs.tla', 330, 71, 'next[j] - 1');
+const $332_33 = site('raftkvs.tla', 332, 33, 'j \\in config.leaving');
+const $332_39 = site('raftkvs.tla', 332, 39, 'config.leaving');
+const $332_57 = site('raftkvs.tla', 332, 57, 'match < config.index');
+const $332_65 = site('raftkvs.tla', 332, 65, 'config.index');
+const $334_11 = site('raftkvs.tla', 334, 11, 'heartbeat');
+const $334_24 = site('raftkvs.tla', 334, 24, 'SendPulses');
+const $335_11 = site('raftkvs.tla', 335, 11, 'prev >= xlog.index');
+const $335_19 = site('raftkvs.tla', 335, 19, 'xlog.index');
+const $337_28 = site('raftkvs.tla', 337, 28, 'match = prev');
+const $338_15 = site('raftkvs.tla', 338, 15, 'entries # <<>>');
+const $338_53 = site('raftkvs.tla', 338, 53, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $338_73 = site('raftkvs.tla', 338, 73, 'prev + Len(entries)');
+const $338_73b = site('raftkvs.tla', 338, 73, 'prev + Len(entries) + 1');
+const $338_80 = site('raftkvs.tla', 338, 80, 'Len(entries)');
+const $339_15 = site('raftkvs.tla', 339, 15, 'heartbeat');
+const $339_28 = site('raftkvs.tla', 339, 28, 'entries # <<>>');
+const $344_18 = site('raftkvs.tla', 344, 18, 'heartbeat');
+const $347_25 = site('raftkvs.tla', 347, 25, 'j \\in DOMAIN active');
+const $347_31 = site('raftkvs.tla', 347, 31, 'DOMAIN active');
+const $347_50 = site('raftkvs.tla', 347, 50, 'active[j]');
+const $348_54 = site('raftkvs.tla', 348, 54, 'sent.snapshot');
+const $348_69 = site('raftkvs.tla', 348, 69, 'sent.part');
+const $372_11 = site('raftkvs.tla', 372, 11, 'state[srvId] = Leader');
+const $373_9 = site('raftkvs.tla', 373, 9, 'isOwing');
+const $374_9 = site('raftkvs.tla', 374, 9, 'inBulk');
+const $376_10 = site('raftkvs.tla', 376, 10, 'heartbeat');
+const $376_24 = site('raftkvs.tla', 376, 24, 'inBulk');
+const $377_13 = site('raftkvs.tla', 377, 13, 'arrived = 0');
+const $377_28 = site('raftkvs.tla', 377, 28, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $377_28b = site('raftkvs.tla', 377, 28, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $381_12 = site('raftkvs.tla', 381, 12, 'idx <= Len(matchIndex[srvId])');
+const $381_19 = site('raftkvs.tla', 381, 19, 'Len(matchIndex[srvId])');
+const $383_11 = site('raftkvs.tla', 383, 11, 'idx = srvId');
+const $383_26 = site('raftkvs.tla', 383, 26, 'state[srvId] # Leader');
+const $385_18 = site('raftkvs.tla', 385, 18, 'idx \\in spare[srvId]');
+const $385_43 = site('raftkvs.tla', 385, 43, 'heartbeat');
+const $385_57 = site('raftkvs.tla', 385, 57, 'inBulk');
+const $387_14 = site('raftkvs.tla', 387, 14, 'isOwing');
+const $391_14 = site('raftkvs.tla', 391, 14, 'idx + 1');
+const $394_9 = site('raftkvs.tla', 394, 9, 'state[srvId] = Leader');
+const $395_11 = site('raftkvs.tla', 395, 11, 'matched[srvId]');
+const $395_11b = site('raftkvs.tla', 395, 11, 'matched[srvId] < LastIndex(xlog)');
+const $396_16 = site('raftkvs.tla', 396, 16, 'isAnswering[srvId]');
+const $397_43 = site('raftkvs.tla', 397, 43, 'matched[srvId]');
+const $398_30 = site('raftkvs.tla', 398, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $406_35 = site('raftkvs.tla', 406, 35, 'm.mprevLogIndex');
+const $406_62 = site('raftkvs.tla', 406, 62, 'm.mentries');
+const $407_31 = site('raftkvs.tla', 407, 31, 'm.mprevLogTerm');
+const $409_37 = site('raftkvs.tla', 409, 37, 'm.mterm');
+const $410_44 = site('raftkvs.tla', 410, 44, 'm.msource');
+const $411_25 = site('raftkvs.tla', 411, 25, 'prev + Len(entries)');
+const $411_32 = site('raftkvs.tla', 411, 32, 'Len(entries)');
+const $412_37 = site('raftkvs.tla', 412, 37, 'm.mcommitIndex');
+const $413_11 = site('raftkvs.tla', 413, 11, 'agreed < last');
+const $413_38 = site('raftkvs.tla', 413, 38, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $413_54 = site('raftkvs.tla', 413, 54, 'agreed - prev');
+const $413_54b = site('raftkvs.tla', 413, 54, 'agreed - prev + 1');
+const $413_73 = site('raftkvs.tla', 413, 73, 'Len(entries)');
+const $416_13 = site('raftkvs.tla', 416, 13, 'agreed < LastIndex(xlog)');
+const $416_81 = site('raftkvs.tla', 416, 81, 'LastIndex(xlog) - agreed');
+const $421_13 = site('raftkvs.tla', 421, 13, 'members[srvId].index');
+const $421_13b = site('raftkvs.tla', 421, 13, 'members[srvId].index > agreed');
+const $422_49 = site('raftkvs.tla', 422, 49, 'snapshot[srvId].members');
+const $426_11 = site('raftkvs.tla', 426, 11, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $426_37 = site('raftkvs.tla', 426, 37, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $426_61 = site('raftkvs.tla', 426, 61, 'Len(entries)');
+const $426_61b = site('raftkvs.tla', 426, 61, 'Len(entries) = 0');
+const $427_16 = site('raftkvs.tla', 427, 16, 'committed + 1');
+const $430_11 = site('raftkvs.tla', 430, 11, 'isLearner[srvId]');
+const $431_16 = site('raftkvs.tla', 431, 16, 'versions.old');
+const $431_16b = site('raftkvs.tla', 431, 16, 'versions.old # {}');
+const $431_37 = site('raftkvs.tla', 431, 37, 'members[srvId].index');
+const $431_37b = site('raftkvs.tla', 431, 37, 'members[srvId].index = 0');
+const $431_65 = site('raftkvs.tla', 431, 65, 'last >= m.mcommitIndex');
+const $431_73 = site('raftkvs.tla', 431, 73, 'm.mcommitIndex');
+const $432_16 = site('raftkvs.tla', 432, 16, 'last = 0');
+const $432_28 = site('raftkvs.tla', 432, 28, 'LastTerm(log[srvId]) = m.mterm');
+const $432_51 = site('raftkvs.tla', 432, 51, 'm.mterm');
+const $434_37 = site('raftkvs.tla', 434, 37, 'm.mterm');
+const $434_71 = site('raftkvs.tla', 434, 71, 'm.msource');
+const $441_13 = site('raftkvs.tla', 441, 13, 'm.msource');
+const $442_9 = site('raftkvs.tla', 442, 9, 'm.msuccess');
+const $444_13 = site('raftkvs.tla', 444, 13, 'j \\in DOMAIN active');
+const $444_19 = site('raftkvs.tla', 444, 19, 'DOMAIN active');
+const $444_36 = site('raftkvs.tla', 444, 36, 'm.mmatchIndex');
+const $444_36b = site('raftkvs.tla', 444, 36, 'm.mmatchIndex >= Lesser(active[j].snapshot.index, xlog.index)');
+const $444_60 = site('raftkvs.tla', 444, 60, 'active[j]');
+const $444_60b = site('raftkvs.tla', 444, 60, 'active[j].snapshot');
+const $444_60c = site('raftkvs.tla', 444, 60, 'active[j].snapshot.index');
+const $444_86 = site('raftkvs.tla', 444, 86, 'xlog.index');
+const $448_11 = site('raftkvs.tla', 448, 11, 'm.mmatchIndex');
+const $448_11b = site('raftkvs.tla', 448, 11, 'm.mmatchIndex > matched[j]');
+const $448_27 = site('raftkvs.tla', 448, 27, 'matched[j]');
+const $449_30 = site('raftkvs.tla', 449, 30, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $449_53 = site('raftkvs.tla', 449, 53, 'm.mmatchIndex');
+const $450_13 = site('raftkvs.tla', 450, 13, 'm.mmatchIndex');
+const $450_13b = site('raftkvs.tla', 450, 13, 'm.mmatchIndex >= next[j] - 1');
+const $450_30 = site('raftkvs.tla', 450, 30, 'next[j]');
+const $450_30b = site('raftkvs.tla', 450, 30, 'next[j] - 1');
+const $451_15 = site('raftkvs.tla', 451, 15, 'm.mmatchIndex');
+const $451_15b = site('raftkvs.tla', 451, 15, 'm.mmatchIndex >= next[j]');
+const $451_32 = site('raftkvs.tla', 451, 32, 'next[j]');
+const $451_63 = site('raftkvs.tla', 451, 63, '[next EXCEPT ![j] = m.mmatchIndex + 1]');
+const $451_83 = site('raftkvs.tla', 451, 83, 'm.mmatchIndex');
+const $451_83b = site('raftkvs.tla', 451, 83, 'm.mmatchIndex + 1');
+const $452_15 = site('raftkvs.tla', 452, 15, 'LastIndex(xlog) > m.mmatchIndex');
+const $452_33 = site('raftkvs.tla', 452, 33, 'm.mmatchIndex');
+const $454_18 = site('raftkvs.tla', 454, 18, 'asked # <<>>');
+const $454_34 = site('raftkvs.tla', 454, 34, 'j \\notin confirmed');
+const $455_30 = site('raftkvs.tla', 455, 30, 'm.mterm');
+const $457_16 = site('raftkvs.tla', 457, 16, 'm.mprevLogIndex');
+const $457_16b = site('raftkvs.tla', 457, 16, 'm.mprevLogIndex > 0');
+const $459_24 = site('raftkvs.tla', 459, 24, 'm.mprevLogIndex');
+const $459_24b = site('raftkvs.tla', 459, 24, 'm.mprevLogIndex > matched[j]');
+const $459_42 = site('raftkvs.tla', 459, 42, 'matched[j]');
+const $459_58 = site('raftkvs.tla', 459, 58, 'matched[j]');
+const $459_92 = site('raftkvs.tla', 459, 92, 'm.mmatchIndex');
+const $460_26 = site('raftkvs.tla', 460, 26, 'prev < xlog.index');
+const $460_33 = site('raftkvs.tla', 460, 33, 'xlog.index');
+const $461_13 = site('raftkvs.tla', 461, 13, 'known < matched[j]');
+const $461_21 = site('raftkvs.tla', 461, 21, 'matched[j]');
+const $461_56 = site('raftkvs.tla', 461, 56, '[matched EXCEPT ![j] = known]');
+const $462_29 = site('raftkvs.tla', 462, 29, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $462_49 = site('raftkvs.tla', 462, 49, 'prev + Len(entries)');
+const $462_49b = site('raftkvs.tla', 462, 49, 'prev + Len(entries) + 1');
+const $462_56 = site('raftkvs.tla', 462, 56, 'Len(entries)');
+const $463_13 = site('raftkvs.tla', 463, 13, 'prev >= xlog.index');
+const $463_21 = site('raftkvs.tla', 463, 21, 'xlog.index');
+const $464_36 = site('raftkvs.tla', 464, 36, 'm.mterm');
+const $465_20 = site('raftkvs.tla', 465, 20, 'j \\notin DOMAIN transfers[srvId]');
+const $465_29 = site('raftkvs.tla', 465, 29, 'DOMAIN transfers[srvId]');
+const $466_38 = site('raftkvs.tla', 466, 38, 'm.mterm');
+const $474_47 = site('raftkvs.tla', 474, 47, 'result[1]');
+const $474_78 = site('raftkvs.tla', 474, 78, 'result[2]');
+const $488_11 = site('raftkvs.tla', 488, 11, 'state[srvId] = Leader');
+const $490_37 = site('raftkvs.tla', 490, 37, 'members[srvId].voters');
+const $492_13 = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $492_13b = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $492_13c = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $492_25 = site('raftkvs.tla', 492, 25, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $492_32 = site('raftkvs.tla', 492, 32, 'DOMAIN matched');
+const $492_49 = site('raftkvs.tla', 492, 49, 'matched[k]');
+const $492_49b = site('raftkvs.tla', 492, 49, 'matched[k] > committed');
+const $492_81 = site('raftkvs.tla', 492, 81, 'Cardinality(DOMAIN matched)');
+const $492_93 = site('raftkvs.tla', 492, 93, 'DOMAIN matched');
+const $494_15 = site('raftkvs.tla', 494, 15, 'agreed > committed');
+const $496_15 = site('raftkvs.tla', 496, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $498_13 = site('raftkvs.tla', 498, 13, 'Thrifty');
+const $499_27 = site('raftkvs.tla', 499, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $499_34 = site('raftkvs.tla', 499, 34, 'DOMAIN matched');
+const $499_51 = site('raftkvs.tla', 499, 51, 'matched[k]');
+const $499_51b = site('raftkvs.tla', 499, 51, 'matched[k] < agreed');
+const $500_33 = site('raftkvs.tla', 500, 33, 'agreed - committed');
+const $500_33b = site('raftkvs.tla', 500, 33, 'agreed - committed <= MaxAppendEntries');
+const $505_12 = site('raftkvs.tla', 505, 12, 'commitIndex[srvId] < newCommitIndex');
+const $509_42 = site('raftkvs.tla', 509, 42, 'from + MaxApply');
+const $509_68 = site('raftkvs.tla', 509, 68, 'TermAt(xlog, far) < ownTerm');
+const $509_110 = site('raftkvs.tla', 509, 110, 'from + 1');
+const $510_38 = site('raftkvs.tla', 510, 38, 'from + 1');
+const $512_13 = site('raftkvs.tla', 512, 13, 'entry.term');
+const $512_13b = site('raftkvs.tla', 512, 13, 'entry.term = ownTerm');
+const $512_73 = site('raftkvs.tla', 512, 73, 'applied[1]');
+const $512_85 = site('raftkvs.tla', 512, 85, 'applied[2]');
+const $513_15 = site('raftkvs.tla', 513, 15, 'Len(answer)');
+const $513_15b = site('raftkvs.tla', 513, 15, 'Len(answer) > 0');
+const $514_17 = site('raftkvs.tla', 514, 17, 'entry.cmd');
+const $514_17b = site('raftkvs.tla', 514, 17, 'entry.cmd.type');
+const $514_17c = site('raftkvs.tla', 514, 17, 'entry.cmd.type = OpenSession');
+const $514_49 = site('raftkvs.tla', 514, 49, 'entry.cmd');
+const $514_49b = site('raftkvs.tla', 514, 49, 'entry.cmd.type');
+const $514_49c = site('raftkvs.tla', 514, 49, 'entry.cmd.type = ChangeServer');
+const $515_19 = site('raftkvs.tla', 515, 19, 'entry.client');
+const $515_48 = site('raftkvs.tla', 515, 48, 'answer[1]');
+const $516_26 = site('raftkvs.tla', 516, 26, 'entry.client');
+const $516_43 = site('raftkvs.tla', 516, 43, 'answer[1]');
+const $523_9 = site('raftkvs.tla', 523, 9, 'state[srvId] = Leader');
+const $523_70 = site('raftkvs.tla', 523, 70, 'members[srvId].index');
+const $523_70b = site('raftkvs.tla', 523, 70, 'members[srvId].index <= commitIndex[srvId]');
+const $531_9 = site('raftkvs.tla', 531, 9, 'idx > 1');
+const $532_48 = site('raftkvs.tla', 532, 48, 'idx - 1');
+const $532_57 = site('raftkvs.tla', 532, 57, 'from + MaxApply');
+const $533_9 = site('raftkvs.tla', 533, 9, 'from < to');
+const $533_57 = site('raftkvs.tla', 533, 57, 'from + 1');
+const $536_9 = site('raftkvs.tla', 536, 9, 'to = idx - 1');
+const $536_14 = site('raftkvs.tla', 536, 14, 'idx - 1');
+const $544_7 = site('raftkvs.tla', 544, 7, 'state[srvId] # Leader');
+const $545_9 = site('raftkvs.tla', 545, 9, 'Cardinality(waiting)');
+const $545_9b = site('raftkvs.tla', 545, 9, 'Cardinality(waiting) <= MaxSessions');
+const $545_59 = site('raftkvs.tla', 545, 59, 'waiting \\cup {m}');
+const $546_14 = site('raftkvs.tla', 546, 14, '"mcluster" \\in DOMAIN m');
+const $546_29 = site('raftkvs.tla', 546, 29, 'DOMAIN m');
+const $546_41 = site('raftkvs.tla', 546, 41, 'm.mcluster');
+const $546_41b = site('raftkvs.tla', 546, 41, 'm.mcluster # config.cluster');
+const $546_54 = site('raftkvs.tla', 546, 54, 'config.cluster');
+const $548_14 = site('raftkvs.tla', 548, 14, 'm.mtype');
+const $548_14b = site('raftkvs.tla', 548, 14, 'm.mtype = ClientCommandRequest');
+const $548_48 = site('raftkvs.tla', 548, 48, 'config.index');
+const $548_48b = site('raftkvs.tla', 548, 48, 'config.index = 0');
+const $551_11 = site('raftkvs.tla', 551, 11, 'm.mcmd');
+const $551_11b = site('raftkvs.tla', 551, 11, 'm.mcmd.type');
+const $551_11c = site('raftkvs.tla', 551, 11, 'm.mcmd.type = OpenSession');
+const $551_40 = site('raftkvs.tla', 551, 40, 'm.mcmd');
+const $551_40b = site('raftkvs.tla', 551, 40, 'm.mcmd.value');
+const $551_40c = site('raftkvs.tla', 551, 40, 'm.mcmd.value # "guest"');
+const $551_66 = site('raftkvs.tla', 551, 66, 'known.new');
+const $551_66b = site('raftkvs.tla', 551, 66, 'known.new # Founders');
+const $552_13 = site('raftkvs.tla', 552, 13, 'm.msource');
+const $552_42 = site('raftkvs.tla', 552, 42, 'm.mcmd');
+const $552_62 = site('raftkvs.tla', 552, 62, 'm.msource');
+const $555_14 = site('raftkvs.tla', 555, 14, 'm.mcmd');
+const $555_14b = site('raftkvs.tla', 555, 14, 'm.mcmd.type');
+const $555_14c = site('raftkvs.tla', 555, 14, 'm.mcmd.type = ChangeServer');
+const $558_16 = site('raftkvs.tla', 558, 16, 'm.mcmd');
+const $558_27 = site('raftkvs.tla', 558, 27, 'TermAt(xlog, committed) = term');
+const $560_16 = site('raftkvs.tla', 560, 16, 'Append(reads, m)');
+const $561_16 = site('raftkvs.tla', 561, 16, 'isFull[srvId]');
+const $561_43 = site('raftkvs.tla', 561, 43, 'm.mcmd');
+const $561_51 = site('raftkvs.tla', 561, 51, 'm.msource');
+const $563_11 = site('raftkvs.tla', 563, 11, 'ClusterOf(m) # Unknown');
+const $563_37 = site('raftkvs.tla', 563, 37, 'm.mcmd');
+const $563_37b = site('raftkvs.tla', 563, 37, 'm.mcmd.session');
+const $563_37c = site('raftkvs.tla', 563, 37, 'm.mcmd.session <= sm[srvId].opened');
+const $563_55 = site('raftkvs.tla', 563, 55, 'sm[srvId].opened');
+const $564_13 = site('raftkvs.tla', 564, 13, 'm.msource');
+const $564_42 = site('raftkvs.tla', 564, 42, 'm.mcmd');
+const $564_87 = site('raftkvs.tla', 564, 87, 'm.msource');
+const $566_16 = site('raftkvs.tla', 566, 16, 'Len(m.mcmd.value)');
+const $566_16b = site('raftkvs.tla', 566, 16, 'Len(m.mcmd.value) < LongValue');
+const $566_20 = site('raftkvs.tla', 566, 20, 'm.mcmd');
+const $566_20b = site('raftkvs.tla', 566, 20, 'm.mcmd.value');
+const $574_9 = site('raftkvs.tla', 574, 9, 'waiting # {}');
+const $575_43 = site('raftkvs.tla', 575, 43, 'LeaderHints(srvId, leader[srvId], config)');
+const $576_9 = site('raftkvs.tla', 576, 9, 'hint # srvId');
+const $576_32 = site('raftkvs.tla', 576, 32, 'fd[hint]');
+const $577_21 = site('raftkvs.tla', 577, 21, 'CHOOSE r \\in waiting : TRUE');
+const $578_18 = site('raftkvs.tla', 578, 18, 'waiting \\ {request}');
+const $579_11 = site('raftkvs.tla', 579, 11, 'request.msource');
+const $599_15 = site('raftkvs.tla', 599, 15, 'reqIdx + 1');
+const $601_9 = site('raftkvs.tla', 601, 9, 'isAbandoned');
+const $605_11 = site('raftkvs.tla', 605, 11, 'leader = Nil');
+const $605_37 = site('raftkvs.tla', 605, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $605_44 = site('raftkvs.tla', 605, 44, 'DOMAIN known');
+const $605_59 = site('raftkvs.tla', 605, 59, 'known[j]');
+const $605_59b = site('raftkvs.tla', 605, 59, 'known[j].isMember');
+const $606_25 = site('raftkvs.tla', 606, 25, 'fd[i]');
+const $606_45 = site('raftkvs.tla', 606, 45, 'timeout');
+const $609_11 = site('raftkvs.tla', 609, 11, 'session = Nil');
+const $609_28 = site('raftkvs.tla', 609, 28, 'leader \\in DOMAIN known');
+const $609_39 = site('raftkvs.tla', 609, 39, 'DOMAIN known');
+const $609_55 = site('raftkvs.tla', 609, 55, 'known[leader]');
+const $609_55b = site('raftkvs.tla', 609, 55, 'known[leader].isOld');
+const $609_89 = site('raftkvs.tla', 609, 89, 'req.session');
+const $610_11 = site('raftkvs.tla', 610, 11, 'leader \\in DOMAIN known');
+const $610_22 = site('raftkvs.tla', 610, 22, 'DOMAIN known');
+const $610_39 = site('raftkvs.tla', 610, 39, 'known[leader]');
+const $610_39b = site('raftkvs.tla', 610, 39, 'known[leader].isOld');
+const $610_62 = site('raftkvs.tla', 610, 62, 'session # Nil');
+const $611_39 = site('raftkvs.tla', 611, 39, 'session = Nil');
+const $612_39 = site('raftkvs.tla', 612, 39, 'session = Nil');
+const $612_58 = site('raftkvs.tla', 612, 58, 'req.nonce');
+const $612_81 = site('raftkvs.tla', 612, 81, 'known[leader]');
+const $612_81b = site('raftkvs.tla', 612, 81, 'known[leader].cluster');
+const $615_15 = site('raftkvs.tla', 615, 15, 'timeout');
+const $623_38 = site('raftkvs.tla', 623, 38, 'message.mresponse');
+const $625_13 = site('raftkvs.tla', 625, 13, 'result.session');
+const $625_13b = site('raftkvs.tla', 625, 13, 'result.session # session');
+const $625_41 = site('raftkvs.tla', 625, 41, 'result.idx');
+const $625_41b = site('raftkvs.tla', 625, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $625_58 = site('raftkvs.tla', 625, 58, 'session = Nil');
+const $625_77 = site('raftkvs.tla', 625, 77, 'req.nonce');
+const $627_21 = site('raftkvs.tla', 627, 21, 'message.msuccess');
+const $627_41 = site('raftkvs.tla', 627, 41, 'result.value');
+const $627_41b = site('raftkvs.tla', 627, 41, 'result.value = StoreFull');
+const $630_21 = site('raftkvs.tla', 630, 21, 'message.mleaderHint');
+const $631_16 = site('raftkvs.tla', 631, 16, 'message.msuccess');
+const $631_37 = site('raftkvs.tla', 631, 37, 'leader # Nil');
+const $631_53 = site('raftkvs.tla', 631, 53, 'session = Nil');
+const $633_22 = site('raftkvs.tla', 633, 22, 'session = Nil');
+const $634_27 = site('raftkvs.tla', 634, 27, 'result.opened');
+const $634_27b = site('raftkvs.tla', 634, 27, 'result.opened = Nil');
+const $634_52 = site('raftkvs.tla', 634, 52, 'req.session');
+const $634_69 = site('raftkvs.tla', 634, 69, 'result.opened');
+const $636_22 = site('raftkvs.tla', 636, 22, 'message.msuccess');
+const $645_12 = site('raftkvs.tla', 645, 12, 'timeout');
+const $645_24 = site('raftkvs.tla', 645, 24, 'isAbandoned');
+const $645_45 = site('raftkvs.tla', 645, 45, 'fd[leader]');
+const $645_64 = site('raftkvs.tla', 645, 64, 'netLen[self] = 0');
+const $646_20 = site('raftkvs.tla', 646, 20, 'session # Nil');
+const $664_13 = site('raftkvs.tla', 664, 13, 'config.index');
+const $664_13b = site('raftkvs.tla', 664, 13, 'config.index > 0');
+const $666_26 = site('raftkvs.tla', 666, 26, 'state[srvId] = Leader');
+const $666_53 = site('raftkvs.tla', 666, 53, 'matchIndex[srvId][srvId]');
+const $669_15 = site('raftkvs.tla', 669, 15, 'start > xlog.index');
+const $669_23 = site('raftkvs.tla', 669, 23, 'xlog.index');
+const $669_37 = site('raftkvs.tla', 669, 37, 'written >= committed');
+const $669_61 = site('raftkvs.tla', 669, 61, 'config.index');
+const $669_61b = site('raftkvs.tla', 669, 61, 'config.index <= committed');
+const $671_50 = site('raftkvs.tla', 671, 50, 'start - xlog.index');
+const $671_58 = site('raftkvs.tla', 671, 58, 'xlog.index');
+const $672_13 = site('raftkvs.tla', 672, 13, 'state[srvId] = Leader');
+const $672_38 = site('raftkvs.tla', 672, 38, 'Cardinality(DOMAIN now.sessions)');
+const $672_38b = site('raftkvs.tla', 672, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $672_50 = site('raftkvs.tla', 672, 50, 'DOMAIN now.sessions');
+const $672_57 = site('raftkvs.tla', 672, 57, 'now.sessions');
+const $675_90 = site('raftkvs.tla', 675, 90, 'before.sm');
+const $685_49 = site('raftkvs.tla', 685, 49, 'last.index');
+const $686_17 = site('raftkvs.tla', 686, 17, 'last @@ [entries |-> <<>>]');
+const $687_22 = site('raftkvs.tla', 687, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $689_41 = site('raftkvs.tla', 689, 41, 'DOMAIN xsm.data');
+const $689_48 = site('raftkvs.tla', 689, 48, 'xsm.data');
+const $689_81 = site('raftkvs.tla', 689, 81, 'last.index');
+const $694_66 = site('raftkvs.tla', 694, 66, 'm.mterm');
+const $694_81 = site('raftkvs.tla', 694, 81, 'm.mindex');
+const $694_91 = site('raftkvs.tla', 694, 91, 'm.mindex');
+const $694_108 = site('raftkvs.tla', 694, 108, 'm.msource');
+const $695_30 = site('raftkvs.tla', 695, 30, 'm.mindex');
+const $695_40 = site('raftkvs.tla', 695, 40, 'm.mindexTerm');
+const $697_16 = site('raftkvs.tla', 697, 16, 'm.mcontent');
+const $697_16b = site('raftkvs.tla', 697, 16, 'm.mcontent = <<>>');
+const $697_37 = site('raftkvs.tla', 697, 37, 'm.mpart');
+const $697_37b = site('raftkvs.tla', 697, 37, 'm.mpart # had.part + 1');
+const $697_47 = site('raftkvs.tla', 697, 47, 'had.part');
+const $697_47b = site('raftkvs.tla', 697, 47, 'had.part + 1');
+const $698_39 = site('raftkvs.tla', 698, 39, 'm.mterm');
+const $698_51 = site('raftkvs.tla', 698, 51, 'had.part');
+const $699_28 = site('raftkvs.tla', 699, 28, 'm.mcontent');
+const $699_28b = site('raftkvs.tla', 699, 28, 'm.mcontent[1]');
+const $699_72 = site('raftkvs.tla', 699, 72, 'm.mopened');
+const $700_36 = site('raftkvs.tla', 700, 36, 'm.mindex');
+const $700_55 = site('raftkvs.tla', 700, 55, 'm.mindexTerm');
+const $701_12 = site('raftkvs.tla', 701, 12, 'content.isLast');
+const $702_21 = site('raftkvs.tla', 702, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $702_42 = site('raftkvs.tla', 702, 42, 'm.mpart');
+const $702_60 = site('raftkvs.tla', 702, 60, 'new.data');
+const $702_83 = site('raftkvs.tla', 702, 83, 'new.sessions');
+const $703_41 = site('raftkvs.tla', 703, 41, 'm.mterm');
+const $703_53 = site('raftkvs.tla', 703, 53, 'm.mpart');
+const $705_23 = site('raftkvs.tla', 705, 23, 'm.mmembers');
+const $715_13 = site('raftkvs.tla', 715, 13, 'm.msource');
+const $716_18 = site('raftkvs.tla', 716, 18, 'j \\in DOMAIN active');
+const $716_24 = site('raftkvs.tla', 716, 24, 'DOMAIN active');
+const $716_43 = site('raftkvs.tla', 716, 43, 'active[j]');
+const $717_9 = site('raftkvs.tla', 717, 9, 'nextIndex[srvId][j]');
+const $717_9b = site('raftkvs.tla', 717, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $717_32 = site('raftkvs.tla', 717, 32, 'log[srvId].index');
+const $717_52 = site('raftkvs.tla', 717, 52, 'm.mindex');
+const $717_52b = site('raftkvs.tla', 717, 52, 'm.mindex = was.snapshot.index');
+const $717_63 = site('raftkvs.tla', 717, 63, 'was.snapshot');
+const $717_63b = site('raftkvs.tla', 717, 63, 'was.snapshot.index');
+const $717_85 = site('raftkvs.tla', 717, 85, 'm.masked');
+const $717_85b = site('raftkvs.tla', 717, 85, 'm.masked = was.part');
+const $717_96 = site('raftkvs.tla', 717, 96, 'was.part');
+const $718_39 = site('raftkvs.tla', 718, 39, 'm.mpart');
+const $718_79 = site('raftkvs.tla', 718, 79, 'acked.snapshot');
+const $718_79b = site('raftkvs.tla', 718, 79, 'acked.snapshot.sm');
+const $718_98 = site('raftkvs.tla', 718, 98, 'acked.to');
+const $720_29 = site('raftkvs.tla', 720, 29, '(j :> sent) @@ active');
+const $721_36 = site('raftkvs.tla', 721, 36, 'm.mterm');
+const $721_45 = site('raftkvs.tla', 721, 45, 'sent.snapshot');
+const $721_60 = site('raftkvs.tla', 721, 60, 'sent.part');
+const $732_9 = site('raftkvs.tla', 732, 9, 'config.index');
+const $732_9b = site('raftkvs.tla', 732, 9, 'config.index > 0');
+const $732_29 = site('raftkvs.tla', 732, 29, 'config.index');
+const $732_29b = site('raftkvs.tla', 732, 29, 'config.index <= commitIndex[srvId]');
+const $733_9 = site('raftkvs.tla', 733, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $738_38 = site('raftkvs.tla', 738, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $738_63 = site('raftkvs.tla', 738, 63, 'LastIndex(xlog) + 1');
+const $741_46 = site('raftkvs.tla', 741, 46, 'command @@ [members |-> indexed]');
+const $742_52 = site('raftkvs.tla', 742, 52, 'Len(indexed.servers)');
+const $742_56 = site('raftkvs.tla', 742, 56, 'indexed.servers');
+const $743_50 = site('raftkvs.tla', 743, 50, 'Len(indexed.servers)');
+const $743_54 = site('raftkvs.tla', 743, 54, 'indexed.servers');
+const $756_20 = site('raftkvs.tla', 756, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $757_11 = site('raftkvs.tla', 757, 11, 'state[srvId] # Leader');
+const $758_15 = site('raftkvs.tla', 758, 15, 'changesCh[srvId].msource');
+const $758_15b = site('raftkvs.tla', 758, 15, 'changesCh[srvId].msource # Nil');
+const $759_18 = site('raftkvs.tla', 759, 18, 'config.index');
+const $759_18b = site('raftkvs.tla', 759, 18, 'config.index = 0');
+const $763_17 = site('raftkvs.tla', 763, 17, 'known.old');
+const $763_17b = site('raftkvs.tla', 763, 17, 'known.old = {}');
+const $764_15 = site('raftkvs.tla', 764, 15, 'known.new');
+const $764_15b = site('raftkvs.tla', 764, 15, 'known.new # Founders');
+const $764_45 = site('raftkvs.tla', 764, 45, 'LastIndex(log[srvId]) = 0');
+const $766_23 = site('raftkvs.tla', 766, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $769_49 = site('raftkvs.tla', 769, 49, 'request.mcmd');
+const $772_53 = site('raftkvs.tla', 772, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $772_53b = site('raftkvs.tla', 772, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $773_43 = site('raftkvs.tla', 773, 43, 'cmd.server');
+const $773_55 = site('raftkvs.tla', 773, 55, 'cmd.value');
+const $774_25 = site('raftkvs.tla', 774, 25, 'refusal = NoValue');
+const $774_64 = site('raftkvs.tla', 774, 64, 'request.msource');
+const $774_81 = site('raftkvs.tla', 774, 81, 'sm[srvId].sessions');
+const $775_60 = site('raftkvs.tla', 775, 60, 'cmd.server');
+const $775_72 = site('raftkvs.tla', 775, 72, 'cmd.value');
+const $776_27 = site('raftkvs.tla', 776, 27, 'request.msource');
+const $776_44 = site('raftkvs.tla', 776, 44, 'cmd @@ [refusal |-> refusal]');
+const $781_21 = site('raftkvs.tla', 781, 21, 'DOMAIN joining[srvId]');
+const $781_51 = site('raftkvs.tla', 781, 51, 'joining[srvId][j]');
+const $781_51b = site('raftkvs.tla', 781, 51, 'joining[srvId][j].name');
+const $784_15 = site('raftkvs.tla', 784, 15, 'config.incarnations');
+const $784_15b = site('raftkvs.tla', 784, 15, 'config.incarnations[j]');
+const $784_15c = site('raftkvs.tla', 784, 15, 'config.incarnations[j].name');
+const $784_15d = site('raftkvs.tla', 784, 15, 'config.incarnations[j].name = name');
+const $785_19 = site('raftkvs.tla', 785, 19, 'j \\notin config.voters');
+const $785_28 = site('raftkvs.tla', 785, 28, 'config.voters');
+const $785_45 = site('raftkvs.tla', 785, 45, 'joining[srvId][j]');
+const $785_45b = site('raftkvs.tla', 785, 45, 'joining[srvId][j].since');
+const $785_45c = site('raftkvs.tla', 785, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $788_54 = site('raftkvs.tla', 788, 54, 'LastIndex(log[srvId]) + 1');
+const $789_27 = site('raftkvs.tla', 789, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $794_21 = site('raftkvs.tla', 794, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $794_28 = site('raftkvs.tla', 794, 28, 'DOMAIN config.servers');
+const $794_28b = site('raftkvs.tla', 794, 28, 'DOMAIN config.servers \\ config.voters');
+const $794_35 = site('raftkvs.tla', 794, 35, 'config.servers');
+const $794_52 = site('raftkvs.tla', 794, 52, 'config.voters');
+const $796_17 = site('raftkvs.tla', 796, 17, 'j \\notin DOMAIN joining[srvId]');
+const $796_26 = site('raftkvs.tla', 796, 26, 'DOMAIN joining[srvId]');
+const $797_17 = site('raftkvs.tla', 797, 17, 'matchIndex[srvId][j]');
+const $797_17b = site('raftkvs.tla', 797, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $797_49 = site('raftkvs.tla', 797, 49, 'config.index');
+const $797_63 = site('raftkvs.tla', 797, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $798_27 = site('raftkvs.tla', 798, 27, 'heard[srvId] \\cup {j}');
+const $799_25 = site('raftkvs.tla', 799, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $799_51 = site('raftkvs.tla', 799, 51, '@ \\cup {j}');
+const $815_9 = site('raftkvs.tla', 815, 9, 'name # Unknown');
+const $816_11 = site('raftkvs.tla', 816, 11, 'j \\in DOMAIN learners');
+const $816_17 = site('raftkvs.tla', 816, 17, 'DOMAIN learners');
+const $816_36 = site('raftkvs.tla', 816, 36, 'learners[j]');
+const $816_36b = site('raftkvs.tla', 816, 36, 'learners[j].name');
+const $816_36c = site('raftkvs.tla', 816, 36, 'learners[j].name # name');
+const $817_27 = site('raftkvs.tla', 817, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $818_30 = site('raftkvs.tla', 818, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $820_16 = site('raftkvs.tla', 820, 16, 'j \\in DOMAIN learners');
+const $820_22 = site('raftkvs.tla', 820, 22, 'DOMAIN learners');
+const $820_41 = site('raftkvs.tla', 820, 41, 'm.msuccess');
+const $820_55 = site('raftkvs.tla', 820, 55, 'm.mmatchIndex');
+const $820_55b = site('raftkvs.tla', 820, 55, 'm.mmatchIndex > learners[j].since');
+const $820_71 = site('raftkvs.tla', 820, 71, 'learners[j]');
+const $820_71b = site('raftkvs.tla', 820, 71, 'learners[j].since');
+const $828_7 = site('raftkvs.tla', 828, 7, 'm.msource');
+const $828_7b = site('raftkvs.tla', 828, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $828_24 = site('raftkvs.tla', 828, 24, 'DOMAIN origins[srvId]');
+const $828_50 = site('raftkvs.tla', 828, 50, 'origin = "data"');
+const $828_69 = site('raftkvs.tla', 828, 69, 'origins[srvId][m.msource]');
+const $828_69b = site('raftkvs.tla', 828, 69, 'origins[srvId][m.msource] # "data"');
+const $828_84 = site('raftkvs.tla', 828, 84, 'm.msource');
+const $829_23 = site('raftkvs.tla', 829, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $829_24 = site('raftkvs.tla', 829, 24, 'm.msource');
+const $835_29 = site('raftkvs.tla', 835, 29, 'isLearner[srvId]');
+const $835_49 = site('raftkvs.tla', 835, 49, 'ClusterOf(m) # Unknown');
+const $839_7 = site('raftkvs.tla', 839, 7, 'isLearner[srvId]');
+const $840_9 = site('raftkvs.tla', 840, 9, 'm.msource');
+const $840_9b = site('raftkvs.tla', 840, 9, 'm.msource \\in versions.old');
+const $840_23 = site('raftkvs.tla', 840, 23, 'versions.old');
+const $840_55 = site('raftkvs.tla', 840, 55, 'm.mlastLogIndex');
+const $840_55b = site('raftkvs.tla', 840, 55, 'm.mlastLogIndex = 0');
+const $845_7 = site('raftkvs.tla', 845, 7, 'isLearner[srvId]');
+const $845_27 = site('raftkvs.tla', 845, 27, 'm.mincarnation');
+const $845_27b = site('raftkvs.tla', 845, 27, 'm.mincarnation = incarnation[srvId]');
+const $846_22 = site('raftkvs.tla', 846, 22, 'm.misEmpty');
+const $846_53 = site('raftkvs.tla', 846, 53, 'LearnerOf(m) = Unknown');
+const $852_22 = site('raftkvs.tla', 852, 22, 'silent \\ greeted');
+const $855_16 = site('raftkvs.tla', 855, 16, 'greeted \\cup {j}');
+const $858_11 = site('raftkvs.tla', 858, 11, 'greeted # {}');
+const $858_27 = site('raftkvs.tla', 858, 27, 'joinTimeout');
+const $867_34 = site('raftkvs.tla', 867, 34, 'commitIndex[srvId] + 1');
+const $867_58 = site('raftkvs.tla', 867, 58, 'last.index');
+const $868_17 = site('raftkvs.tla', 868, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $868_75 = site('raftkvs.tla', 868, 75, '{srvId}');
+const $869_26 = site('raftkvs.tla', 869, 26, 'applied[1]');
+const $870_23 = site('raftkvs.tla', 870, 23, 'alone.cluster');
+const $887_15 = site('raftkvs.tla', 887, 15, 'cluster[srvId] = Unknown');
+const $887_43 = site('raftkvs.tla', 887, 43, 'config.cluster');
+const $887_43b = site('raftkvs.tla', 887, 43, 'config.cluster # Unknown');
+const $888_15 = site('raftkvs.tla', 888, 15, 'commitIndex[srvId] >= config.index');
+const $888_37 = site('raftkvs.tla', 888, 37, 'config.index');
+const $889_27 = site('raftkvs.tla', 889, 27, 'config.cluster');
+const $891_15 = site('raftkvs.tla', 891, 15, 'isLearner[srvId]');
+const $891_35 = site('raftkvs.tla', 891, 35, 'srvId \\in DOMAIN config.incarnations');
+const $891_45 = site('raftkvs.tla', 891, 45, 'DOMAIN config.incarnations');
+const $891_52 = site('raftkvs.tla', 891, 52, 'config.incarnations');
+const $892_15 = site('raftkvs.tla', 892, 15, 'config.incarnations');
+const $892_15b = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId]');
+const $892_15c = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId].name');
+const $892_15d = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $893_15 = site('raftkvs.tla', 893, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $893_37 = site('raftkvs.tla', 893, 37, 'config.incarnations');
+const $893_37b = site('raftkvs.tla', 893, 37, 'config.incarnations[srvId]');
+const $893_37c = site('raftkvs.tla', 893, 37, 'config.incarnations[srvId].index');
+const $896_15 = site('raftkvs.tla', 896, 15, 'isLearner[srvId]');
+const $896_35 = site('raftkvs.tla', 896, 35, 'isVouchedFor[srvId]');
+const $898_15 = site('raftkvs.tla', 898, 15, 'config.index');
+const $898_15b = site('raftkvs.tla', 898, 15, 'config.index = 0');
+const $898_53 = site('raftkvs.tla', 898, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $898_53b = site('raftkvs.tla', 898, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $898_60 = site('raftkvs.tla', 898, 60, 'DOMAIN known');
+const $898_75 = site('raftkvs.tla', 898, 75, 'known[j]');
+const $898_75b = site('raftkvs.tla', 898, 75, 'known[j] # "new"');
+const $901_46 = site('raftkvs.tla', 901, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $901_55 = site('raftkvs.tla', 901, 55, 'DOMAIN known');
+const $901_70 = site('raftkvs.tla', 901, 70, 'known[j]');
+const $901_70b = site('raftkvs.tla', 901, 70, 'known[j] # "data"');
+const $902_19 = site('raftkvs.tla', 902, 19, 'foundingTimeout');
+const $904_27 = site('raftkvs.tla', 904, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $904_49 = site('raftkvs.tla', 904, 49, 'DOMAIN known');
+const $904_49b = site('raftkvs.tla', 904, 49, 'DOMAIN known \\cup {srvId}');
+const $907_15 = site('raftkvs.tla', 907, 15, 'isLearner[srvId]');
+const $907_35 = site('raftkvs.tla', 907, 35, 'srvId \\in Founders');
+const $908_15 = site('raftkvs.tla', 908, 15, 'LastIndex(log[srvId]) = 0');
+const $909_23 = site('raftkvs.tla', 909, 23, '(srvId :> "new") @@ origins[srvId]');
+const $910_17 = site('raftkvs.tla', 910, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $910_26 = site('raftkvs.tla', 910, 26, 'DOMAIN known');
+const $910_41 = site('raftkvs.tla', 910, 41, 'known[j]');
+const $910_41b = site('raftkvs.tla', 910, 41, 'known[j] # "data"');
+const $911_15 = site('raftkvs.tla', 911, 15, 'Contacts = {srvId}');
+const $911_26 = site('raftkvs.tla', 911, 26, '{srvId}');
+const $912_19 = site('raftkvs.tla', 912, 19, 'foundingTimeout');
+const $914_22 = site('raftkvs.tla', 914, 22, 'Contacts \\subseteq DOMAIN known');
+const $914_41 = site('raftkvs.tla', 914, 41, 'DOMAIN known');
+const $917_28 = site('raftkvs.tla', 917, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $917_35 = site('raftkvs.tla', 917, 35, 'DOMAIN known');
+const $917_50 = site('raftkvs.tla', 917, 50, 'known[j]');
+const $917_50b = site('raftkvs.tla', 917, 50, 'known[j] = "new"');
+const $918_19 = site('raftkvs.tla', 918, 19, 'foundingTimeout');
+const $920_27 = site('raftkvs.tla', 920, 27, 'Contacts \\ DOMAIN known');
+const $920_38 = site('raftkvs.tla', 920, 38, 'DOMAIN known');
+const $930_7 = site('raftkvs.tla', 930, 7, 'm.mterm');
+const $930_7b = site('raftkvs.tla', 930, 7, 'm.mterm < currentTerm[srvId]');
+const $932_75 = site('raftkvs.tla', 932, 75, 'm.msource');
+const $934_18 = site('raftkvs.tla', 934, 18, 'm.msource');
+const $935_9 = site('raftkvs.tla', 935, 9, 'm.mtype');
+const $935_9b = site('raftkvs.tla', 935, 9, 'm.mtype = AppendEntriesRequest');
+const $936_14 = site('raftkvs.tla', 936, 14, 'm.mtype');
+const $936_14b = site('raftkvs.tla', 936, 14, 'm.mtype = ReadIndexRequest');
+const $936_70 = site('raftkvs.tla', 936, 70, 'm.mterm');
+const $936_79 = site('raftkvs.tla', 936, 79, 'm.mround');
+const $936_96 = site('raftkvs.tla', 936, 96, 'm.msource');
+const $943_7 = site('raftkvs.tla', 943, 7, 'm.mterm');
+const $943_7b = site('raftkvs.tla', 943, 7, 'm.mterm = currentTerm[srvId]');
+const $943_39 = site('raftkvs.tla', 943, 39, 'state[srvId] = Leader');
+const $943_64 = site('raftkvs.tla', 943, 64, 'm.msource');
+const $943_64b = site('raftkvs.tla', 943, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $943_78 = site('raftkvs.tla', 943, 78, 'DOMAIN matchIndex[srvId]');
+const $944_9 = site('raftkvs.tla', 944, 9, 'm.mtype');
+const $944_9b = site('raftkvs.tla', 944, 9, 'm.mtype = AppendEntriesResponse');
+const $945_11 = site('raftkvs.tla', 945, 11, 'm.mmatchIndex');
+const $945_11b = site('raftkvs.tla', 945, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $945_66 = site('raftkvs.tla', 945, 66, 'm.msource');
+const $947_14 = site('raftkvs.tla', 947, 14, 'm.mtype');
+const $947_14b = site('raftkvs.tla', 947, 14, 'm.mtype = InstallSnapshotResponse');
+const $948_14 = site('raftkvs.tla', 948, 14, 'm.mround');
+const $948_14b = site('raftkvs.tla', 948, 14, 'm.mround = 0');
+const $948_46 = site('raftkvs.tla', 948, 46, 'heard[srvId] \\cup {m.msource}');
+const $948_65 = site('raftkvs.tla', 948, 65, 'm.msource');
+const $949_14 = site('raftkvs.tla', 949, 14, 'm.mround');
+const $949_14b = site('raftkvs.tla', 949, 14, 'm.mround = round');
+const $949_34 = site('raftkvs.tla', 949, 34, 'LearnerOf(m) = Unknown');
+const $949_73 = site('raftkvs.tla', 949, 73, 'confirmed \\cup {m.msource}');
+const $949_89 = site('raftkvs.tla', 949, 89, 'm.msource');
+const $954_7 = site('raftkvs.tla', 954, 7, 'm.mtype');
+const $954_7b = site('raftkvs.tla', 954, 7, 'm.mtype # PreVoteRequest');
+const $954_46 = site('raftkvs.tla', 954, 46, 'm.mterm');
+const $955_7 = site('raftkvs.tla', 955, 7, 'm.mtype');
+const $955_7b = site('raftkvs.tla', 955, 7, 'm.mtype \\in FollowerResponses');
 const $956_12 = site('raftkvs.tla', 956, 12, 'm.mtype');
-const $956_12b = site('raftkvs.tla', 956, 12, 'm.mtype = RequestVoteResponse');
+const $956_12b = site('raftkvs.tla', 956, 12, 'm.mtype \\in LeaderRequests');
 const $957_12 = site('raftkvs.tla', 957, 12, 'm.mtype');
-const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype = PreVoteRequest');
+const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype = RequestVoteRequest');
 const $958_12 = site('raftkvs.tla', 958, 12, 'm.mtype');
-const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = PreVoteResponse');
+const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = RequestVoteResponse');
 const $959_12 = site('raftkvs.tla', 959, 12, 'm.mtype');
-const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = JoinRequest');
-const $960_60 = site('raftkvs.tla', 960, 60, 'LastIndex(log[srvId]) = 0');
-const $960_94 = site('raftkvs.tla', 960, 94, 'm.msource');
-const $964_7 = site('raftkvs.tla', 964, 7, 'Len(reply)');
-const $964_7b = site('raftkvs.tla', 964, 7, 'Len(reply) > 0');
-const $964_36 = site('raftkvs.tla', 964, 36, 'reply[1]');
-const $988_11 = site('raftkvs.tla', 988, 11, 'm.mtype');
-const $988_11b = site('raftkvs.tla', 988, 11, 'm.mtype \\in ClientRequests');
-const $996_13 = site('raftkvs.tla', 996, 13, 'reads # <<>>');
-const $996_29 = site('raftkvs.tla', 996, 29, 'asked = <<>>');
-const $997_46 = site('raftkvs.tla', 997, 46, 'arrived = 0');
-const $997_61 = site('raftkvs.tla', 997, 61, 'Len(reads)');
-const $997_61b = site('raftkvs.tla', 997, 61, 'Len(reads) >= MaxAppendEntries');
-const $998_49 = site('raftkvs.tla', 998, 49, 'round + 1');
-const $999_20 = site('raftkvs.tla', 999, 20, '{srvId}');
-const $1002_14 = site('raftkvs.tla', 1002, 14, 'next <= Len(matchIndex[srvId])');
-const $1002_22 = site('raftkvs.tla', 1002, 22, 'Len(matchIndex[srvId])');
-const $1004_13 = site('raftkvs.tla', 1004, 13, 'next # srvId');
-const $1004_29 = site('raftkvs.tla', 1004, 29, 'next \\in members[srvId].voters');
-const $1004_38 = site('raftkvs.tla', 1004, 38, 'members[srvId].voters');
-const $1007_17 = site('raftkvs.tla', 1007, 17, 'next + 1');
-const $1011_13 = site('raftkvs.tla', 1011, 13, 'asked # <<>>');
-const $1014_14 = site('raftkvs.tla', 1014, 14, 'asked # <<>>');
-const $1016_25 = site('raftkvs.tla', 1016, 25, 'Head(asked)');
-const $1017_15 = site('raftkvs.tla', 1017, 15, 'request.msource');
-const $1017_48 = site('raftkvs.tla', 1017, 48, 'request.mcmd');
-const $1017_97 = site('raftkvs.tla', 1017, 97, 'request.msource');
-const $1019_18 = site('raftkvs.tla', 1019, 18, 'Tail(asked)');
+const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = PreVoteRequest');
+const $960_12 = site('raftkvs.tla', 960, 12, 'm.mtype');
+const $960_12b = site('raftkvs.tla', 960, 12, 'm.mtype = PreVoteResponse');
+const $961_12 = site('raftkvs.tla', 961, 12, 'm.mtype');
+const $961_12b = site('raftkvs.tla', 961, 12, 'm.mtype = JoinRequest');
+const $962_60 = site('raftkvs.tla', 962, 60, 'LastIndex(log[srvId]) = 0');
+const $962_94 = site('raftkvs.tla', 962, 94, 'm.msource');
+const $966_7 = site('raftkvs.tla', 966, 7, 'Len(reply)');
+const $966_7b = site('raftkvs.tla', 966, 7, 'Len(reply) > 0');
+const $966_36 = site('raftkvs.tla', 966, 36, 'reply[1]');
+const $990_11 = site('raftkvs.tla', 990, 11, 'm.mtype');
+const $990_11b = site('raftkvs.tla', 990, 11, 'm.mtype \\in ClientRequests');
+const $998_13 = site('raftkvs.tla', 998, 13, 'reads # <<>>');
+const $998_29 = site('raftkvs.tla', 998, 29, 'asked = <<>>');
+const $999_46 = site('raftkvs.tla', 999, 46, 'arrived = 0');
+const $999_61 = site('raftkvs.tla', 999, 61, 'Len(reads)');
+const $999_61b = site('raftkvs.tla', 999, 61, 'Len(reads) >= MaxAppendEntries');
+const $1000_49 = site('raftkvs.tla', 1000, 49, 'round + 1');
+const $1001_20 = site('raftkvs.tla', 1001, 20, '{srvId}');
+const $1004_14 = site('raftkvs.tla', 1004, 14, 'next <= Len(matchIndex[srvId])');
+const $1004_22 = site('raftkvs.tla', 1004, 22, 'Len(matchIndex[srvId])');
+const $1006_13 = site('raftkvs.tla', 1006, 13, 'next # srvId');
+const $1006_29 = site('raftkvs.tla', 1006, 29, 'next \\in members[srvId].voters');
+const $1006_38 = site('raftkvs.tla', 1006, 38, 'members[srvId].voters');
+const $1009_17 = site('raftkvs.tla', 1009, 17, 'next + 1');
+const $1013_13 = site('raftkvs.tla', 1013, 13, 'asked # <<>>');
+const $1016_14 = site('raftkvs.tla', 1016, 14, 'asked # <<>>');
+const $1018_25 = site('raftkvs.tla', 1018, 25, 'Head(asked)');
+const $1019_15 = site('raftkvs.tla', 1019, 15, 'request.msource');
+const $1019_48 = site('raftkvs.tla', 1019, 48, 'request.mcmd');
+const $1019_97 = site('raftkvs.tla', 1019, 97, 'request.msource');
+const $1021_18 = site('raftkvs.tla', 1021, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

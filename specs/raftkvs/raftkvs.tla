@@ -26,8 +26,10 @@
    11 Safety          Figure 3                                           ElectionSafety, ...
 
    An archetype is a thread. A server has eight, which share its variables; srvId is the server's id. The code from
-   one label to the next is one atomic step, and a step whose `await` fails does not happen. Macros are inlined.
-   A handler reads the message `m`, and may set `reply`. Writing LeaderTimeoutReset to a timer restarts it.
+   one label to the next is one atomic step, and a step whose `await` fails does not happen. A macro is inlined, and
+   sees the variables of its caller. Handlers use those of AServer: they read the message `m`, and may set `reply`.
+   A timer reads TRUE once it has expired, and writing LeaderTimeoutReset restarts it. A pulse is a small message
+   that accompanies each heartbeat, and that the follower answers at once.
 
    On a first reading, assume that no server is a learner (part 8), and that members[srvId].index > 0. That index is
    0 only until the first leader has logged a configuration. Until then, a peer may still run version 1 (see v1/). *)
