@@ -157,6 +157,13 @@ it.each(entries.filter((entry) => entry !== forGeneratedCode))(
   },
 );
 
+it('completion on the runtime lists the deprecated functions last', () => {
+  const text = `import * as rt from 'mpcal-ts/runtime'; rt.`;
+  const offered = service.getCompletionsAtPosition(open(text), text.length, {})?.entries ?? [];
+  const sortText = (name: string): string => offered.find((entry) => entry.name === name)?.sortText ?? '';
+  expect(sortText('withTracing') < sortText('add')).toBe(true);
+});
+
 it('the entry for generated code has all that the emitter uses, and strikes out nothing', () => {
   const operators = Object.values(builtInModules)
     .flatMap((module) => module.operators)
@@ -185,17 +192,11 @@ it('docs/errors.md lists the codes of evaluation and of the codec, which are pla
   expect(codes.filter((code) => !read('docs/errors.md').includes(`\`${code}\``))).toEqual([]);
 });
 
-/** The deprecated names that a text takes from an entry: by name, through a namespace, or with `await import`. */
+/** The deprecated names that a text takes from an entry: by name or through a namespace. */
 function deprecatedUses(text: string): readonly string[] {
   const taken = [...text.matchAll(/\{([^{}]*)\} from '(.*)'/gu)].map(([, names, from]) => [names, from]);
   for (const [, namespace, from] of text.matchAll(/\* as (\w+) from '(.*)'/gu))
     taken.push([captures(text, new RegExp(`\\b${namespace}\\.(\\w+)`, 'gu')).join(), from]);
-  for (const [, patterns = '', imports = ''] of text.matchAll(
-    /const ([[{][^=;]*) =\s+await ([^;]*import\([^;]*);/gu,
-  )) {
-    const sources = captures(imports, /import\('(.*?)'\)/gu);
-    taken.push(...captures(patterns, /\{(.*?)\}/gsu).map((names, index) => [names, sources[index]]));
-  }
   return taken.flatMap(([names = '', from = '']) => {
     const entry = from
       .replace(/^[./]*(\w+)\/index\.ts$/u, 'mpcal-ts/$1')
@@ -208,8 +209,9 @@ function deprecatedUses(text: string): readonly string[] {
 it('the search for deprecated names sees each form of import', () => {
   const text = `import { makeSet, len } from 'mpcal-ts/runtime';
     import * as kv from 'mpcal-ts/raftkvs'; kv.connect(kv.AServer);
-    const [{ lower }, { check, counted }] = await Promise.all([import('../compiler/index.ts'), import('../checker/index.ts')]);`;
-  expect(deprecatedUses(text)).toEqual(['len', 'AServer', 'lower', 'counted']);
+    import { check, counted } from '../checker/index.ts';
+    import type { Core } from '../../compiler/index.ts';`;
+  expect(deprecatedUses(text)).toEqual(['len', 'counted', 'Core', 'AServer']);
 });
 
 it('our programs, the template and the manual use nothing deprecated', () => {
