@@ -1,6 +1,7 @@
 /**
  * `make bench-checker` times the built `mpcal-ts check` on every large model of the oracle, and on raftkvs. If
- * TLA2TOOLS_JAR is set, TLC runs too, and a run without options rewrites the table in docs/performance.md.
+ * TLA2TOOLS_JAR is set, TLC runs too, and a run without options rewrites its table in docs/performance.md. So does
+ * `--long` alone.
  *
  *     --only TEXT     the models whose configuration contains the text
  *     --workers 1,2   the numbers of workers, which take turns
@@ -9,13 +10,13 @@
  *     --long          searches of five seconds and more instead, with the gain from more workers
  *     --large         a hundred million states instead
  */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Run } from './checker/runs.ts';
 import { inTemporaryFolder, runCheck, runTlc } from './checker/runs.ts';
 import type { Search } from './checker/searches.ts';
 import { hugeSearches, longSearches, searches } from './checker/searches.ts';
+import { publish, tableHead, tableRow } from './page.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 
 const { values } = parseArgs({
@@ -53,10 +54,6 @@ function print(line: string): void {
   console.log(line);
 }
 
-function printRow(cells: readonly string[]): void {
-  print(`| ${cells.join(' | ')} |`);
-}
-
 const heads = [
   'model',
   'states',
@@ -65,8 +62,7 @@ const heads = [
   ...workerCounts.map((count) => (count === 1 ? '1 worker' : `${count} workers`)),
   ...(hasPeer ? ['TLC', 'ratio'] : ['speed-up']),
 ];
-printRow(heads);
-printRow(heads.map((_, column) => (column === 0 ? '---' : '--:')));
+tableHead(heads).forEach(print);
 const ratios: number[] = [];
 for (const search of (values.large ? hugeSearches : values.long ? longSearches : searches).filter(
   ({ config }) => config.includes(values.only),
@@ -82,15 +78,17 @@ for (const search of (values.large ? hugeSearches : values.long ? longSearches :
   const peer = hasPeer && tlc !== undefined ? runTlc(search, jar) : undefined;
   const ratio = peer && peer / (seconds[0] as number);
   if (ratio !== undefined) ratios.push(ratio);
-  printRow([
-    `${config.startsWith('specs/') ? `${basename(search.spec, '.tla')} ` : ''}${basename(config, '.cfg')}${depth === undefined ? '' : `, depth ${depth}`}`,
-    distinct.toLocaleString('en'),
-    megabytes.toFixed(0),
-    ...[start, ...seconds].map((time) => time.toFixed(2)),
-    ...(hasPeer
-      ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
-      : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
-  ]);
+  print(
+    tableRow([
+      `${config.startsWith('specs/') ? `${basename(search.spec, '.tla')} ` : ''}${basename(config, '.cfg')}${depth === undefined ? '' : `, depth ${depth}`}`,
+      distinct.toLocaleString('en'),
+      megabytes.toFixed(0),
+      ...[start, ...seconds].map((time) => time.toFixed(2)),
+      ...(hasPeer
+        ? [peer?.toFixed(1) ?? '', ratio?.toFixed(1) ?? '']
+        : [((seconds[0] as number) / (seconds.at(-1) as number)).toFixed(2)]),
+    ]),
+  );
 }
 if (ratios.length > 0) {
   print(
@@ -98,8 +96,5 @@ if (ratios.length > 0) {
   );
 }
 
-if (hasPeer && process.argv.length === 2) {
-  const page = 'docs/performance.md';
-  const table = /(?<=<!-- make bench-checker -->\n)[^]*?(?=<!-- end -->)/u;
-  writeFileSync(page, readFileSync(page, 'utf8').replace(table, `\n${lines.join('\n')}\n\n`));
-}
+if (hasPeer && process.argv.length === 2) publish('checker', lines);
+if (values.long && process.argv.length === 3) publish('workers', lines);

@@ -1,7 +1,7 @@
 /** `npx tsx bench/optimisations.ts` switches off each of the checker's optimisations in turn, and times the search alone. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { parseConfig } from '../checker/config/index.ts';
 import type { Model, Tuning } from '../checker/model/index.ts';
 import { buildModel } from '../checker/model/index.ts';
@@ -17,6 +17,7 @@ const switches: readonly (keyof Tuning | 'nothing')[] = [
   'skipsUntouched',
 ];
 const sourceOf = (path: string): Source => new Source(path, readFileSync(path, 'utf8'));
+const sourceIfThere = (path: string): Source | undefined => (existsSync(path) ? sourceOf(path) : undefined);
 
 const [, script = '', spec, config = '', off = ''] = process.argv;
 if (spec === undefined) {
@@ -31,7 +32,7 @@ if (spec === undefined) {
 } else {
   const { value } = buildModel({
     source: sourceOf(spec),
-    findModule: () => undefined,
+    findModule: (name) => sourceIfThere(join(dirname(spec), `${name}.tla`)),
     config: parseConfig(sourceOf(config)).value,
     tuning: { [off]: false },
   });

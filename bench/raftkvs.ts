@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
+import { publish } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { Load, fill } from './raftkvs/load.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
-import { ratiosOf, ratioTable, rowTable, table } from './raftkvs/report.ts';
+import { comparisonLines, ratiosOf, ratioTable, rowTable, table } from './raftkvs/report.ts';
 import type { Row } from './raftkvs/report.ts';
 import { workloadNamed } from './raftkvs/workloads.ts';
 import type { Workload } from './raftkvs/workloads.ts';
@@ -30,7 +31,8 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
   --profile            also where the servers' CPU time goes
   --help               prints this
 
-Results go to standard output and, as JSON, to bench/results/.`;
+Results go to standard output and, as JSON, to bench/results/.
+A run with etcd and without options also updates docs/performance.md.`;
 
 interface Options {
   readonly workloads: readonly Workload[];
@@ -97,6 +99,7 @@ async function compare(options: Options, withEtcd: boolean): Promise<void> {
     if (etcd === undefined)
       process.stdout.write('\nWithout etcd: it is not on the PATH, or was not asked for.\n');
     else process.stdout.write(`\n${etcd}\n${ratioTable(ratios)}\n`);
+    if (etcd !== undefined && process.argv.length === 2) publish('raftkvs', comparisonLines(rows, etcd));
     if (options.profile) process.stdout.write(`\nCPU of the servers\n${topOfProfiles(profiles, 40)}\n`);
     save('raftkvs', { options, etcd: etcd ?? null, rows, ratios });
   } finally {

@@ -12,6 +12,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import typescript from 'typescript';
 import type * as Compiler from '../compiler/index.ts';
 import type * as Runtime from '../runtime/index.ts';
+import { publish } from './page.ts';
 
 interface Message {
   readonly from: string;
@@ -105,9 +106,9 @@ async function compare(): Promise<void> {
   }
   const median = (name: 'plain' | 'ours' | 'ratio'): number =>
     results.map((result) => result[name]).sort((a, b) => a - b)[rounds >> 1] ?? NaN;
-  console.log(
-    `round trip: archetypes ${median('ours').toFixed(1)} us, node:net ${median('plain').toFixed(1)} us, ratio ${median('ratio').toFixed(2)}`,
-  );
+  const line = `A round trip takes ${median('ours').toFixed(0)} us against ${median('plain').toFixed(0)} us, a ratio of ${median('ratio').toFixed(2)}.`;
+  console.log(line);
+  publish('round trip', [line]);
   await hub.close();
   server.disconnect();
 }

@@ -1,3 +1,4 @@
+import { tableHead, tableRow } from '../page.ts';
 import type { LoadResult } from './load.ts';
 
 /** One line of the result: one store, one workload, one number of clients. */
@@ -61,6 +62,29 @@ export function ratioTable(ratios: readonly Ratio[]): string {
       ratio.p50.toFixed(2),
     ]),
   );
+}
+
+/** The table for the manual. `rows` has each load first for raftkvs, then for etcd. */
+export function comparisonLines(rows: readonly Row[], etcdVersion: string): readonly string[] {
+  const heads = [
+    'load',
+    'clients',
+    'raftkvs, per second',
+    'etcd',
+    'ratio',
+    'median latency, ratio',
+    'CPU, ratio',
+  ];
+  const lines = rows.flatMap((ours, index) => {
+    const etcd = rows[index + 1];
+    if (ours.store !== 'raftkvs' || etcd === undefined) return [];
+    const rates = [ours, etcd].map(({ perSecond }) => Math.round(perSecond).toLocaleString('en'));
+    const ratios = (['perSecond', 'p50Milliseconds', 'cpuMicrosecondsPerOperation'] as const).map((name) =>
+      (ours[name] / etcd[name]).toFixed(2),
+    );
+    return [tableRow([ours.workload, String(ours.clients), ...rates, ...ratios])];
+  });
+  return [...tableHead(heads), ...lines, '', `The peer is ${etcdVersion.replace(' Version:', '')}.`];
 }
 
 /** Lays out columns of text, with numbers aligned right. */
