@@ -3,6 +3,8 @@ export type CheckerErrorCode =
   | 'SPEC_INVALID'
   | 'FILE_NOT_TEXT'
   | 'LOG_INVALID'
+  | 'NOT_CONFORMING'
+  | 'NEEDS_NODE'
   | 'TRACE_INVALID'
   | 'CHECKPOINT_MISMATCH'
   | 'CHECKPOINT_DAMAGED'

@@ -1,9 +1,14 @@
 /** `host.ts` for browsers: one thread and no files. */
+import { CheckerError } from './errors.ts';
+
 export { memorySurroundings as hostSurroundings } from './memory-surroundings.ts';
 export { refuseThreads as parallelSearch, refuseThreads as parallelSimulation };
 
 function refuseThreads(): never {
-  throw new Error('Several workers need Node. In a browser, leave out the option workers.');
+  throw new CheckerError(
+    'NEEDS_NODE',
+    'Several workers need Node. In a browser, leave out the option workers.',
+  );
 }
 
 /** The text itself: browsers hash only asynchronously, and nothing is saved. */

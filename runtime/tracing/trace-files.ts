@@ -126,7 +126,8 @@ export class TraceFiles {
   }
 
   private warn(reason: string): void {
-    this.host.environment.warn?.(new Error(`${this.name}: recording stopped ${reason}`));
+    const warning = new Error(`${this.name}: recording stopped ${reason}`);
+    this.host.environment.warn?.(Object.assign(warning, { code: 'RECORDING_STOPPED' }));
   }
 
   private closeFile(): void {

@@ -1,10 +1,11 @@
+import { CheckerError } from '../../errors.ts';
 import { conformanceText } from './report-text.ts';
 import type { ConformanceReport } from './report.ts';
 
 /** Throws an error with the full explanation unless the logs conform. Works with any test runner. */
 export function assertConforms(report: ConformanceReport): void {
   requireReport(report);
-  if (report.result !== 'conforms') throw new Error(conformanceText(report));
+  if (report.result !== 'conforms') throw new CheckerError('NOT_CONFORMING', conformanceText(report));
 }
 
 /** For `expect.extend` of vitest or jest. `.not.toConform()` passes only for a rejection, not for a missing verdict. */

@@ -74,8 +74,8 @@ function loadTsMorph(): typeof TsMorph | undefined {
 export function assertSyntax(fileName: string, text: string, isRequired = false): void {
   const ts = loadTsMorph()?.ts;
   if (ts === undefined) {
-    if (isRequired)
-      throw new Error('checksSyntax needs Node and the installed ts-morph. In a bundle, leave it out.');
+    const message = 'checksSyntax needs Node and the installed ts-morph. In a bundle, leave it out.';
+    if (isRequired) throw Object.assign(new Error(message), { code: 'NEEDS_NODE' });
     return;
   }
   const file = ts.createSourceFile(fileName, text, ts.ScriptTarget.ES2023) as TsMorph.ts.SourceFile & {

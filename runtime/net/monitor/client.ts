@@ -4,6 +4,7 @@ import { parseAddress } from '../address.ts';
 import type { Address } from '../address.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
+import { NetworkError } from '../errors.ts';
 import { monitorFrames, watchLimit } from './protocol.ts';
 import { RoundTrips } from '../wire/round-trips.ts';
 import { protocols, Wire } from '../wire/wire.ts';
@@ -47,7 +48,7 @@ export class MonitorClient {
   /** Calls `report` with the state of `id` after each reply. A missing reply counts as dead. */
   watch(id: Value, report: (isAlive: boolean) => void): void {
     if (this.watched.length >= watchLimit)
-      throw new Error(`more than ${watchLimit} nodes watched at one monitor`);
+      throw new NetworkError('OPTION_INVALID', `more than ${watchLimit} nodes watched at one monitor`);
     this.watched.push({ id: encodeValue(id), report });
   }
 

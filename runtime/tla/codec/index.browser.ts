@@ -3,5 +3,6 @@ export { TlaCodecError } from './format.ts';
 export { refuse as decodeValue, refuse as encodeValue };
 
 function refuse(): never {
-  throw new Error('Saving states needs Node. In a browser, leave out the options checkpoint and spill.');
+  const message = 'Saving states needs Node. In a browser, leave out the options checkpoint and spill.';
+  throw Object.assign(new Error(message), { code: 'NEEDS_NODE' });
 }

@@ -129,7 +129,10 @@ export function areRecordNames(names: readonly string[]): boolean {
 export function recordShape(names: readonly string[]): RecordShape {
   const sorted = [...names].sort(compareStrings);
   for (let i = 1; i < sorted.length; i++) {
-    if (sorted[i] === sorted[i - 1]) throw new RangeError(`duplicate field ${JSON.stringify(sorted[i])}`);
+    if (sorted[i] === sorted[i - 1])
+      throw Object.assign(new RangeError(`duplicate field ${JSON.stringify(sorted[i])}`), {
+        code: 'duplicate-argument',
+      });
   }
   return shapeOfSorted(sorted);
 }

@@ -218,6 +218,7 @@ describe('a known difference', () => {
 describe('the test helpers', () => {
   it('a failed assertion includes the explanation', () => {
     const report = validated([send(a, 1), take(7, 0, { [a]: 1 })]);
+    expect(() => assertConforms(report)).toThrow(expect.objectContaining({ code: 'NOT_CONFORMING' }));
     expect(() => assertConforms(report)).toThrow(/the log has 7[^]*mapping macro Fifo/);
     expect(() => expect(report).toConform()).toThrow('the log has 7');
   });

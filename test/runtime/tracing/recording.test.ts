@@ -159,6 +159,7 @@ describe('a recorded run', () => {
   it('keeps its start and warns at the size limit', async () => {
     const directory = temporaryFolder();
     const warnings = await record(directory, { maxBytes: 5000, steps: 200 });
+    expect(warnings[0]).toMatchObject({ code: 'RECORDING_STOPPED' });
     expect(warnings[0]?.message).toMatch(/recording stopped at the limit of 5000 bytes/);
     const { result, message } = await validated(directory);
     expect(result).toBe('conforms');
