@@ -4,15 +4,14 @@ import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
 import { inlinePageScript } from './page-script.ts';
 
-/** Takes `name.browser.ts` for `name.ts` where there is one, and drops the modules that an entry does not use. */
+/** Takes `name.browser.ts` for `name.ts` where there is one. */
 const forBrowsers: Plugin = {
   name: 'for-browsers',
   setup(bundler) {
     bundler.onResolve({ filter: /^node:/ }, () => ({ external: true, sideEffects: false }));
-    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path: relative }) => {
-      const path = resolve(resolveDir, relative);
-      const variant = path.replace(/\.ts$/, '.browser.ts');
-      return { path: existsSync(variant) ? variant : path, sideEffects: false };
+    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path }) => {
+      const variant = resolve(resolveDir, path).replace(/\.ts$/, '.browser.ts');
+      return existsSync(variant) ? { path: variant, sideEffects: false } : undefined;
     });
   },
 };

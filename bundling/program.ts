@@ -4,17 +4,7 @@ import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
 import { inlinePageScript } from './page-script.ts';
 
-/** Loading one of our modules has no effect. Knowing this, esbuild leaves the parser out of workers. */
-const dropUnused: Plugin = {
-  name: 'drop-unused',
-  setup(bundler) {
-    bundler.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path }) => ({
-      path: resolve(resolveDir, path),
-      sideEffects: false,
-    }));
-  },
-};
-
+/** Keeps string-width from loading until it is called. */
 const deferStringWidth: Plugin = {
   name: 'defer-string-width',
   setup(bundler) {
@@ -39,7 +29,7 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     lineLimit: 200,
     inject: ['bundling/performance.ts'],
     legalComments: 'none',
-    plugins: [dropUnused, deferStringWidth, inlinePageScript],
+    plugins: [deferStringWidth, inlinePageScript],
     logLevel: 'warning',
     metafile: true,
     write: false,
