@@ -27,7 +27,6 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     define: { 'import.meta.url': 'importMetaUrl' },
     minifyWhitespace: true,
     lineLimit: 200,
-    inject: ['bundling/performance.ts'],
     legalComments: 'none',
     plugins: [deferStringWidth, inlinePageScript],
     logLevel: 'warning',
