@@ -29,10 +29,10 @@ export interface CachedScript {
   readonly save: () => void;
 }
 
-/** Compiles an ASCII script. `use` tells runs apart that may call different functions. */
+/** Compiles a script. `use` tells runs apart that may call different functions. */
 export function cachedScript(name: string, filename: string, use: string): CachedScript {
   const bytes = fs.readFileSync(filename);
-  const source = bytes.toString('latin1');
+  const source = bytes.toString();
   // Node 21 to 22.1 lacks crc32.
   const folders = typeof crc32 === 'function' ? cacheFolders() : [];
   if (folders.length === 0) return { script: new Script(source, { filename }), save: () => undefined };
@@ -102,11 +102,12 @@ function write(folder: string, file: string, header: Header, script: Script): vo
     const bytes = Buffer.concat([Buffer.alloc(CHECKSUM_BYTES), line, script.createCachedData()]);
     bytes.writeUInt32LE(crc32(bytes.subarray(CHECKSUM_BYTES)));
     fs.writeFileSync(descriptor, bytes);
+    fs.renameSync(temporary, join(folder, file));
   } finally {
     fs.closeSync(descriptor);
-    firstSuccess([folder], removeOldest);
+    fs.rmSync(temporary, { force: true });
   }
-  fs.renameSync(temporary, join(folder, file));
+  firstSuccess([folder], removeOldest);
 }
 
 function removeOldest(folder: string): void {

@@ -7,7 +7,7 @@ import { cachedScript } from './code-cache.ts';
 declare const PROGRAMS: string;
 declare const IS_WORKER: boolean;
 
-/** Most runs never call these modules, which take 9 ms to load. */
+/** Most runs never call these modules, which are slow to load. */
 const deferred = /^(?:node:)?(?:child_process|crypto|readline|worker_threads)$/;
 
 function load(id: string): unknown {

@@ -33,7 +33,7 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     metafile: true,
     write: false,
   });
-  const code = asAscii(outputFiles[0]?.text ?? '').replace(/^#!.*/u, '');
+  const code = (outputFiles[0]?.text ?? '').replace(/^#!.*/u, '');
   mkdirSync('dist/programs', { recursive: true });
   writeFileSync(`dist/programs/${name}.cjs`, `(function (require, importMetaUrl) {'use strict';${code}})`);
   return Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));
@@ -52,11 +52,6 @@ export async function bundleLauncher(outfile: string, isWorker: boolean): Promis
       IS_WORKER: String(isWorker),
     },
   });
-}
-
-/** esbuild leaves other characters only in regular expressions. One of them would double the memory that the script takes. */
-function asAscii(text: string): string {
-  return text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** The licence texts of the libraries among a bundle's inputs. */
