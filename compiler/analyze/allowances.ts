@@ -1,8 +1,8 @@
 import { diagnosticTitles, hasErrors, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
+import { nodesIn } from '../syntax/index.ts';
 import type { Allowance, Module } from '../syntax/index.ts';
-import { walk } from './walk.ts';
 
 /** The nodes that a comment can cover: units, sections of an algorithm, variables and statements. */
 const itemKinds: ReadonlySet<string> = new Set(
@@ -64,11 +64,9 @@ function problem(span: Span, message: string, hint: string): readonly Diagnostic
 
 /** In source order, each before the items inside it. */
 function itemsIn(module: Module): readonly Span[] {
-  const items: Span[] = [];
-  walk(module, (node) => {
-    if (itemKinds.has(node.kind) && 'span' in node) items.push(node.span as Span);
-    return undefined;
-  });
+  const items = nodesIn(module).flatMap((node) =>
+    itemKinds.has(node.kind) && 'span' in node ? [node.span as Span] : [],
+  );
   return items.sort((a, b) => a.start - b.start || b.end - a.end);
 }
 

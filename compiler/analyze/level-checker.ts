@@ -10,6 +10,7 @@ import type {
 import { levelOf, levelOfConstruct, levelOfTranslated } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
+import { bare } from '../syntax/index.ts';
 import type { Application, Argument, Bound, Definition, Expression, Infix, Name } from '../syntax/index.ts';
 import {
   applied,
@@ -26,7 +27,6 @@ import {
   through,
 } from './levels.ts';
 import type { Level } from './levels.ts';
-import { bare } from './walk.ts';
 
 export interface LevelProblem {
   readonly span: Span;

@@ -1,8 +1,8 @@
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
+import { accessChain, bare, walk } from '../syntax/index.ts';
 import type { Application, AssignmentTarget, CallStatement, Expression } from '../syntax/index.ts';
 import { allSteps } from './analysis.ts';
 import type { Analysis, Body } from './analysis.ts';
-import { bare, walk } from './walk.ts';
 
 /**
  * An occurrence of a `ref` parameter with the indices that follow it. `p[i][j, k].f` has three indices, the last
@@ -33,21 +33,13 @@ export function accessesIn(tree: unknown, symbolOf: Analysis['symbolOf']): reado
 }
 
 function accessOf(expression: Expression, symbolOf: Analysis['symbolOf']): Access | undefined {
-  const indices: (readonly Expression[])[] = [];
-  let current = expression;
-  for (;;) {
-    if (current.kind === 'functionApplication') {
-      indices.unshift(current.args);
-      current = bare(current.function);
-    } else if (current.kind === 'fieldAccess') {
-      indices.unshift([]);
-      current = bare(current.record);
-    } else break;
-  }
-  if (current.kind !== 'application') return undefined;
-  const symbol = symbolOf(current);
+  if (bare(expression) !== expression) return undefined;
+  const { base, steps } = accessChain(expression);
+  if (base.kind !== 'application') return undefined;
+  const symbol = symbolOf(base);
   if (symbol?.kind !== 'archetypeParameter' || !symbol.ref) return undefined;
-  return { param: symbol, name: current, expression, indices };
+  const indices = steps.map((step) => (step.kind === 'fieldAccess' ? [] : step.args));
+  return { param: symbol, name: base, expression, indices };
 }
 
 /** A body's assignments to `ref` parameters. */

@@ -1,7 +1,6 @@
 import type { Bindings, DefinitionSymbol, Symbol, VariableSymbol } from '../resolve/index.ts';
-import type { Name } from '../syntax/index.ts';
-import { walk } from './walk.ts';
-import type { TreeNode } from './walk.ts';
+import { nodesIn } from '../syntax/index.ts';
+import type { Name, TreeNode } from '../syntax/index.ts';
 
 /** A use of a top-level or `define` operator that reads the algorithm's variables. */
 export interface OperatorUse {
@@ -22,15 +21,12 @@ export class StateReads {
 
   /** The uses of variable-reading operators in a tree, in source order. */
   usesIn(tree: unknown): readonly OperatorUse[] {
-    const found: OperatorUse[] = [];
-    walk(tree, (node) => {
+    return nodesIn(tree).flatMap((node) => {
       const operator = definitionOf(this.bindings.references.get(node));
-      if (operator === undefined) return undefined;
+      if (operator === undefined) return [];
       const variables = this.variablesOf(operator);
-      if (variables.size > 0) found.push({ operator, node, variables });
-      return undefined;
+      return variables.size > 0 ? [{ operator, node, variables }] : [];
     });
-    return found;
   }
 
   private variablesOf(operator: DefinitionSymbol): ReadonlySet<VariableSymbol> {
@@ -40,13 +36,12 @@ export class StateReads {
     const visited = new Set([operator]);
     // Iteration includes elements added meanwhile, so each operator is visited once, even with recursion.
     for (const one of visited) {
-      walk(one.definition.body, (node) => {
+      for (const node of nodesIn(one.definition.body)) {
         const symbol = this.bindings.references.get(node);
         if (symbol?.kind === 'variable') variables.add(symbol);
         const inner = definitionOf(symbol);
         if (inner !== undefined) visited.add(inner);
-        return undefined;
-      });
+      }
     }
     this.known.set(operator, variables);
     return variables;

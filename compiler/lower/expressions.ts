@@ -18,6 +18,7 @@ import type {
   PathStep,
   Pattern,
 } from '../syntax/expressions.ts';
+import { accessChain } from '../syntax/index.ts';
 import type {
   Core,
   CoreArgument,
@@ -317,18 +318,7 @@ export class ExpressionLowering {
   // --- accesses: `x[i].f`, where x may be a reference ---
 
   private access(node: FunctionApplication | FieldAccess): Core {
-    const steps: (FunctionApplication | FieldAccess)[] = [];
-    let inner: Expression = node;
-    for (;;) {
-      if (inner.kind === 'parenthesized' || inner.kind === 'macroArgument') inner = inner.inner;
-      else if (inner.kind === 'functionApplication') {
-        steps.unshift(inner);
-        inner = inner.function;
-      } else if (inner.kind === 'fieldAccess') {
-        steps.unshift(inner);
-        inner = inner.record;
-      } else break;
-    }
+    const { base: inner, steps } = accessChain(node);
     const symbol = inner.kind === 'application' ? this.bindings.references.get(inner) : undefined;
     if (symbol === undefined || !this.isReference(symbol)) return this.applySteps(this.lower(inner), steps);
     const read = this.readAlong(symbol, inner, steps.slice(0, symbol.arity));

@@ -15,7 +15,7 @@ import type {
   Statement,
 } from '../syntax/algorithms.ts';
 import type { Expression, Name } from '../syntax/expressions.ts';
-import { anyStatement, innerStatements, isJumpOrLabelled } from '../syntax/index.ts';
+import { anyStatement, innerStatements, isBooleanLiteral, isJumpOrLabelled } from '../syntax/index.ts';
 import type { Core, Temporary } from './core.ts';
 import { endsPath } from './ends-path.ts';
 import { brokenTree, ExpressionLowering } from './expressions.ts';
@@ -158,7 +158,7 @@ class BodyLowering {
         if (statement.label === undefined) throw brokenTree('a while without a label');
         const condition = this.lower(statement.condition, steps, span);
         const body = this.branch(statement.body, sectionTarget(statement.label), span);
-        if (isTrue(statement.condition)) steps.push(...body);
+        if (isBooleanLiteral(statement.condition, true)) steps.push(...body);
         else steps.push({ kind: 'if', condition, then: body, else: [], span });
         return 0;
       }
@@ -411,12 +411,6 @@ function sectionTarget(label: Label): JumpTarget {
 
 function targetNamed(name: Name): JumpTarget {
   return name.text === 'Done' ? { kind: 'done' } : { kind: 'section', label: name.text };
-}
-
-function isTrue(condition: Expression): boolean {
-  if (condition.kind === 'parenthesized' || condition.kind === 'macroArgument')
-    return isTrue(condition.inner);
-  return condition.kind === 'boolean' && condition.value;
 }
 
 /** True if a statement contains a nested label, a loop, a goto, a call or a return. */

@@ -1,4 +1,5 @@
 import type { ArchetypeParameterSymbol, Bindings } from '../resolve/index.ts';
+import { accessChain } from '../syntax/index.ts';
 import type {
   Expression,
   FieldAccess,
@@ -53,18 +54,7 @@ export function accessesIn(
     for (const [key, child] of Object.entries(value)) if (key !== 'call') visit(child);
   };
   const visitAccess = (node: Expression): boolean => {
-    const steps: (FunctionApplication | FieldAccess)[] = [];
-    let base: Expression = node;
-    for (;;) {
-      if (base.kind === 'parenthesized' || base.kind === 'macroArgument') base = base.inner;
-      else if (base.kind === 'functionApplication') {
-        steps.unshift(base);
-        base = base.function;
-      } else if (base.kind === 'fieldAccess') {
-        steps.unshift(base);
-        base = base.record;
-      } else break;
-    }
+    const { base, steps } = accessChain(node);
     if (nameOf(base) === undefined) return false;
     const symbol = bindings.references.get(base);
     if (symbol?.kind !== 'archetypeParameter' || !symbol.ref) return false;

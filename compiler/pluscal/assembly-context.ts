@@ -4,13 +4,14 @@ import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
 import { labelsIn, translatedNames } from '../resolve/index.ts';
 import { shownName } from '../resolve/modular-names.ts';
 import type { Span } from '../source/index.ts';
+import { nodesIn } from '../syntax/index.ts';
 import type { Algorithm, Expression, Name, Statement } from '../syntax/index.ts';
 import { DeclaredNames } from './declared-names.ts';
 import type { DeclaredKind, Renamed } from './declared-names.ts';
 import type { Frame, Storage } from './frames.ts';
 import { freeName, FreshNames, withNames } from './names.ts';
 import { Rewriting } from './rewriting.ts';
-import { variable, walk } from './trees.ts';
+import { variable } from './trees.ts';
 
 export interface AssemblyNames {
   /** The names that the module defines outside the algorithm. */
@@ -109,10 +110,7 @@ export class AssemblyContext {
     const { taken } = this;
     const { procedures, processes } = result;
     const parts = { variables: result.variables, procedures, processes };
-    const used = new Set<string>();
-    walk(parts, (node) => {
-      if (node.kind === 'name') used.add((node as Name).text);
-    });
+    const used = new Set(nodesIn(parts).map((node) => node.kind === 'name' && (node as Name).text));
     const names = this.declared.decided(
       [...procedures, ...processes].map((owner) => owner.name.text),
       { byAll: taken, boundAfter: this.names.boundAfter },

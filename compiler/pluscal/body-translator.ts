@@ -1,4 +1,5 @@
-import type { ArchetypeParameterSymbol, Bindings, Symbol } from '../resolve/index.ts';
+import type { ArchetypeParameterSymbol, Bindings } from '../resolve/index.ts';
+import { nodesIn } from '../syntax/index.ts';
 import type {
   CallArgument,
   CallStatement,
@@ -30,15 +31,15 @@ import {
   binding,
   isAtom,
   mentionsAny,
-  nameOf,
   name as nameNode,
+  nameOf,
   nowhere,
+  orSkip,
   setOf,
   sizeOf,
   skip,
   valueAt,
   variable,
-  walk,
   withStatement,
 } from './trees.ts';
 import type { Location } from './trees.ts';
@@ -432,29 +433,20 @@ export class BodyTranslator {
   /** True if an index uses a name that the expressions bind, so that the read cannot be hoisted. */
   private dependsOnBinder({ steps }: Access, expressions: readonly Expression[]): boolean {
     const { bindings } = this.around;
-    const bound = new Set<Symbol>();
-    walk(expressions, (node) => {
-      const symbol = node.kind === 'name' ? bindings.declarations.get(node as Name) : undefined;
-      if (symbol !== undefined) bound.add(symbol);
-    });
-    let depends = false;
-    walk(
-      steps.map((step) => (step.kind === 'functionApplication' ? step.args : [])),
+    const bound = new Set(
+      nodesIn(expressions).flatMap((node) => bindings.declarations.get(node as Name) ?? []),
+    );
+    return nodesIn(steps.map((step) => (step.kind === 'functionApplication' ? step.args : []))).some(
       (node) => {
         const symbol = bindings.references.get(node);
-        if (node.kind === 'atSign' || (symbol !== undefined && bound.has(symbol))) depends = true;
+        return node.kind === 'atSign' || (symbol !== undefined && bound.has(symbol));
       },
     );
-    return depends;
   }
 }
 
 function isJumpAfterCall({ kind, label }: Statement): boolean {
   return label === undefined && (kind === 'return' || kind === 'goto');
-}
-
-function orSkip(statements: readonly Statement[]): readonly Statement[] {
-  return statements.length === 0 ? [skip()] : statements;
 }
 
 /** The index expressions of a path, in order. */
@@ -474,11 +466,9 @@ function withIndices(path: readonly PathStep[], indices: readonly Expression[]):
 }
 
 function countValues(body: readonly Statement[]): number {
-  let count = 0;
-  walk(body, (node) => {
-    if (node.kind === 'mappingSpecial' && 'name' in node && node.name === 'value') count += 1;
-  });
-  return count;
+  return nodesIn(body).filter(
+    (node) => node.kind === 'mappingSpecial' && 'name' in node && node.name === 'value',
+  ).length;
 }
 
 /** True if two expressions from the same rewriting denote the same variable at the same indices. */

@@ -1,4 +1,4 @@
-import { leavesStep } from '../syntax/index.ts';
+import { innerStatements, leavesStep } from '../syntax/index.ts';
 import type { Statement } from '../syntax/index.ts';
 import { goto, ifStatement, skip } from './trees.ts';
 
@@ -87,19 +87,7 @@ class GotoWriter {
 export function isMisplaced(statements: readonly Statement[], inWith = false): boolean {
   return statements.some((statement) => {
     if (inWith && statement.label !== undefined) return true;
-    switch (statement.kind) {
-      case 'if':
-        return isMisplaced(statement.then, inWith) || isMisplaced(statement.else ?? [], inWith);
-      case 'either':
-        return statement.branches.some((branch) => isMisplaced(branch, inWith));
-      case 'while':
-        return statement.label === undefined || isMisplaced(statement.body, inWith);
-      case 'with':
-        return isMisplaced(statement.body, true);
-      case 'block':
-        return isMisplaced(statement.body, inWith);
-      default:
-        return false;
-    }
+    if (statement.kind === 'while' && statement.label === undefined) return true;
+    return isMisplaced(innerStatements(statement), inWith || statement.kind === 'with');
   });
 }

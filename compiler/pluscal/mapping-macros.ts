@@ -1,3 +1,4 @@
+import { anyStatement } from '../syntax/index.ts';
 import type { Expression, Statement, WithBinding } from '../syntax/index.ts';
 import { isFixed } from './names.ts';
 import type { FreshNames } from './names.ts';
@@ -13,8 +14,8 @@ import {
   mappedSet,
   negation,
   numeral,
+  orSkip,
   setOf,
-  skip,
   truth,
   updated,
   variable,
@@ -119,25 +120,6 @@ export function possibilities(
   return go(body, undefined);
 }
 
-/** True if the statements contain a `yield`. */
-function yields(statements: readonly Statement[]): boolean {
-  return statements.some((statement) => {
-    switch (statement.kind) {
-      case 'yield':
-        return true;
-      case 'if':
-        return yields(statement.then) || yields(statement.else ?? []);
-      case 'either':
-        return statement.branches.some(yields);
-      case 'with':
-      case 'block':
-        return yields(statement.body);
-      default:
-        return false;
-    }
-  });
-}
-
 /** True if a body has a single `yield`, outside all branches, so that every path reaches it. */
 export function yieldsInOnePlace(statements: readonly Statement[]): boolean {
   return statements.some((statement) => {
@@ -148,21 +130,7 @@ export function yieldsInOnePlace(statements: readonly Statement[]): boolean {
 
 /** True if a body assigns `$variable`. */
 export function changesVariable(statements: readonly Statement[]): boolean {
-  return statements.some((statement) => {
-    switch (statement.kind) {
-      case 'assign':
-        return true;
-      case 'if':
-        return changesVariable(statement.then) || changesVariable(statement.else ?? []);
-      case 'either':
-        return statement.branches.some(changesVariable);
-      case 'with':
-      case 'block':
-        return changesVariable(statement.body);
-      default:
-        return false;
-    }
-  });
+  return statements.some((statement) => anyStatement(statement, ({ kind }) => kind === 'assign'));
 }
 
 /** Inlines a body, copying the continuation into every branch that yields. */
@@ -178,7 +146,8 @@ export function branching(body: readonly Statement[], use: Use, yielded: Yielded
     const inner = [...branching(rest, use, () => []), ...yielded(variable(held))];
     return [withStatement([binding(held, '=', value)], inner)];
   }
-  if (!yields([statement])) return [...plain(statement, use), ...branching(rest, use, yielded)];
+  if (!anyStatement(statement, ({ kind }) => kind === 'yield'))
+    return [...plain(statement, use), ...branching(rest, use, yielded)];
   const branch = (list: readonly Statement[]): readonly Statement[] =>
     branching([...list, ...rest], use, yielded);
   switch (statement.kind) {
@@ -197,16 +166,12 @@ export function branching(body: readonly Statement[], use: Use, yielded: Yielded
         {
           ...statement,
           label: undefined,
-          branches: statement.branches.map((list) => skipIfEmpty(branch(list))),
+          branches: statement.branches.map((list) => orSkip(branch(list))),
         },
       ];
     default:
       return [];
   }
-}
-
-function skipIfEmpty(statements: readonly Statement[]): readonly Statement[] {
-  return statements.length > 0 ? statements : [skip()];
 }
 
 function bindingsOf(bindings: readonly WithBinding[], rewriting: Rewriting): readonly WithBinding[] {
@@ -241,9 +206,9 @@ function plain(statement: Statement, use: Use): readonly Statement[] {
         ifStatement(rewriting.rewrite(statement.condition), list(statement.then), list(statement.else ?? [])),
       ];
     case 'either':
-      return [{ ...statement, branches: statement.branches.map((branch) => skipIfEmpty(list(branch))) }];
+      return [{ ...statement, branches: statement.branches.map((branch) => orSkip(list(branch))) }];
     case 'with':
-      return [withStatement(bindingsOf(statement.bindings, rewriting), skipIfEmpty(list(statement.body)))];
+      return [withStatement(bindingsOf(statement.bindings, rewriting), orSkip(list(statement.body)))];
     case 'block':
       return list(statement.body);
     default:

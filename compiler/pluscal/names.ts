@@ -1,7 +1,6 @@
 import { binderOf } from '../resolve/binders.ts';
-import type { Expression, Name, Statement, WithStatement } from '../syntax/index.ts';
+import type { Expression, Name, Statement, TreeNode, WithStatement } from '../syntax/index.ts';
 import { copyTree, nameOf } from './trees.ts';
-import type { TreeNode } from './trees.ts';
 
 /** Marks the placeholder of a bound name. It cannot occur in a TLA+ name. */
 const mark = '§';

@@ -7,7 +7,7 @@ import { resolveSpec, standardModules } from '../resolve/index.ts';
 import type { FindModule, ResolvedSpec, Symbol } from '../resolve/index.ts';
 import { Source, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { parseModule } from '../syntax/index.ts';
+import { nodesIn, parseModule } from '../syntax/index.ts';
 import type { Algorithm, Module, Name, ParsedModule, StringLiteral, Unit } from '../syntax/index.ts';
 import { withoutUnneededFormulas } from '../unneeded-formulas.ts';
 import { assemble } from './assembly.ts';
@@ -15,7 +15,6 @@ import type { AssemblyNames } from './assembly-context.ts';
 import { withoutModular, withTranslation } from './markers.ts';
 import { extendedBy, extendedModules, neededModules } from './needed-modules.ts';
 import type { NeededModule } from './needed-modules.ts';
-import { walk } from './trees.ts';
 
 /** The PlusCal form of a spec. */
 export interface PlusCalForm {
@@ -158,7 +157,7 @@ function namesAround(
   const note = <T>(places: Map<T, Span>, what: T, node: object): void => {
     if (!places.has(what)) places.set(what, (node as { readonly span: Span }).span);
   };
-  walk(after, (node) => {
+  for (const node of nodesIn(after)) {
     if (node.kind === 'string') note(labelsAfter, (node as StringLiteral).value, node);
     if (node.kind === 'name') {
       const symbol = spec.bindings.declarations.get(node as Name);
@@ -170,7 +169,7 @@ function namesAround(
     if (symbol?.kind === 'variable' || symbol?.kind === 'archetypeParameter')
       note(mentionedAfter, symbol, node);
     if (symbol?.kind === 'translation') note(labelsAfter, symbol.name, node);
-  });
+  }
   return { module: defined, boundAfter, mentionedAfter, labelsAfter };
 }
 

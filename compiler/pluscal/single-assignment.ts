@@ -35,7 +35,17 @@ import type {
 import { isFixed } from './names.ts';
 import type { FreshNames } from './names.ts';
 import { summarise } from './summaries.ts';
-import { assign, assignment, binding, skip, substitute, updated, variable, withStatement } from './trees.ts';
+import {
+  assign,
+  assignment,
+  binding,
+  orSkip,
+  skip,
+  substitute,
+  updated,
+  variable,
+  withStatement,
+} from './trees.ts';
 
 /** The variables that calls and returns assign implicitly, and the callbacks for steps that cannot be translated. */
 export interface Frames {
@@ -449,8 +459,4 @@ class Nest {
       this.present,
     );
   }
-}
-
-function orSkip(statements: readonly Statement[]): readonly Statement[] {
-  return statements.length === 0 ? [skip()] : statements;
 }

@@ -1,3 +1,4 @@
+import { innerStatements } from '../syntax/index.ts';
 import type { Expression, IfStatement, Statement } from '../syntax/index.ts';
 import { isFixed } from './names.ts';
 import type { FreshNames } from './names.ts';
@@ -37,8 +38,7 @@ export function summarise(
 ): readonly Statement[] | undefined {
   const effect = effectOf([statement], wanted, new Map());
   if (effect === undefined || effect.values.size === 0) return undefined;
-  const written = new Set<string>();
-  collectAssigned(effect.others, written);
+  const written = assignedIn(effect.others);
   const { condition } = statement;
   // Bind a name to a repeated condition if it is long, or could change between uses.
   const times = effect.values.size + effect.others.length;
@@ -103,9 +103,7 @@ function effectOf(
         break;
       }
       case 'with': {
-        const inside = new Set<string>();
-        collectAssigned(statement.body, inside);
-        const touched = [...inside].some((one) => wanted.has(one));
+        const touched = assignedIn(statement.body).some((one) => wanted.has(one));
         const bindings = substitute(statement.bindings, values);
         const body = effectOf(statement.body, wanted, values);
         if (body === undefined) return undefined;
@@ -129,13 +127,10 @@ function effectOf(
         }
         break;
       }
-      case 'either': {
-        const inside = new Set<string>();
-        collectAssigned([statement], inside);
-        if ([...inside].some((one) => wanted.has(one))) return undefined;
+      case 'either':
+        if (assignedIn([statement]).some((one) => wanted.has(one))) return undefined;
         others.push(substitute(statement, values));
         break;
-      }
       case 'await':
       case 'assert':
       case 'print':
@@ -150,26 +145,11 @@ function effectOf(
   return { values, others };
 }
 
-/** Adds the variables that statements assign. */
-function collectAssigned(statements: readonly Statement[], into: Set<string>): void {
-  for (const statement of statements) {
-    switch (statement.kind) {
-      case 'assign':
-        for (const { target } of statement.assignments) into.add(target.name.text);
-        break;
-      case 'if':
-        collectAssigned(statement.then, into);
-        collectAssigned(statement.else ?? [], into);
-        break;
-      case 'either':
-        for (const branch of statement.branches) collectAssigned(branch, into);
-        break;
-      case 'with':
-      case 'while':
-      case 'block':
-        collectAssigned(statement.body, into);
-        break;
-      default:
-    }
-  }
+/** The variables that statements assign. */
+function assignedIn(statements: readonly Statement[]): readonly string[] {
+  return statements.flatMap((statement) =>
+    statement.kind === 'assign'
+      ? statement.assignments.map(({ target }) => target.name.text)
+      : assignedIn(innerStatements(statement)),
+  );
 }

@@ -1,7 +1,7 @@
 import { copyTree } from '../resolve/copy.ts';
-import type { TreeNode } from '../resolve/copy.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
+import { nodesIn } from '../syntax/index.ts';
 import type {
   Application,
   AssignStatement,
@@ -180,6 +180,11 @@ export function skip(): Statement {
   return { kind: 'skip', label: undefined, span: nowhere };
 }
 
+/** PlusCal has no empty statement lists. */
+export function orSkip(statements: readonly Statement[]): readonly Statement[] {
+  return statements.length === 0 ? [skip()] : statements;
+}
+
 export function goto(target: string): Statement {
   return { kind: 'goto', target: name(target), label: undefined, span: nowhere };
 }
@@ -192,7 +197,7 @@ export function ifStatement(
   return {
     kind: 'if',
     condition,
-    then: then.length === 0 ? [skip()] : then,
+    then: orSkip(then),
     else: otherwise.length === 0 ? undefined : otherwise,
     label: undefined,
     span: nowhere,
@@ -211,40 +216,14 @@ export function isAtom(expression: Expression): boolean {
   return nameOf(expression) !== undefined || ['number', 'string', 'boolean'].includes(expression.kind);
 }
 
-/** Visits every node of a tree, parents first. */
-export function walk(tree: unknown, visit: (node: TreeNode) => void): void {
-  if (Array.isArray(tree)) {
-    for (const item of tree) walk(item, visit);
-    return;
-  }
-  if (typeof tree !== 'object' || tree === null || tree instanceof Source) return;
-  if ('source' in tree && tree.source instanceof Source) return;
-  if ('kind' in tree) visit(tree as TreeNode);
-  for (const [key, child] of Object.entries(tree)) if (key !== 'call') walk(child, visit);
-}
-
 /** The number of nodes in a tree. */
 export function sizeOf(tree: unknown): number {
-  let size = 0;
-  walk(tree, (node) => {
-    if (node.kind !== 'name') size += 1;
-  });
-  return size;
+  return nodesIn(tree).filter(({ kind }) => kind !== 'name').length;
 }
 
-/** The names that a tree mentions, excluding assignment targets. */
-export function namesIn(tree: unknown): ReadonlySet<string> {
-  const names = new Set<string>();
-  walk(tree, (node) => {
-    if (node.kind !== 'application') return;
-    const text = nameOf(node as Application);
-    if (text !== undefined) names.add(text);
-  });
-  return names;
-}
-
+/** True if a tree mentions one of the names, other than as the target of an assignment. */
 export function mentionsAny(tree: unknown, wanted: Iterable<string>): boolean {
-  const names = namesIn(tree);
+  const names = new Set(nodesIn(tree).map((node) => nameOf(node as Expression)));
   for (const one of wanted) if (names.has(one)) return true;
   return false;
 }
@@ -253,11 +232,9 @@ export function mentionsAny(tree: unknown, wanted: Iterable<string>): boolean {
 export function substitute<T>(tree: T, values: ReadonlyMap<string, Expression>): T {
   if (values.size === 0) return tree;
   return copyTree(tree, (node) => {
-    if (node.kind !== 'application') return undefined;
-    const text = nameOf(node as Application);
+    const text = nameOf(node as Expression);
     return text === undefined ? undefined : values.get(text);
   });
 }
 
 export { copyTree, nowhere };
-export type { TreeNode };

@@ -1,5 +1,4 @@
-import type { Bound, Name, Pattern } from '../syntax/index.ts';
-import type { TreeNode } from './copy.ts';
+import type { Bound, Name, Pattern, TreeNode } from '../syntax/index.ts';
 import type {
   Choose,
   Definition,

@@ -1,12 +1,8 @@
 import { Source } from '../source/index.ts';
-import type { Infix } from '../syntax/index.ts';
+import type { Infix, TreeNode } from '../syntax/index.ts';
 
 /** Returns a replacement for a node, or undefined to copy the node and its children. */
 export type Replace = (node: TreeNode, copy: <T>(tree: T) => T) => object | undefined;
-
-export interface TreeNode {
-  readonly kind: string;
-}
 
 /**
  * Copies a syntax tree. Bindings are keyed by node, so text that is used twice needs two trees. Spans and the

@@ -1,6 +1,5 @@
-import type { LabelledExpression, LetExpression, Name } from '../syntax/index.ts';
+import type { LabelledExpression, LetExpression, Name, TreeNode } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
-import type { TreeNode } from './copy.ts';
 
 /** A construct that encloses a label. Frames are listed outermost first. */
 export type Frame =

@@ -11,13 +11,13 @@ import type {
   PathStep,
   RefArgument,
   Statement,
+  TreeNode,
   WithBinding,
   WithStatement,
 } from '../syntax/index.ts';
 import { statementSpellings } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
-import type { TreeNode } from './copy.ts';
 
 /** A macro's body with the arguments of one call substituted. */
 export interface MacroExpansion {

@@ -1,8 +1,7 @@
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type { AssignmentTarget, Except, Expression } from '../syntax/index.ts';
+import type { AssignmentTarget, Except, Expression, TreeNode } from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
-import type { TreeNode } from './copy.ts';
 
 /** The first `@` in an assigned value that means the target's old value, rather than belonging to an EXCEPT. */
 export function oldValueIn(value: Expression): Span | undefined {

@@ -18,3 +18,5 @@ export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } 
 export { statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';
 export type { AlgorithmFairness } from './translation-options.ts';
+export { accessChain, bare, isBooleanLiteral, nodesIn, walk } from './walk.ts';
+export type { TreeNode } from './walk.ts';

@@ -2,9 +2,9 @@ import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { hasActions } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
+import { nodesIn } from '../../syntax/index.ts';
 import type { Name, Statement } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
-import { walk } from '../walk.ts';
 
 /**
  * In plain PlusCal, no step binds the name of an earlier label, process or procedure. The translation defines those
@@ -21,15 +21,15 @@ export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
       if (current !== undefined && areLabelsDefined) defined.set(current.text, current.span);
       current = label;
     };
-    walk(statements, (node) => {
+    for (const node of nodesIn(statements)) {
       if ('label' in node && 'span' in node) {
         const { label } = node as Statement;
         if (label !== undefined) next(label.name);
       }
-      if (node.kind !== 'name') return undefined;
+      if (node.kind !== 'name') continue;
       const bound = node as Name;
       const earlier = defined.get(bound.text);
-      if (earlier === undefined || !spec.bindings.declarations.has(bound)) return undefined;
+      if (earlier === undefined || !spec.bindings.declarations.has(bound)) continue;
       problems.push(
         warningAt(
           'MP908',
@@ -38,8 +38,7 @@ export const boundNamesAreFree: Rule = ({ algorithm, bodies, spec }) => {
           { related: [{ span: earlier, message: 'generated from this' }], hint: 'Choose another name.' },
         ),
       );
-      return undefined;
-    });
+    }
     next();
     defined.set(name, span);
   }

@@ -1,7 +1,7 @@
 import { warningAt } from '../../diagnostics/index.ts';
+import { bare } from '../../syntax/index.ts';
 import { allSteps, headOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
-import { bare } from '../walk.ts';
 
 /**
  * An `either` has at least two branches, as pcal.trans requires. A `with` does not choose from the empty set, which

@@ -1,8 +1,8 @@
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import { shownName } from '../../resolve/modular-names.ts';
+import { nodesIn } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
-import { walk } from '../walk.ts';
 
 interface Local {
   readonly owner: string;
@@ -19,9 +19,9 @@ export const formulasNameOneLocal: Rule = (analysis) => {
   if ([...locals.values()].every(({ length }) => length < 2)) return [];
   const found = new Map<unknown, Diagnostic>();
   for (const { definition } of analysis.spec.operators)
-    walk(definition.body, (node) => {
+    for (const node of nodesIn(definition.body)) {
       const symbol = analysis.symbolOf(node);
-      if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter') return undefined;
+      if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter') continue;
       const [meant, ...others] = (locals.get(symbol.name) ?? []).toSorted(
         (a, b) => Number(b.shown === shownName(symbol)) - Number(a.shown === shownName(symbol)),
       );
@@ -31,7 +31,7 @@ export const formulasNameOneLocal: Rule = (analysis) => {
         shownName(symbol) !== symbol.name ||
         found.has(symbol)
       )
-        return undefined;
+        continue;
       const { span } = node as typeof node & Pick<Diagnostic, 'span'>;
       found.set(
         symbol,
@@ -44,8 +44,7 @@ export const formulasNameOneLocal: Rule = (analysis) => {
           },
         ),
       );
-      return undefined;
-    });
+    }
   return [...found.values()];
 };
 

@@ -1,7 +1,7 @@
 import { warningAt } from '../../diagnostics/index.ts';
+import { nodesIn } from '../../syntax/index.ts';
 import type { ProcessDefinition, StateVariable } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
-import { walk } from '../walk.ts';
 
 /**
  * In plain PlusCal, all processes of a set choose a local from the same set. `variable v \in S` becomes `v \in [P ->
@@ -37,11 +37,8 @@ function dependsOnSelf(
   { spec, symbolOf }: Analysis,
 ): boolean {
   const locals = new Set(variables.map(({ name }) => spec.bindings.declarations.get(name)));
-  let found = false;
-  walk(initial?.value, (node) => {
+  return nodesIn(initial?.value).some((node) => {
     const symbol = symbolOf(node);
-    found ||= symbol?.kind === 'self' || (symbol !== undefined && locals.has(symbol));
-    return found ? 'skip' : undefined;
+    return symbol?.kind === 'self' || (symbol !== undefined && locals.has(symbol));
   });
-  return found;
 }

@@ -1,8 +1,8 @@
 import { warningAt } from '../../diagnostics/index.ts';
+import { isBooleanLiteral } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
 import { allSteps, branchesOf, stepsOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
-import { bare } from '../walk.ts';
 
 /** Control can reach every label: from the statement before it, or by a goto that can itself be reached. */
 export const labelsAreReachable: Rule = ({ bodies }) =>
@@ -46,11 +46,9 @@ function follow(
       case 'return':
         alive = false;
         break;
-      case 'while': {
-        const condition = bare(statement.condition);
-        if (condition.kind === 'boolean' && condition.value) alive = false;
+      case 'while':
+        if (isBooleanLiteral(statement.condition, true)) alive = false;
         break;
-      }
       case 'if':
       case 'either':
       case 'with':

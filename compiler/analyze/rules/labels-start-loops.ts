@@ -1,4 +1,5 @@
 import { errorAt } from '../../diagnostics/index.ts';
+import { anyStatement } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
 import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
@@ -31,7 +32,9 @@ function macroCallOf(statement: Statement, within: readonly Statement[]): Statem
   for (const outer of within) {
     if (outer === statement) return undefined;
     const inside = outer.kind === 'block' ? [outer.body] : branchesOf(outer);
-    const branch = inside.find((list) => contains(list, statement));
+    const branch = inside.find((list) =>
+      list.some((one) => anyStatement(one, (inner) => inner === statement)),
+    );
     if (branch === undefined) continue;
     const { source, start, end } = outer.span;
     const { span } = statement;
@@ -39,12 +42,4 @@ function macroCallOf(statement: Statement, within: readonly Statement[]): Statem
     return outer.kind === 'block' && !isAround ? outer : macroCallOf(statement, branch);
   }
   return undefined;
-}
-
-function contains(statements: readonly Statement[], wanted: Statement): boolean {
-  return statements.some(
-    (one) =>
-      one === wanted ||
-      (one.kind === 'block' ? [one.body] : branchesOf(one)).some((inner) => contains(inner, wanted)),
-  );
 }

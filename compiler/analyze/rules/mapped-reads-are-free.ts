@@ -1,11 +1,10 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol, Symbol } from '../../resolve/index.ts';
-import { byName } from '../../syntax/index.ts';
-import type { Parameter } from '../../syntax/index.ts';
+import { byName, nodesIn } from '../../syntax/index.ts';
+import type { Name, Parameter } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { mappedPositions } from './mappings-apply-to-references.ts';
 import { accessesIn, callsIn } from '../references.ts';
-import { walk } from '../walk.ts';
 
 /**
  * The indices of a mapped reference use no name bound by a quantifier, a constructor or a LET parameter. The mapping
@@ -72,37 +71,27 @@ function isReference(symbol: Symbol | undefined): symbol is ArchetypeParameterSy
 
 /** The first expression-bound name that a tree uses, directly or through a LET definition. `@` counts as one. */
 function boundNameIn(tree: unknown, analysis: Analysis, visited: Set<Symbol>): string | undefined {
-  let found: string | undefined;
   const own = new Set(declaredIn(tree, analysis));
-  walk(tree, (node) => {
-    if (found !== undefined) return 'skip';
-    if (node.kind === 'atSign') found = '@';
+  for (const node of nodesIn(tree)) {
+    if (node.kind === 'atSign') return '@';
     const symbol = analysis.symbolOf(node);
-    if (symbol === undefined || own.has(symbol)) return undefined;
-    if (symbol.kind === 'parameter' || (symbol.kind === 'bound' && symbol.binder === 'expression')) {
-      found = symbol.name;
-    }
+    if (symbol === undefined || own.has(symbol)) continue;
+    if (symbol.kind === 'parameter' || (symbol.kind === 'bound' && symbol.binder === 'expression'))
+      return symbol.name;
     if (
       (symbol.kind === 'operator' || symbol.kind === 'function') &&
       symbol.level === 'let' &&
       !visited.has(symbol)
     ) {
       visited.add(symbol);
-      found = boundNameIn(symbol.definition, analysis, visited);
+      const found = boundNameIn(symbol.definition, analysis, visited);
+      if (found !== undefined) return found;
     }
-    return undefined;
-  });
-  return found;
+  }
+  return undefined;
 }
 
 /** The names that a tree binds itself, which are not outside dependencies. */
 function declaredIn(tree: unknown, { spec }: Analysis): readonly Symbol[] {
-  const symbols: Symbol[] = [];
-  walk(tree, (node) => {
-    if (node.kind !== 'name') return undefined;
-    const symbol = spec.bindings.declarations.get(node as never);
-    if (symbol !== undefined) symbols.push(symbol);
-    return undefined;
-  });
-  return symbols;
+  return nodesIn(tree).flatMap((node) => spec.bindings.declarations.get(node as Name) ?? []);
 }

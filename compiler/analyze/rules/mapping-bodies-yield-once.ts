@@ -1,10 +1,10 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Span } from '../../source/index.ts';
-import type { Expression, Statement } from '../../syntax/index.ts';
+import { isBooleanLiteral } from '../../syntax/index.ts';
+import type { Statement } from '../../syntax/index.ts';
 import { branchesOf, headOf, stepsOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
-import { bare } from '../walk.ts';
 
 /**
  * No path through a mapping macro yields twice, and every path through a read body yields. A write path without a yield
@@ -76,12 +76,10 @@ function follow(
 
 /** `assert FALSE` fails and `await FALSE` waits for ever. */
 function isNeverLeft(statement: Statement): boolean {
-  return (statement.kind === 'assert' || statement.kind === 'await') && isFalse(statement.condition);
-}
-
-function isFalse(condition: Expression): boolean {
-  const core = bare(condition);
-  return core.kind === 'boolean' && !core.value;
+  return (
+    (statement.kind === 'assert' || statement.kind === 'await') &&
+    isBooleanLiteral(statement.condition, false)
+  );
 }
 
 function firstLineEnd(span: Span): number {

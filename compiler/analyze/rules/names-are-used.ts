@@ -1,8 +1,8 @@
 import { warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
+import { nodesIn } from '../../syntax/index.ts';
 import type { MacroDefinition, Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
-import { walk } from '../walk.ts';
 
 /** Every variable and parameter is used. A leading `_` marks a name as deliberately unused. */
 export const namesAreUsed: Rule = ({ algorithm, bodies, spec }) => {
@@ -49,10 +49,6 @@ function unused(
 
 /** Matches a macro's parameters by name, because its body is resolved only where it is expanded. */
 function occursIn(macro: MacroDefinition): (name: Name) => boolean {
-  const texts = new Set<string>();
-  walk(macro.body, (node) => {
-    if (node.kind === 'name') texts.add((node as Name).text);
-    return undefined;
-  });
+  const texts = new Set(nodesIn(macro.body).map((node) => node.kind === 'name' && (node as Name).text));
   return ({ text }) => texts.has(text);
 }

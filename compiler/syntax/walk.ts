@@ -1,4 +1,4 @@
-import type { Expression, Infix } from '../syntax/index.ts';
+import type { Expression, FieldAccess, FunctionApplication, Infix } from './expressions.ts';
 
 export interface TreeNode {
   readonly kind: string;
@@ -24,6 +24,16 @@ export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefine
   }
 }
 
+/** Every node of a tree, parents first. */
+export function nodesIn(tree: unknown): readonly TreeNode[] {
+  const nodes: TreeNode[] = [];
+  walk(tree, (node) => {
+    nodes.push(node);
+    return undefined;
+  });
+  return nodes;
+}
+
 /** Long chains such as `1 + 2 + ...` nest to the left, so this iterates over the operands from left to right. */
 function walkChain(chain: Infix, visit: (node: TreeNode) => 'skip' | undefined): void {
   const links = [chain];
@@ -47,4 +57,24 @@ export function bare(expression: Expression): Expression {
   return expression.kind === 'parenthesized' || expression.kind === 'macroArgument'
     ? bare(expression.inner)
     : expression;
+}
+
+/** Splits `x[i].f` into `x` and the steps that follow it, looking through parentheses. */
+export function accessChain(expression: Expression): {
+  readonly base: Expression;
+  readonly steps: readonly (FunctionApplication | FieldAccess)[];
+} {
+  const steps: (FunctionApplication | FieldAccess)[] = [];
+  let base = bare(expression);
+  while (base.kind === 'functionApplication' || base.kind === 'fieldAccess') {
+    steps.unshift(base);
+    base = bare(base.kind === 'fieldAccess' ? base.record : base.function);
+  }
+  return { base, steps };
+}
+
+/** True for the literal TRUE or FALSE, whichever is `value`. */
+export function isBooleanLiteral(expression: Expression, value: boolean): boolean {
+  const inner = bare(expression);
+  return inner.kind === 'boolean' && inner.value === value;
 }
