@@ -2,7 +2,14 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
-import type { Algorithm, Label, Parameter, StateVariable, Statement } from '../syntax/index.ts';
+import type {
+  Algorithm,
+  Label,
+  Parameter,
+  ProcedureDefinition,
+  Statement,
+  StateVariable,
+} from '../syntax/index.ts';
 
 export interface AnalyzeOptions {
   /** Allows a step to assign a variable more than once on one path. */
@@ -48,43 +55,27 @@ export function analysisOf(spec: ResolvedSpec, algorithm: Algorithm, options: An
 }
 
 function bodiesOf(algorithm: Algorithm): readonly Body[] {
-  const none = { params: [], variables: [] } as const;
+  const { name, body } = algorithm;
   return [
-    ...algorithm.procedures.map((procedure): Body => ({
-      kind: 'procedure',
-      name: procedure.name.text,
-      span: procedure.name.span,
-      params: procedure.params,
-      variables: procedure.variables,
-      statements: procedure.body,
-    })),
-    ...algorithm.archetypes.map((archetype): Body => ({
-      kind: 'archetype',
-      name: archetype.name.text,
-      span: archetype.name.span,
-      params: archetype.params,
-      variables: archetype.variables,
-      statements: archetype.body,
-    })),
-    ...algorithm.processes.map((process): Body => ({
-      kind: 'process',
-      name: process.name.text,
-      span: process.name.span,
-      params: [],
-      variables: process.variables,
-      statements: process.body,
-    })),
-    ...(algorithm.body === undefined
-      ? []
-      : [
-          {
-            ...none,
-            kind: 'algorithm',
-            name: algorithm.name.text,
-            span: algorithm.name.span,
-            statements: algorithm.body,
-          } as const,
-        ]),
+    ...algorithm.procedures.map((procedure) => bodyOf('procedure', procedure)),
+    ...algorithm.archetypes.map((archetype) => bodyOf('archetype', archetype)),
+    ...algorithm.processes.map((process) => bodyOf('process', { ...process, params: [] })),
+    ...(body === undefined ? [] : [bodyOf('algorithm', { name, params: [], variables: [], body })]),
+  ];
+}
+
+function bodyOf(
+  kind: Body['kind'],
+  { name, params, variables, body }: Pick<ProcedureDefinition, 'name' | 'params' | 'variables' | 'body'>,
+): Body {
+  return { kind, name: name.text, span: name.span, params, variables, statements: body };
+}
+
+/** The statements of each body, and the read and write bodies of each mapping macro. */
+export function statementLists({ algorithm, bodies }: Analysis): readonly (readonly Statement[])[] {
+  return [
+    ...bodies.map((body) => body.statements),
+    ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
   ];
 }
 

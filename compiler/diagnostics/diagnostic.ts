@@ -51,6 +51,11 @@ export function warningAt(
   return { code, severity: 'warning', message, span, related: details.related ?? [], hint: details.hint };
 }
 
+/** A caption for a span, or none if there is no span, as for a built-in symbol. */
+export function relatedAt(span: Span | undefined, message: string): readonly RelatedSpan[] {
+  return span === undefined ? [] : [{ span, message }];
+}
+
 export function hasErrors(diagnostics: readonly Diagnostic[]): boolean {
   return diagnostics.some((diagnostic) => diagnostic.severity === 'error');
 }

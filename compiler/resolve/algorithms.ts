@@ -1,4 +1,4 @@
-import { errorAt, warningAt } from '../diagnostics/index.ts';
+import { errorAt, relatedAt, warningAt } from '../diagnostics/index.ts';
 import { spanText } from '../source/index.ts';
 import type {
   Algorithm,
@@ -237,7 +237,7 @@ class AlgorithmResolver {
   private warnOfGlobal(name: Name): void {
     const hidden = this.globals.own(name.text)?.entry;
     if (this.modular || hidden?.kind !== 'variable') return;
-    const related = hidden.span === undefined ? [] : [{ span: hidden.span, message: 'the variable' }];
+    const related = relatedAt(hidden.span, 'the variable');
     const message = `${name.text} is a variable of the algorithm, so pcal.trans rejects a local of this name.`;
     this.findings.report(warningAt('MP908', name.span, message, { related, hint: 'Choose another name.' }));
   }

@@ -1,4 +1,4 @@
-import { countHint, errorAt, nameHint } from '../diagnostics/index.ts';
+import { countHint, errorAt, nameHint, relatedAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type {
   Application,
@@ -263,9 +263,7 @@ export class ExpressionResolver {
         if (member === undefined && !scope.isIncomplete()) {
           this.findings.report(
             errorAt('MP201', name.span, `Instance ${entry.name} has no ${name.text}.`, {
-              ...(entry.span === undefined
-                ? {}
-                : { related: [{ span: entry.span, message: 'the instance' }] }),
+              related: relatedAt(entry.span, 'the instance'),
               ...nameHint(
                 this.findings.closest(name.text, () => entry.members.keys()),
                 'Name a definition of the instantiated module that is not LOCAL.',
@@ -562,7 +560,7 @@ export class ExpressionResolver {
         name.span,
         `${what} takes ${countOf(wanted)}, but ${given === 0 ? 'none is' : given === 1 ? '1 is' : `${given} are`} given.`,
         {
-          ...(declared === undefined ? {} : { related: [{ span: declared, message: 'defined here' }] }),
+          related: relatedAt(declared, 'defined here'),
           hint: countHint(wanted),
         },
       ),

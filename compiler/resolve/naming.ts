@@ -1,4 +1,4 @@
-import { errorAt, fewSearches, nameHint, warningAt } from '../diagnostics/index.ts';
+import { errorAt, fewSearches, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Allowance, InstanceDefinition, Name } from '../syntax/index.ts';
@@ -71,7 +71,7 @@ export function findForUse(text: string, span: Span, scope: Scope, findings: Fin
   if (entry.kind === 'hidden') {
     findings.report(
       errorAt('MP209', span, entry.message, {
-        ...(entry.span === undefined ? {} : { related: [{ span: entry.span, message: 'declared here' }] }),
+        related: relatedAt(entry.span, 'declared here'),
         ...(entry.hint === undefined ? {} : { hint: entry.hint }),
       }),
     );
@@ -147,7 +147,7 @@ export function definedTwice(name: Name, earlier: Entry): Diagnostic {
         ? ': the translation of the algorithm defines it'
         : '';
   return errorAt('MP203', name.span, `${name.text} is already defined${where}.`, {
-    ...(earlier.span === undefined ? {} : { related: [{ span: earlier.span, message: 'defined here' }] }),
+    related: relatedAt(earlier.span, 'defined here'),
     hint: 'Choose another name.',
   });
 }

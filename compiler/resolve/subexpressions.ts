@@ -11,7 +11,7 @@
  * `Walk` follows the path, collecting the bound names as parameters and the LETs that must wrap the body. The body is
  * a copy and is resolved again. That is done silently, because its errors were reported for the original.
  */
-import { errorAt } from '../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definition, Expression, LetExpression, Name, OperatorParameter } from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
@@ -71,7 +71,7 @@ export class SubexpressionNames {
           at.span,
           `The parts of ${base.name} cannot be selected inside or before its definition.`,
           {
-            ...(base.span === undefined ? {} : { related: [{ span: base.span, message: 'defined here' }] }),
+            related: relatedAt(base.span, 'defined here'),
             hint: 'Select them after the definition.',
           },
         ),

@@ -1,4 +1,4 @@
-import { warningAt } from '../diagnostics/index.ts';
+import { relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
@@ -65,7 +65,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Fi
           `The translation defines ${name.text} here, but that name is already in use.`,
           {
             hint: 'Choose another name.',
-            related: known.span === undefined ? [] : [{ span: known.span, message: 'defined here' }],
+            related: relatedAt(known.span, 'defined here'),
           },
         ),
       );

@@ -1,16 +1,13 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Symbol } from '../../resolve/index.ts';
 import type { AssignmentTarget, Statement } from '../../syntax/index.ts';
-import { allSteps } from '../analysis.ts';
+import { allSteps, statementLists } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
 /** The target of an assignment is a variable of the algorithm or a parameter of its archetype or procedure. */
-export const assignmentsChangeVariables: Rule = ({ algorithm, bodies, symbolOf }) =>
-  [
-    ...bodies.map((body) => body.statements),
-    ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
-  ].flatMap((statements) =>
+export const assignmentsChangeVariables: Rule = (analysis) =>
+  statementLists(analysis).flatMap((statements) =>
     targetsIn(statements).flatMap((target) => {
       if (target.name.text === '$value') {
         return [
@@ -19,7 +16,7 @@ export const assignmentsChangeVariables: Rule = ({ algorithm, bodies, symbolOf }
           }),
         ];
       }
-      const symbol = symbolOf(target);
+      const symbol = analysis.symbolOf(target);
       return symbol === undefined ? [] : problemOf(target, symbol);
     }),
   );
@@ -35,7 +32,7 @@ function problemOf(target: AssignmentTarget, symbol: Symbol): readonly Diagnosti
   if (what === undefined) return [];
   return [
     errorAt('MP501', target.name.span, `${target.name.text} is ${what}, which cannot be assigned to.`, {
-      ...(symbol.span === undefined ? {} : { related: [{ span: symbol.span, message: 'declared here' }] }),
+      related: relatedAt(symbol.span, 'declared here'),
       hint: 'Assign to a variable or parameter of the algorithm.',
     }),
   ];

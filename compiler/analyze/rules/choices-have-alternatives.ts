@@ -1,18 +1,15 @@
 import { warningAt } from '../../diagnostics/index.ts';
 import { bare } from '../../syntax/index.ts';
-import { allSteps, headOf } from '../analysis.ts';
+import { allSteps, headOf, statementLists } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
 /**
  * An `either` has at least two branches, as pcal.trans requires. A `with` does not choose from the empty set, which
  * would block for ever.
  */
-export const choicesHaveAlternatives: Rule = ({ algorithm, bodies }) => {
-  const isPlain = algorithm.dialect === 'pluscal';
-  return [
-    ...bodies.map((body) => body.statements),
-    ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
-  ].flatMap((statements) =>
+export const choicesHaveAlternatives: Rule = (analysis) => {
+  const isPlain = analysis.algorithm.dialect === 'pluscal';
+  return statementLists(analysis).flatMap((statements) =>
     allSteps(statements).flatMap(({ statement }) => {
       if (statement.kind === 'either' && statement.branches.length < 2) {
         return [

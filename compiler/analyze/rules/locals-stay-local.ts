@@ -1,4 +1,4 @@
-import { warningAt } from '../../diagnostics/index.ts';
+import { relatedAt, warningAt } from '../../diagnostics/index.ts';
 import { nodesIn } from '../../syntax/index.ts';
 import type { Name } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
@@ -19,9 +19,8 @@ export const localsStayLocal: Rule = ({ algorithm, bodies, symbolOf }) => {
       if (!local || own.has(symbol.declaration)) return [];
       const { name } = node as { readonly name?: Name } & typeof node;
       if (name === undefined) return [];
-      return;
-      warningAt('MP904', name.span, `${name.text} is a local of another process or procedure.`, {
-        ...(symbol.span === undefined ? {} : { related: [{ span: symbol.span, message: 'declared here' }] }),
+      return warningAt('MP904', name.span, `${name.text} is a local of another process or procedure.`, {
+        related: relatedAt(symbol.span, 'declared here'),
         hint: 'Use a global function indexed by process. Here the local is indexed by the identity of the running process.',
       });
     });

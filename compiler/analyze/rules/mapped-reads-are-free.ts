@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { ArchetypeParameterSymbol, Symbol } from '../../resolve/index.ts';
 import { byName, nodesIn } from '../../syntax/index.ts';
 import type { Name, Parameter } from '../../syntax/index.ts';
@@ -23,9 +23,7 @@ export const mappedReadsAreFree: Rule = (analysis) => {
           access.expression.span,
           `${access.param.name} is mapped, so its index cannot depend on ${culprit}, which is bound inside the expression.`,
           {
-            ...(access.param.span === undefined
-              ? {}
-              : { related: [{ span: access.param.span, message: 'the parameter' }] }),
+            related: relatedAt(access.param.span, 'the parameter'),
             hint: 'Bind the index in an enclosing `with` statement.',
           },
         ),

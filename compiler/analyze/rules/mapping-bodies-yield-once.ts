@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isBooleanLiteral } from '../../syntax/index.ts';
@@ -32,9 +32,7 @@ function readProblems(body: readonly Statement[], span: Span, what: string): rea
   if (end.withoutYield) {
     problems.push(
       errorAt('MP608', { ...span, end: firstLineEnd(span) }, `${what} has a path that does not yield.`, {
-        ...(end.yielded === undefined
-          ? {}
-          : { related: [{ span: end.yielded, message: 'other paths yield here' }] }),
+        related: relatedAt(end.yielded, 'other paths yield here'),
         hint: 'Yield a value on every path, or end the path with assert FALSE.',
       }),
     );

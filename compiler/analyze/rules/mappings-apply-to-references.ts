@@ -2,7 +2,7 @@ import { errorAt, fewSearches, nameHint } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { ArchetypeDefinition, InstanceDeclaration, MappingClause } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
-import { countOfIndices } from './calls-fit-procedures.ts';
+import { countOfIndices } from '../arguments.ts';
 import { withPlaceholders } from '../references.ts';
 
 /**

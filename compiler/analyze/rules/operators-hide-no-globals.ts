@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Rule } from '../analysis.ts';
 import { StateReads } from '../state-reads.ts';
 
@@ -18,7 +18,7 @@ export const operatorsHideNoGlobals: Rule = ({ algorithm, bodies, spec }) => {
   return reads.usesIn(modular).flatMap(({ operator, node, variables }) => {
     const global = [...variables].find(({ scope }) => scope === 'global');
     if (global === undefined || node.name === undefined) return [];
-    const related = global.span === undefined ? [] : [{ span: global.span, message: 'declared here' }];
+    const related = relatedAt(global.span, 'declared here');
     return [
       errorAt(
         'MP209',

@@ -2,15 +2,12 @@ import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Span } from '../../source/index.ts';
 import type { AssignmentTarget } from '../../syntax/index.ts';
-import { allSteps } from '../analysis.ts';
+import { allSteps, statementLists } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
 /** A `||` that assigns a whole variable does not assign it again, since the result would be ambiguous. */
-export const parallelAssignmentsDiffer: Rule = ({ algorithm, bodies }) =>
-  [
-    ...bodies.map((body) => body.statements),
-    ...algorithm.mappingMacros.flatMap((macro) => [macro.read, macro.write]),
-  ].flatMap((statements) =>
+export const parallelAssignmentsDiffer: Rule = (analysis) =>
+  statementLists(analysis).flatMap((statements) =>
     allSteps(statements).flatMap(({ statement }) =>
       statement.kind === 'assign' ? clashes(statement.assignments.map(({ target }) => target)) : [],
     ),

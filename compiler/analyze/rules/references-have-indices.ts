@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Rule } from '../analysis.ts';
 import { accessesIn, refTargetsOf, withPlaceholders } from '../references.ts';
@@ -25,9 +25,7 @@ export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
           target.span,
           `An assignment to ${withPlaceholders(param.name, param.arity)} cannot change part of its value.`,
           {
-            ...(param.span === undefined
-              ? {}
-              : { related: [{ span: param.span, message: 'the parameter' }] }),
+            related: relatedAt(param.span, 'the parameter'),
             hint: `Read the value first: \`with (v = ${param.name}${'[...]'.repeat(param.arity)}) { ... := [v EXCEPT ...]; }\`.`,
           },
         ),
@@ -48,7 +46,7 @@ function tooFew(
     span,
     `${name} is a reference with ${arity} ${arity === 1 ? 'index' : 'indices'}, but ${given === 0 ? 'none is' : given === 1 ? '1 is' : `${given} are`} given.`,
     {
-      ...(declared === undefined ? {} : { related: [{ span: declared, message: 'the parameter' }] }),
+      related: relatedAt(declared, 'the parameter'),
       hint: `Access it as ${name}${'[...]'.repeat(arity)}.`,
     },
   );
