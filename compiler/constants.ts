@@ -3,8 +3,9 @@ import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { mapSpec } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from './lower/index.ts';
 import { OverrideRules, ownName } from './override-rules.ts';
-import { applyOverrides, arityOf, operatorOf } from './overrides.ts';
+import { applyOverrides, operatorOf } from './overrides.ts';
 import type { Override } from './overrides.ts';
+import { arityOf, countOf } from './resolve/index.ts';
 import type { ConstantSymbol, Symbol as SpecSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { canonicalSpelling } from './syntax/index.ts';
@@ -362,9 +363,4 @@ class ConstantBinder<V> {
 
 function isOverridable(symbol: SpecSymbol | undefined): symbol is OperatorSymbol {
   return ['constant', 'operator', 'function', 'standard'].includes(symbol?.kind ?? '');
-}
-
-function countOf(arity: number): string {
-  if (arity === 0) return 'no arguments';
-  return arity === 1 ? '1 argument' : `${arity} arguments`;
 }

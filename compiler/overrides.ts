@@ -3,11 +3,12 @@ import { errorAt, warningAt } from './diagnostics/index.ts';
 import type { Diagnostic } from './diagnostics/index.ts';
 import { reachableOperators } from './emit/index.ts';
 import {
-  anyCore,
+  coreNodes,
   definitionChildren,
   mapArgument,
   mapDefinition,
   mapSpec,
+  operatorUsedBy,
   stateDependencies,
 } from './lower/index.ts';
 import type {
@@ -20,6 +21,7 @@ import type {
 } from './lower/index.ts';
 import { OverrideRules, isCopyOf } from './override-rules.ts';
 import type { Overridden } from './override-rules.ts';
+import { arityOf } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { isSamePlace, startsIn } from './source/index.ts';
 
@@ -153,14 +155,9 @@ class Replacer {
     const rebound = this.spec.outline.rebindings.filter(({ prefix }) =>
       copies.some((copy) => copy.name.startsWith(prefix)),
     );
-    let clash: OperatorSymbol | undefined;
-    for (const root of [...body, ...used.flatMap(({ definition }) => definitionChildren(definition))])
-      anyCore(root, (node) => {
-        const symbol = node.kind === 'name' ? node.symbol : undefined;
-        if (rebound.some(({ declaration }) => isSamePlace(symbol?.span, declaration)))
-          clash ??= symbol as OperatorSymbol;
-        return false;
-      });
+    const clash = coreNodes([...body, ...used.flatMap(({ definition }) => definitionChildren(definition))])
+      .flatMap((node) => (node.kind === 'name' ? [node.symbol] : []))
+      .find((symbol) => rebound.some(({ declaration }) => isSamePlace(symbol.span, declaration)));
     if (clash === undefined) return undefined;
     return errorAt(
       'MP801',
@@ -201,17 +198,11 @@ function isInside(place: Span, symbol: OperatorSymbol): boolean {
 /** The operator or constant that a node applies or passes as an argument. */
 export function operatorOf(core: CoreArgument): OperatorSymbol | undefined {
   if (core.kind === 'name') return core.symbol.kind === 'constant' ? core.symbol : undefined;
-  if (core.kind !== 'apply' && core.kind !== 'operatorReference') return undefined;
-  return typeof core.operator === 'string' ? undefined : core.operator;
+  return operatorUsedBy(core);
 }
 
 function applied(by: OperatorSymbol, args: readonly CoreArgument[], span: Span): Core {
   return by.kind === 'constant' && by.arity === 0
     ? { kind: 'name', symbol: by, span }
     : { kind: 'apply', operator: by, args, span };
-}
-
-export function arityOf(symbol: OperatorSymbol): number {
-  if (symbol.kind === 'operator') return symbol.params.length;
-  return symbol.kind === 'function' ? 0 : symbol.arity;
 }

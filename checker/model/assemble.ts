@@ -10,7 +10,7 @@ import { loadProgram } from './machine/program.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
 import type { LoweredModel } from './model-parts.ts';
 import { Expressions } from './plan/expressions.ts';
-import { planOf } from './plan/plan.ts';
+import { Planner } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import type { Problems } from './problems.ts';
@@ -29,7 +29,7 @@ export function assemble(
     ...role,
     definition: bound.added[index] as LoweredOperator,
   }));
-  const plan = problems.taken(planOf(bound, filled, expressions, levels, unfolding, layout));
+  const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
   const { all, transitions } = expressions;
   const loaded = problems.taken(spec.program({ expressions: all, transitions }));
   if (plan === undefined || loaded === undefined) return undefined;

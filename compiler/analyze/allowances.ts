@@ -1,5 +1,6 @@
 import { diagnosticTitles, hasErrors, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
+import { startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { nodesIn } from '../syntax/index.ts';
 import type { Allowance, Module } from '../syntax/index.ts';
@@ -26,7 +27,7 @@ export function withoutAllowed(
     const items = itemsOf.get(module) ?? [];
     const next = items.find(({ start }) => start >= span.end);
     const isCovered = (warning: Span): boolean =>
-      next !== undefined && items.findLast((item) => contains(item, warning)) === next;
+      next !== undefined && items.findLast((item) => startsIn(warning, item)) === next;
     if (codes.length === 0)
       return problem(span, 'This comment names no warning.', 'Write `mpcal-ts-allow MP901: the reason`.');
     return codes.flatMap((code) => {
@@ -68,8 +69,4 @@ function itemsIn(module: Module): readonly Span[] {
     itemKinds.has(node.kind) && 'span' in node ? [node.span as Span] : [],
   );
   return items.sort((a, b) => a.start - b.start || b.end - a.end);
-}
-
-function contains(outer: Span, { source, start }: Span): boolean {
-  return source === outer.source && outer.start <= start && start < outer.end;
 }

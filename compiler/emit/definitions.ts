@@ -8,7 +8,7 @@ import type {
   Section,
   Step,
 } from '../lower/index.ts';
-import { coreChildren, definitionChildren } from '../lower/index.ts';
+import { coreNodes, definitionChildren } from '../lower/index.ts';
 
 /** Every definition of a spec, those in LETs included, by its symbol. */
 export type Definitions = ReadonlyMap<DefinitionSymbol, CoreDefinition>;
@@ -57,19 +57,14 @@ export function stepChildren(step: Step): readonly Step[] {
   }
 }
 
-/** Calls `visit` for every step of a body, outer ones first. */
-export function forEachStep(steps: readonly Step[], visit: (step: Step) => void): void {
-  for (const step of steps) {
-    visit(step);
-    forEachStep(stepChildren(step), visit);
-  }
-}
-
 /** All steps of a body, outer ones first. */
 export function stepsWithin(steps: readonly Step[]): readonly Step[] {
-  const found: Step[] = [];
-  forEachStep(steps, (step) => found.push(step));
-  return found;
+  return steps.flatMap((step) => [step, ...stepsWithin(stepChildren(step))]);
+}
+
+/** The expressions of steps, including those of the steps inside them. */
+export function expressionsIn(steps: readonly Step[]): readonly Core[] {
+  return stepsWithin(steps).flatMap(stepExpressions);
 }
 
 /** The expressions of a body's variables and sections. */
@@ -77,9 +72,8 @@ export function bodyExpressions(
   variables: readonly LoweredVariable[],
   sections: readonly Section[],
 ): readonly Core[] {
-  const found: Core[] = variables.flatMap(({ initial }) => (initial === undefined ? [] : [initial.value]));
-  for (const section of sections) forEachStep(section.body, (step) => found.push(...stepExpressions(step)));
-  return found;
+  const initials = variables.flatMap(({ initial }) => (initial === undefined ? [] : [initial.value]));
+  return [...initials, ...sections.flatMap(({ body }) => expressionsIn(body))];
 }
 
 /** The definitions of a module and of the expressions given. */
@@ -88,16 +82,16 @@ export function collectDefinitions(
   expressions: readonly CoreArgument[],
 ): Definitions {
   const found = new Map<DefinitionSymbol, CoreDefinition>();
-  const visit = (core: CoreArgument): void => {
-    if (core.kind === 'let')
-      for (const definition of core.definitions) found.set(definition.symbol, definition);
-    coreChildren(core).forEach(visit);
+  const addLets = (cores: readonly CoreArgument[]): void => {
+    for (const core of coreNodes(cores))
+      if (core.kind === 'let')
+        for (const definition of core.definitions) found.set(definition.symbol, definition);
   };
   for (const definition of topLevel) {
     found.set(definition.symbol, definition);
-    definitionChildren(definition).forEach(visit);
+    addLets(definitionChildren(definition));
   }
-  expressions.forEach(visit);
+  addLets(expressions);
   return found;
 }
 

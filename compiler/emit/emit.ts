@@ -1,6 +1,6 @@
 import { errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
-import { anyCore } from '../lower/index.ts';
+import { coreNodes } from '../lower/index.ts';
 import type { LoweredAlgorithm, LoweredArchetype, LoweredSpec } from '../lower/index.ts';
 import type { Source } from '../source/index.ts';
 import { unavailableOperators, unsupportedInBody } from './program/availability.ts';
@@ -95,11 +95,8 @@ function globalsIn(body: LoweredArchetype, { globals }: LoweredAlgorithm): reado
   const used = new Set<string>();
   for (const step of body.sections.flatMap((section) => stepsWithin(section.body)))
     if (step.kind === 'set') used.add(symbols.get(step.target) ?? '');
-  for (const core of bodyExpressions(body.variables, body.sections))
-    anyCore(core, (node) => {
-      if (node.kind === 'name') used.add(symbols.get(node.symbol) ?? '');
-      return false;
-    });
+  for (const node of coreNodes(bodyExpressions(body.variables, body.sections)))
+    if (node.kind === 'name') used.add(symbols.get(node.symbol) ?? '');
   used.delete('');
   return [...used].map((name) =>
     errorAt(

@@ -1,10 +1,12 @@
 import type { CoreArgument, CoreDefinition, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
-import { coreChildren, definitionChildren } from '../lower/index.ts';
+import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
+import type { ConstantSymbol } from '../resolve/index.ts';
 
 /** The definitions that the expressions use, directly or through others, in their order. */
 export function reachableOperators(
   roots: readonly CoreArgument[],
   operators: readonly LoweredOperator[],
+  replacements?: ReadonlyMap<ConstantSymbol, DefinitionSymbol>,
 ): readonly LoweredOperator[] {
   const bySymbol = new Map<DefinitionSymbol, CoreDefinition>(
     operators.map(({ symbol, definition }) => [symbol, definition]),
@@ -13,10 +15,9 @@ export function reachableOperators(
   const pending: CoreArgument[] = [...roots];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     pending.push(...coreChildren(next));
-    if (next.kind !== 'apply' && next.kind !== 'operatorReference') continue;
-    const { operator } = next;
-    if (typeof operator === 'string' || (operator.kind !== 'operator' && operator.kind !== 'function'))
-      continue;
+    const symbol = next.kind === 'name' ? next.symbol : operatorUsedBy(next);
+    const operator = symbol?.kind === 'constant' ? replacements?.get(symbol) : definitionUsedBy(next);
+    if (operator === undefined) continue;
     const definition = bySymbol.get(operator);
     if (definition === undefined || wanted.has(operator)) continue;
     wanted.add(operator);

@@ -1,23 +1,15 @@
 import type { ConstantSymbol } from '../resolve/index.ts';
-import type {
-  Core,
-  CoreArgument,
-  CoreDefinition,
-  DefinitionSymbol,
-  LoweredOperator,
-  NameSymbol,
-  OperatorSymbol,
-} from '../lower/index.ts';
-import { coreChildren, definitionChildren } from '../lower/index.ts';
+import type { Core, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
 import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
+import { expressionFunction, preamble } from './model/fragments.ts';
 import { unavailableOperators, unsupportedInExpression } from './program/availability.ts';
-import { Block } from './expressions/block.ts';
 import { collectDefinitions } from './definitions.ts';
 import { ExpressionEmitter } from './expressions/expressions.ts';
 import type { Doc } from '../layout/index.ts';
-import { blockOf, hardLine, join, list, renderText } from '../layout/index.ts';
+import { hardLine, join, renderText } from '../layout/index.ts';
 import { ModuleContext } from './program/module-context.ts';
 import { OperatorEmitter } from './expressions/operators.ts';
+import { reachableOperators } from './reachable-operators.ts';
 
 /** The definitions and constants of a spec that an expression may use. */
 export interface ExpressionSurroundings {
@@ -54,7 +46,7 @@ export function emitExpression(
   const diagnostics: readonly Diagnostic[] = unsupportedInExpression(core, unavailable);
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   const replacements = surroundings.replacements ?? new Map<ConstantSymbol, DefinitionSymbol>();
-  const operators = operatorsFor(core, surroundings.operators, replacements);
+  const operators = reachableOperators([core], surroundings.operators, replacements);
   const definitions = collectDefinitions(
     operators.map(({ definition }) => definition),
     [core],
@@ -63,8 +55,10 @@ export function emitExpression(
   for (const { symbol } of operators) module.declareOperator(symbol);
   for (const constant of surroundings.constants) module.declareConstant(constant);
   const emitter = new ExpressionEmitter(module);
-  const evaluate = ['return ', evaluation(core, emitter), ';'];
-  const functions = operatorFunctions(operators, emitter);
+  const evaluate = ['return ', expressionFunction(emitter, core), ';'];
+  const operatorEmitter = new OperatorEmitter(emitter);
+  const functions = operators.map((operator) => operatorEmitter.emit(operator, false));
+  functions.push(...operatorEmitter.emitLazyVariants());
   const used = (constants: readonly ConstantSymbol[]): readonly UsedConstant[] =>
     constants
       .map((symbol, place) => ({ name: symbol.name, place, symbol }))
@@ -84,18 +78,7 @@ export function emitExpression(
       ? `const ${module.constantAccessor(symbol)} = (iface${args}) => iface.${place}${call};`
       : `const ${module.constantAccessor(symbol)} = ${module.operator(replacement).name};`;
   }
-  const sites = module.sites.isEmpty ? [] : module.sites.declarations(module.use('site'));
-  const hoisted = [...module.hoisted.values()].map(({ name, initializer }): Doc => [
-    `const ${name} = `,
-    initializer,
-    ';',
-  ]);
-  const imports = list(
-    'const { ',
-    [...module.imports].map(([name, local]) => (name === local ? name : `${name}: ${local}`)),
-    ' } = runtime;',
-  );
-  const parts = [imports, ...sites, ...hoisted, ...constants, ...functions, evaluate];
+  const parts = [...preamble(module), ...constants, ...functions, evaluate];
   return {
     value: {
       source: renderText(join(parts, hardLine)),
@@ -104,54 +87,4 @@ export function emitExpression(
     },
     diagnostics: [],
   };
-}
-
-/** `(iface) => value` */
-function evaluation(core: Core, emitter: ExpressionEmitter): Doc {
-  const block = new Block(undefined, emitter.module.isTaken);
-  const returnLeaf = (leaf: Core, place: Block): void => {
-    place.add(['return ', emitter.value(leaf, place), ';']);
-  };
-  emitter.emitTo(core, block, returnLeaf, { leaves: true });
-  return [`(${block.parameterName('iface')}) => `, blockOf(block.statements)];
-}
-
-function operatorFunctions(
-  operators: readonly LoweredOperator[],
-  emitter: ExpressionEmitter,
-): readonly Doc[] {
-  const operatorEmitter = new OperatorEmitter(emitter);
-  const functions = operators.map((operator) => operatorEmitter.emit(operator, false));
-  // Emitting one lazy variant may ask for another.
-  for (const symbol of emitter.module.lazyOperators) functions.push(operatorEmitter.emitLazy(symbol));
-  return functions;
-}
-
-/** The definitions that the expression uses, directly or through others, in their order. */
-function operatorsFor(
-  core: Core,
-  operators: readonly LoweredOperator[],
-  replacements: ReadonlyMap<ConstantSymbol, DefinitionSymbol>,
-): readonly LoweredOperator[] {
-  const bySymbol = new Map<object, CoreDefinition>(
-    operators.map(({ symbol, definition }) => [symbol, definition]),
-  );
-  const wanted = new Set<object>();
-  const pending: CoreArgument[] = [core];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    pending.push(...coreChildren(next));
-    const symbol = symbolIn(next);
-    const used = symbol?.kind === 'constant' ? replacements.get(symbol) : symbol;
-    const definition = used === undefined ? undefined : bySymbol.get(used);
-    if (definition === undefined || wanted.has(definition.symbol)) continue;
-    wanted.add(definition.symbol);
-    pending.push(...definitionChildren(definition));
-  }
-  return operators.filter(({ symbol }) => wanted.has(symbol));
-}
-
-function symbolIn(core: CoreArgument): OperatorSymbol | NameSymbol | undefined {
-  if (core.kind === 'name') return core.symbol;
-  if (core.kind !== 'apply' && core.kind !== 'operatorReference') return undefined;
-  return typeof core.operator === 'string' ? undefined : core.operator;
 }

@@ -265,10 +265,37 @@ export function definitionChildren(definition: CoreDefinition): readonly Core[] 
     : [...definition.bounds.map((bound) => bound.set), definition.body];
 }
 
-/** The definition that a node applies or passes as an argument, if any. */
-export function definitionUsedBy(node: CoreArgument): DefinitionSymbol | undefined {
+/** The symbol that a node applies or passes as an argument, if any. */
+export function operatorUsedBy(node: CoreArgument): OperatorSymbol | undefined {
   if (node.kind !== 'apply' && node.kind !== 'operatorReference') return undefined;
-  const { operator } = node;
-  if (typeof operator === 'string') return undefined;
-  return operator.kind === 'operator' || operator.kind === 'function' ? operator : undefined;
+  return typeof node.operator === 'string' ? undefined : node.operator;
+}
+
+/** Like `operatorUsedBy`, for definitions only. */
+export function definitionUsedBy(node: CoreArgument): DefinitionSymbol | undefined {
+  const operator = operatorUsedBy(node);
+  return operator?.kind === 'operator' || operator?.kind === 'function' ? operator : undefined;
+}
+
+/** False for an operator that is passed as an argument. */
+export function isExpression(argument: CoreArgument): argument is Core {
+  return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
+}
+
+/** True for this name of the translation, such as `vars`. */
+export function isTranslation(core: Core | undefined, name: string): boolean {
+  return core?.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
+}
+
+/** True if an argument only passes the parameter on. */
+export function passesOn(argument: CoreArgument | undefined, parameter: object): boolean {
+  if (argument?.kind === 'operatorReference') return argument.operator === parameter;
+  return argument?.kind === 'name' && argument.symbol === parameter;
+}
+
+/** The argument that passes a parameter on. */
+export function argumentFor(symbol: OperatorParameterSymbol, { span }: Core): CoreArgument {
+  return symbol.arity === 0
+    ? { kind: 'name', symbol, span }
+    : { kind: 'operatorReference', operator: symbol, span };
 }

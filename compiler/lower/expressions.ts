@@ -1,3 +1,4 @@
+import { arityOf } from '../resolve/index.ts';
 import type {
   ArchetypeParameterSymbol,
   Bindings,
@@ -452,14 +453,4 @@ export class ExpressionLowering {
     const { bounds, body } = this.underBounds(symbol.definition.bounds, symbol.definition.body);
     return { kind: 'function', symbol, bounds, body, span: symbol.definition.span };
   }
-}
-
-function arityOf(symbol: SpecSymbol): number {
-  if (symbol.kind === 'operator') return symbol.params.length;
-  return symbol.kind === 'constant' ||
-    symbol.kind === 'parameter' ||
-    symbol.kind === 'standard' ||
-    symbol.kind === 'translation'
-    ? symbol.arity
-    : 0;
 }

@@ -9,13 +9,26 @@ export {
   boundSymbols,
   definitionChildren,
   definitionUsedBy,
+  isExpression,
   isPatternTuple,
+  isTranslation,
+  operatorUsedBy,
+  passesOn,
   patternSymbols,
 } from './core.ts';
 export { endsPath } from './ends-path.ts';
 export { Levels, ownDependency, ownLevel, stateDependencies, stateDependency } from './levels.ts';
 export type * from './lowered-spec.ts';
-export { anyCore, coreChildren, mapArgument, mapChildren, mapCore, mapDefinition } from './map-core.ts';
+export {
+  anyCore,
+  coreChildren,
+  coreNodes,
+  findInCore,
+  mapArgument,
+  mapChildren,
+  mapCore,
+  mapDefinition,
+} from './map-core.ts';
 export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';
 export { freshCopy, specialised, substituted } from './substitution.ts';

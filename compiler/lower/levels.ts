@@ -8,7 +8,7 @@ import { spanText } from '../source/index.ts';
 import type { CoreArgument, CoreDefinition, DefinitionSymbol, NameSymbol, OperatorSymbol } from './core.ts';
 import { definitionChildren, definitionUsedBy } from './core.ts';
 import type { LoweredOperator } from './lowered-spec.ts';
-import { coreChildren } from './map-core.ts';
+import { coreChildren, findInCore } from './map-core.ts';
 
 /** The level of a node, ignoring its operands and the body of any definition that it applies. */
 export function ownLevel(core: CoreArgument): FormulaLevel {
@@ -102,13 +102,7 @@ export function stateDependency(
   core: CoreArgument,
   known: ReadonlyMap<DefinitionSymbol, string>,
 ): string | undefined {
-  const own = ownDependency(core, known);
-  if (own !== undefined) return own;
-  for (const child of coreChildren(core)) {
-    const inside = stateDependency(child, known);
-    if (inside !== undefined) return inside;
-  }
-  return undefined;
+  return findInCore(core, (node) => ownDependency(node, known));
 }
 
 /** Like `stateDependency`, ignoring the node's operands. */

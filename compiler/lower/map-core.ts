@@ -119,3 +119,25 @@ export function anyCore(core: CoreArgument, test: (node: CoreArgument) => boolea
     if (anyCore(children[index] as CoreArgument, test)) return true;
   return false;
 }
+
+/** The first result that `find` has for the expression or a subexpression, outer ones first. */
+export function findInCore<T>(
+  core: CoreArgument,
+  find: (node: CoreArgument) => T | undefined,
+): T | undefined {
+  let found: T | undefined;
+  anyCore(core, (node) => (found = find(node)) !== undefined);
+  return found;
+}
+
+/** The expressions and all their subexpressions, outer ones first. */
+export function coreNodes(
+  cores: readonly CoreArgument[],
+  found: CoreArgument[] = [],
+): readonly CoreArgument[] {
+  for (const core of cores) {
+    found.push(core);
+    coreNodes(coreChildren(core), found);
+  }
+  return found;
+}

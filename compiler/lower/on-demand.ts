@@ -21,7 +21,7 @@ import type {
   CorePattern,
   DefinitionSymbol,
 } from './core.ts';
-import { boundSymbols, definitionUsedBy, isPatternTuple, patternSymbols } from './core.ts';
+import { argumentFor, boundSymbols, definitionUsedBy, isPatternTuple, patternSymbols } from './core.ts';
 import type { LoweredOperator, LoweredSpec } from './lowered-spec.ts';
 import type { Replace } from './map-core.ts';
 import { anyCore, mapChildren, mapCore, mapDefinition } from './map-core.ts';
@@ -292,12 +292,6 @@ function skippable(set: Core): Core {
 
 function paramsOf(definition: CoreDefinition): readonly OperatorParameterSymbol[] {
   return definition.kind === 'operator' ? definition.params : [];
-}
-
-function argumentFor(symbol: OperatorParameterSymbol, { span }: Core): CoreArgument {
-  return symbol.arity === 0
-    ? { kind: 'name', symbol, span }
-    : { kind: 'operatorReference', operator: symbol, span };
 }
 
 /** The function that a definition stands for, unless it is recursive. Those are evaluated on demand anyway. */

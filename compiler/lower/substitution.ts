@@ -1,5 +1,5 @@
 import type { Core, CoreArgument, CoreBound, CoreDefinition, CorePattern } from './core.ts';
-import { isPatternTuple } from './core.ts';
+import { argumentFor, isPatternTuple, passesOn } from './core.ts';
 import type { Replace } from './map-core.ts';
 import { anyCore, mapArgument, mapChildren, mapCore } from './map-core.ts';
 
@@ -84,12 +84,13 @@ export function freshCopy(core: Core): Core {
  */
 export function specialised(
   { symbol, params, body }: Extract<CoreDefinition, { kind: 'operator' }>,
-  { args, span }: Extract<Core, { kind: 'apply' }>,
+  call: Extract<Core, { kind: 'apply' }>,
 ): Core {
+  const { args, span } = call;
   const varies = params.map((parameter, position) =>
     anyCore(body, (node) => {
       if (node.kind === 'operatorReference') return node.operator === symbol;
-      return node.kind === 'apply' && node.operator === symbol && !names(node.args[position], parameter);
+      return node.kind === 'apply' && node.operator === symbol && !passesOn(node.args[position], parameter);
     }),
   );
   const varying = <T>(items: readonly T[]): readonly T[] => items.filter((_, position) => varies[position]);
@@ -100,12 +101,9 @@ export function specialised(
     if (node.kind !== 'apply' || node.operator !== symbol) return undefined;
     return mapChildren({ ...node, operator: copy, args: varying(node.args) }, redirect);
   };
-  const given = own.map((parameter, position): CoreArgument => {
-    if (varies[position] !== true) return args[position] as CoreArgument;
-    return parameter.arity === 0
-      ? { kind: 'name', symbol: parameter, span }
-      : { kind: 'operatorReference', operator: parameter, span };
-  });
+  const given = own.map((parameter, position): CoreArgument =>
+    varies[position] === true ? argumentFor(parameter, call) : (args[position] as CoreArgument),
+  );
   const copied = substituted(mapCore(body, redirect), params, given);
   return {
     kind: 'let',
@@ -113,9 +111,4 @@ export function specialised(
     body: { kind: 'apply', operator: copy, args: varying(args), span },
     span,
   };
-}
-
-function names(argument: CoreArgument | undefined, parameter: object): boolean {
-  if (argument?.kind === 'operatorReference') return argument.operator === parameter;
-  return argument?.kind === 'name' && argument.symbol === parameter;
 }

@@ -16,6 +16,8 @@ import { Findings } from './naming.ts';
 import { Scope } from './scope.ts';
 import type { Bindings, ResolvedSpec } from './symbols.ts';
 
+export { countOf } from './macros.ts';
+export { arityOf } from './naming.ts';
 export type * from './symbols.ts';
 export type { Outline, Redefinition } from './outline.ts';
 export type { FindModule } from './module-loader.ts';

@@ -1,5 +1,5 @@
 import type { Levels, Core, CoreArgument, DefinitionSymbol, Replace } from '../../../compiler/internals.ts';
-import { levelOf, anyCore, mapCore } from '../../../compiler/internals.ts';
+import { anyCore, definitionUsedBy, levelOf, mapCore } from '../../../compiler/internals.ts';
 
 /** Lookups into the spec's definitions. */
 export interface Definitions {
@@ -39,10 +39,8 @@ export class EnabledVariables {
   /** True if the expression mentions an instance variable that was substituted by an expression. */
   private speaksOfInstance(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
-      if ((node.kind !== 'apply' && node.kind !== 'operatorReference') || typeof node.operator === 'string')
-        return false;
-      const { operator } = node;
-      if (operator.kind !== 'operator') return false;
+      const operator = definitionUsedBy(node);
+      if (operator?.kind !== 'operator') return false;
       return operator.isVariableOfInstance === true || this.definitionSpeaksOfInstance(operator);
     });
   }

@@ -8,17 +8,12 @@ export class Expressions {
 
   /** Returns the expression's index in the program. */
   add(core: Core, bound: readonly BoundNameSymbol[] = []): number {
-    return this.push({ core, bound });
+    return this.all.push({ core, bound }) - 1;
   }
 
   /** Like `add`, for an expression that is evaluated once, before or after the search. */
   addOnce(core: Core): number {
-    return this.push({ core, bound: [], isOnce: true });
-  }
-
-  private push(expression: ModelExpression): number {
-    this.all.push(expression);
-    return this.all.length - 1;
+    return this.all.push({ core, bound: [], isOnce: true }) - 1;
   }
 
   /** Returns the action's index in the program's transitions. */

@@ -8,10 +8,11 @@ import type {
   ModelLayout,
 } from '../../../compiler/internals.ts';
 import {
-  levelOf,
   anyCore,
   errorAt,
   isPatternTuple,
+  isTranslation,
+  levelOf,
   patternSymbols,
   spanText,
   variablesBeside,
@@ -216,8 +217,7 @@ export class FormulaPlanner {
   /** True if the subscript changes whenever any variable does. */
   private isEverything(subscript: Core): boolean {
     if (variablesBeside(this.layout).length > 0) return false;
-    if (subscript.kind === 'name')
-      return subscript.symbol.kind === 'translation' && subscript.symbol.name === 'vars';
+    if (isTranslation(subscript, 'vars')) return true;
     const unfolded = this.unfolding.once(subscript);
     return unfolded !== undefined && this.isEverything(unfolded);
   }
@@ -306,6 +306,5 @@ function otherLabel(core: Core): string | undefined {
   if (core.kind !== 'primitive' || (core.operator !== '#' && core.operator !== '/=')) return undefined;
   const [place, label] = core.args;
   const pc = place?.kind === 'functionApplication' ? place.function : place;
-  const isPc = pc?.kind === 'name' && pc.symbol.kind === 'translation' && pc.symbol.name === 'pc';
-  return isPc && label?.kind === 'string' ? label.value : undefined;
+  return isTranslation(pc, 'pc') && label?.kind === 'string' ? label.value : undefined;
 }

@@ -7,9 +7,10 @@ import type {
   Source,
 } from '../../../compiler/internals.ts';
 import {
-  Levels,
-  levelOf,
   checkWithUnits,
+  isTranslation,
+  levelOf,
+  Levels,
   modelLayout,
   reachableOperators,
 } from '../../../compiler/internals.ts';
@@ -106,12 +107,7 @@ function isPredicate(core: Core): boolean {
 /** True for a conjunction that includes Init or Spec. */
 function isSpecification({ definition }: LoweredOperator): boolean {
   if (definition.kind !== 'operator' || definition.body.kind !== 'primitive') return false;
-  return definition.body.args.some(
-    (part) =>
-      part.kind === 'name' &&
-      part.symbol.kind === 'translation' &&
-      ['Init', 'Spec'].includes(part.symbol.name),
-  );
+  return definition.body.args.some((part) => isTranslation(part, 'Init') || isTranslation(part, 'Spec'));
 }
 
 function behaviourLines({ specifications: [specification], plain }: Requirements): string[] {

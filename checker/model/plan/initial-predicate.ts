@@ -1,5 +1,5 @@
 import type { Levels, Core, CoreLet, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
-import { levelOf } from '../../../compiler/internals.ts';
+import { isTranslation, levelOf } from '../../../compiler/internals.ts';
 import type { Unfolding } from './unfold.ts';
 
 /**
@@ -31,7 +31,7 @@ export class InitialPredicate {
       case 'primitive':
         return this.primitive(core);
       case 'name':
-        if (core.symbol.kind !== 'translation' || core.symbol.name !== 'Init') return core;
+        if (!isTranslation(core, 'Init')) return core;
         for (const variable of this.layout.variables) if (!variable.isBeside) this.given.add(variable);
         return primed(core);
       case 'quantifier':

@@ -74,21 +74,8 @@ export interface FilledRole extends NamedRole {
 }
 
 /** Plans the evaluation of every entry of the configuration, and adds the code it needs to `expressions`. */
-export function planOf(
-  bound: BoundSpec,
-  named: readonly FilledRole[],
-  expressions: Expressions,
-  levels: Levels,
-  unfolding: Unfolding,
-  layout: ModelLayout,
-): PhaseResult<Plan | undefined> {
-  const planner = new Planner(bound, named, expressions, levels, unfolding, layout);
-  const plan = planner.plan();
-  return { value: planner.diagnostics.length > 0 ? undefined : plan, diagnostics: planner.diagnostics };
-}
-
-class Planner {
-  readonly diagnostics: Diagnostic[] = [];
+export class Planner {
+  private readonly diagnostics: Diagnostic[] = [];
   private readonly spec: LoweredSpec;
   private readonly overridden: BoundSpec['overridden'];
   private readonly named: readonly FilledRole[];
@@ -116,7 +103,7 @@ class Planner {
     this.formulas = new FormulaPlanner(expressions, levels, this.unfolding, layout);
   }
 
-  plan(): Plan {
+  plan(): PhaseResult<Plan | undefined> {
     if (this.layout.variables.length === 0) this.reportWithoutStates();
     const invariants = this.predicates('invariant', levelOf.state, 'an invariant must be a state predicate');
     const constraints = this.predicates(
@@ -162,7 +149,8 @@ class Planner {
     }));
     const specification = this.specification();
     this.diagnostics.push(...this.formulas.diagnostics);
-    return {
+    const { diagnostics } = this;
+    const plan = {
       invariants,
       constraints,
       actionConstraints,
@@ -174,6 +162,7 @@ class Planner {
       possible,
       specification,
     };
+    return { value: diagnostics.length > 0 ? undefined : plan, diagnostics };
   }
 
   /** A module without variables has no states, so nothing would be checked. */

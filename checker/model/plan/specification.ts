@@ -18,7 +18,7 @@ import type {
   ModelVariable,
   Span,
 } from '../../../compiler/internals.ts';
-import { levelOf, errorAt, variablesBeside } from '../../../compiler/internals.ts';
+import { errorAt, isTranslation, levelOf, variablesBeside } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, StepsPlan } from './formula-plan.ts';
 import type { FormulaPlanner } from './formula-planner.ts';
@@ -259,7 +259,7 @@ export class SpecificationPlanner {
       );
       if (filters === undefined || steps === undefined) continue;
       if (steps.kind !== 'named' || steps.name !== 'Next') this.steps.push(steps);
-      this.filter([...filters, ...withoutIndex(parts, position).map(({ boxed }) => boxed)]);
+      this.filter([...filters, ...parts.toSpliced(position, 1).map(({ boxed }) => boxed)]);
       return;
     }
     const [first, ...others] = parts;
@@ -321,7 +321,7 @@ export class SpecificationPlanner {
   ): readonly Core[] | undefined {
     for (const [position, part] of parts.entries()) {
       const rest = this.otherConjunctsOf(part, isWanted);
-      if (rest !== undefined) return [...rest, ...withoutIndex(parts, position)];
+      if (rest !== undefined) return [...rest, ...parts.toSpliced(position, 1)];
     }
     return undefined;
   }
@@ -389,12 +389,4 @@ function nameOf(core: Core): string | undefined {
   if (core.kind === 'quantifier') return nameOf(core.body);
   if (core.kind === 'name' && core.symbol.kind === 'translation') return core.symbol.name;
   return core.kind === 'apply' ? core.operator.name : undefined;
-}
-
-function withoutIndex<T>(parts: readonly T[], index: number): readonly T[] {
-  return parts.filter((_, other) => other !== index);
-}
-
-function isTranslation(core: Core, name: string): boolean {
-  return core.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
 }

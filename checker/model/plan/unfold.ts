@@ -11,17 +11,18 @@ import type {
   Span,
 } from '../../../compiler/internals.ts';
 import {
-  levelOf,
   anyCore,
   coreChildren,
   definitionChildren,
+  definitionUsedBy,
+  freshCopy,
   hasEffects,
   impureDefinitions,
+  levelOf,
   mapArgument,
   mapChildren,
   mapCore,
   mapDefinition,
-  freshCopy,
   specialised,
   substituted,
 } from '../../../compiler/internals.ts';
@@ -198,11 +199,8 @@ export class Unfolding {
   private saysEnabled(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
       if (node.kind === 'primitive') return node.operator === 'ENABLED';
-      if (node.kind !== 'apply' && node.kind !== 'operatorReference') return false;
-      const { operator } = node;
-      const isDefinition =
-        typeof operator !== 'string' && (operator.kind === 'operator' || operator.kind === 'function');
-      return isDefinition && this.definitionSaysEnabled(operator);
+      const operator = definitionUsedBy(node);
+      return operator !== undefined && this.definitionSaysEnabled(operator);
     });
   }
 
@@ -349,12 +347,11 @@ function definitionsUnderPrimes({ definitions, body }: CoreLet): ReadonlySet<obj
   );
   const found = new Set<object>();
   const collect = (core: CoreArgument, isPrimed: boolean): void => {
-    if (isPrimed && (core.kind === 'apply' || core.kind === 'operatorReference')) {
-      const definition = typeof core.operator === 'string' ? undefined : own.get(core.operator);
-      if (definition !== undefined && !found.has(definition.symbol)) {
-        found.add(definition.symbol);
-        for (const child of definitionChildren(definition)) collect(child, true);
-      }
+    const symbol = isPrimed ? definitionUsedBy(core) : undefined;
+    const definition = symbol && own.get(symbol);
+    if (definition !== undefined && !found.has(definition.symbol)) {
+      found.add(definition.symbol);
+      for (const child of definitionChildren(definition)) collect(child, true);
     }
     if (core.kind === 'action') {
       collect(core.action, isPrimed);

@@ -1,12 +1,11 @@
 import type {
   Core,
-  CoreArgument,
   CoreBound,
   CoreDefinition,
   LoweredOperator,
   ModelExpression,
 } from '../../../compiler/internals.ts';
-import { isPatternTuple, patternSymbols, spanText } from '../../../compiler/internals.ts';
+import { isExpression, isPatternTuple, patternSymbols, spanText } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { applyFunction, elements } from '../../../runtime/tla/index.ts';
 import type { DecisivePart, NamedValue } from '../machine/explanation.ts';
@@ -220,10 +219,6 @@ function isAlways(core: Core): core is Extract<Core, { kind: 'primitive' }> {
 /** A literal TRUE or FALSE explains nothing, so stop at the conditional that selects it. */
 function branch(core: Core, value: boolean, scope: Scope): Part | undefined {
   return core.kind === 'boolean' ? undefined : { core, value, scope };
-}
-
-function isExpression(argument: CoreArgument): argument is Core {
-  return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
 }
 
 function within(lets: readonly CoreDefinition[], core: Core): Core {

@@ -1,3 +1,5 @@
+import { isExpression } from '../../lower/index.ts';
+import { arityOf as arityOfSymbol } from '../../resolve/index.ts';
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
 import type {
   Core,
@@ -183,10 +185,6 @@ export class CallEmitter {
   }
 }
 
-function isExpression(argument: CoreArgument): argument is Core {
-  return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
-}
-
 function asParameter(
   strict: readonly boolean[],
 ): (symbol: OperatorParameterSymbol, position: number) => ClosureParameter {
@@ -206,8 +204,7 @@ export function arityOf(argument: Exclude<CoreArgument, Core>): number {
   if (argument.kind === 'lambda') return argument.params.length;
   const { operator } = argument;
   if (typeof operator === 'string') return primitiveArity(operator);
-  if (operator.kind === 'operator') return operator.params.length;
-  return operator.kind === 'function' ? 0 : operator.arity;
+  return arityOfSymbol(operator);
 }
 
 const prefixOperators: ReadonlySet<string> = new Set(['~', 'SUBSET', 'UNION', 'DOMAIN']);

@@ -1,3 +1,4 @@
+import { isExpression } from '../../lower/index.ts';
 import type { Core, CoreApply } from '../../lower/index.ts';
 import type { Block } from './block.ts';
 import { atom, level } from './emitted.ts';
@@ -149,8 +150,4 @@ function fusedCall(
 /** True if this applies the standard operator with the given runtime name. */
 function isStandard({ operator }: CoreApply, name: string): boolean {
   return operator.kind === 'standard' && standardOperator(operator)?.function === name;
-}
-
-function isExpression(argument: CoreApply['args'][number]): argument is Core {
-  return argument.kind !== 'lambda' && argument.kind !== 'operatorReference';
 }

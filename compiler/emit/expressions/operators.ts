@@ -1,4 +1,5 @@
-import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
+import { isExpression, passesOn } from '../../lower/index.ts';
+import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type { Core, CoreApply, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
 import { Block } from './block.ts';
 import { definesInside } from './expressions.ts';
@@ -41,8 +42,13 @@ export class OperatorEmitter {
     return [docComment(operator), text];
   }
 
+  /** Emits the lazy variants that the code so far calls. Emitting one may ask for another. */
+  emitLazyVariants(): readonly Doc[] {
+    return Array.from(this.module.lazyOperators, (symbol) => this.emitLazy(symbol));
+  }
+
   /** Emits the variant that takes thunks for the parameters it may not need. */
-  emitLazy(symbol: OperatorDefinitionSymbol): Doc {
+  private emitLazy(symbol: OperatorDefinitionSymbol): Doc {
     const definition = this.module.definitions.get(symbol);
     if (definition?.kind !== 'operator') throw new Error(`emitting: ${symbol.name} is not an operator`);
     return [
@@ -159,12 +165,8 @@ export class OperatorEmitter {
   private fitsLoop(call: CoreApply, definition: Extract<CoreDefinition, { kind: 'operator' }>): boolean {
     return call.args.every((argument, position) => {
       const parameter = definition.params[position];
-      if (parameter !== undefined && isName(argument, parameter)) return true;
-      return (
-        argument.kind !== 'lambda' &&
-        argument.kind !== 'operatorReference' &&
-        this.module.strictness.isStrict(definition.symbol, position)
-      );
+      if (parameter !== undefined && passesOn(argument, parameter)) return true;
+      return isExpression(argument) && this.module.strictness.isStrict(definition.symbol, position);
     });
   }
 
@@ -177,7 +179,7 @@ export class OperatorEmitter {
     const changing = params.filter((parameter, position) =>
       calls.some((call) => {
         const argument = call.args[position];
-        return argument === undefined || !isName(argument, parameter);
+        return !passesOn(argument, parameter);
       }),
     );
     const round = new Block(block);
@@ -228,11 +230,6 @@ export class OperatorEmitter {
 
 function docText(doc: Doc): string {
   return typeof doc === 'string' ? doc : '';
-}
-
-function isName(core: CoreApply['args'][number], parameter: OperatorParameterSymbol): boolean {
-  if (core.kind === 'operatorReference') return core.operator === parameter;
-  return core.kind === 'name' && core.symbol === parameter;
 }
 
 /** The calls of `symbol` whose value is that of `body`. */

@@ -2,7 +2,7 @@ import { builtInModules } from '../../../catalogue/index.ts';
 import type { StandardOperator } from '../../../catalogue/index.ts';
 import type { StandardOperatorSymbol } from '../../resolve/index.ts';
 import type { CoreArgument } from '../../lower/index.ts';
-import { coreChildren } from '../../lower/index.ts';
+import { coreNodes, operatorUsedBy } from '../../lower/index.ts';
 
 const byQualifiedName: ReadonlyMap<string, StandardOperator> = new Map(
   Object.entries(builtInModules).flatMap(([module, { operators }]) =>
@@ -18,14 +18,11 @@ export function standardOperator(symbol: StandardOperatorSymbol): StandardOperat
 
 /** The runtime functions that implement the standard operators in these expressions. */
 export function standardFunctionsIn(cores: readonly CoreArgument[]): ReadonlySet<string> {
-  const found = new Set<string>();
-  const visit = (core: CoreArgument): void => {
-    if ((core.kind === 'apply' || core.kind === 'operatorReference') && typeof core.operator !== 'string') {
-      const standard = core.operator.kind === 'standard' ? standardOperator(core.operator) : undefined;
-      if (standard !== undefined) found.add(standard.function);
-    }
-    coreChildren(core).forEach(visit);
-  };
-  cores.forEach(visit);
-  return found;
+  return new Set(coreNodes(cores).flatMap((core) => standardUsedBy(core)?.function ?? []));
+}
+
+/** The row of the standard operator that a node applies or passes as an argument, if any. */
+export function standardUsedBy(node: CoreArgument): StandardOperator | undefined {
+  const operator = operatorUsedBy(node);
+  return operator?.kind === 'standard' ? standardOperator(operator) : undefined;
 }

@@ -1,6 +1,6 @@
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreArgument, CoreOperatorDefinition } from '../../lower/index.ts';
-import { coreChildren } from '../../lower/index.ts';
+import { coreChildren, coreNodes } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 
 type Symbols = ReadonlySet<object>;
@@ -26,9 +26,7 @@ export class Strictness {
   /** `cores` must include every application that passes an operator as an argument. */
   constructor(definitions: Definitions, cores: readonly CoreArgument[]) {
     this.definitions = definitions;
-    cores.forEach((core) => {
-      this.collectGiven(core);
-    });
+    for (const core of coreNodes(cores)) this.collectGiven(core);
     const operators = [...definitions.values()].filter((definition) => definition.kind === 'operator');
     for (const { symbol, params } of operators)
       this.strict.set(
@@ -51,7 +49,6 @@ export class Strictness {
         this.given.set(parameter, [...(this.given.get(parameter) ?? []), argument]);
       });
     }
-    for (const child of coreChildren(core)) this.collectGiven(child);
   }
 
   private shrinkParameter(parameter: OperatorParameterSymbol): boolean {

@@ -86,18 +86,7 @@ export class AlgorithmEmitter {
   private sections(): readonly Doc[] {
     this.state.inBody = true;
     const sections = modelSections(this.layout).map(({ body, section }) =>
-      emitSection(
-        section,
-        '',
-        {
-          body,
-          frameClass: '',
-          procedure: withoutFrame,
-          places: this.places(body),
-          ...this.notes,
-        },
-        this.emitter,
-      ),
+      emitSection(section, '', this.contextOf(body), this.emitter),
     );
     this.state.inBody = false;
     return sections;
@@ -114,13 +103,7 @@ export class AlgorithmEmitter {
         variables: [],
         sections: [],
       };
-      const context = {
-        body,
-        frameClass: '',
-        procedure: withoutFrame,
-        places: this.places(body),
-        ...this.notes,
-      };
+      const context = this.contextOf(body);
       return list(
         '[',
         [
@@ -138,6 +121,10 @@ export class AlgorithmEmitter {
       const constant = this.module.label(body.name, section.label);
       return [`const ${constant} = ${number};`];
     });
+  }
+
+  private contextOf(body: LoweredArchetype): BodyContext {
+    return { body, frameClass: '', procedure: withoutFrame, places: this.places(body), ...this.notes };
   }
 
   private places(body: LoweredArchetype): SectionPlaces {
@@ -236,8 +223,7 @@ export class AlgorithmEmitter {
     if (initial.relation === '=') return keptValue(initial.value, this.emitter, block);
     const set = block.declare(`${variable.name}_set`);
     block.add([`const ${set} = `, keptValue(initial.value, this.emitter, block), ';']);
-    const chosen = callOf(`${block.use('iface')}.chooseInitial`, [set, module.site(initial.value.span)]);
-    return chosen;
+    return callOf(`${block.use('iface')}.chooseInitial`, [set, module.site(initial.value.span)]);
   }
 }
 

@@ -1,3 +1,4 @@
+import { isTranslation } from '../../lower/index.ts';
 import type { Core, CorePrimitive, DefinitionSymbol } from '../../lower/index.ts';
 import { levelOf, levelOfTranslated } from '../../resolve/index.ts';
 import type { Definitions } from '../definitions.ts';
@@ -88,8 +89,4 @@ export class Determination {
 
 export function isVariable(part: ModelVariable | Core): part is ModelVariable {
   return 'place' in part;
-}
-
-function isTranslation(core: Core | undefined, name: string): boolean {
-  return core?.kind === 'name' && core.symbol.kind === 'translation' && core.symbol.name === name;
 }

@@ -1,9 +1,10 @@
-// Pieces of JavaScript shared by the emitters of a model's program and of its algorithm.
+// Pieces of JavaScript shared by the emitters of models and of single expressions.
 import type { Core } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, hardLine, indent } from '../../layout/index.ts';
+import { blockOf, hardLine, indent, list } from '../../layout/index.ts';
+import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 
 /** `(iface) => value` */
@@ -27,4 +28,16 @@ export function objectOf(properties: readonly (readonly [name: string, value: Do
 
 export function lines(items: readonly Doc[]): Doc {
   return ['[', indent(items.map((item): Doc => [hardLine, item, ','])), hardLine, ']'];
+}
+
+/** Declares the runtime's names, the sites and the hoisted values. Call it after emitting the code that uses them. */
+export function preamble(module: ModuleContext): readonly Doc[] {
+  const sites = module.sites.isEmpty ? [] : module.sites.declarations(module.use('site'));
+  const names = [...module.imports].map(([name, local]) => (name === local ? name : `${name}: ${local}`));
+  const hoisted = [...module.hoisted.values()].map(({ name, initializer }): Doc => [
+    `const ${name} = `,
+    initializer,
+    ';',
+  ]);
+  return [list('const { ', names, ' } = runtime;'), ...sites, ...hoisted];
 }

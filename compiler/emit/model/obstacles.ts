@@ -1,7 +1,7 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CoreArgument, LoweredOperator } from '../../lower/index.ts';
-import { coreChildren, definitionChildren, ownLevel } from '../../lower/index.ts';
+import { coreChildren, coreNodes, definitionChildren, ownLevel } from '../../lower/index.ts';
 import { levelOf } from '../../resolve/index.ts';
 import { missingFromRuntime } from '../program/availability.ts';
 import { stepsWithin } from '../definitions.ts';
@@ -51,8 +51,11 @@ export function initialReadsBeside(
     const used = reachableOperators([root], operators).flatMap(({ definition }) =>
       definitionChildren(definition),
     );
-    const names = [root, ...used].flatMap(variablesOfModules);
-    const [name] = names;
+    const [name] = coreNodes([root, ...used]).flatMap((node) =>
+      node.kind === 'name' && node.symbol.kind === 'variable' && node.symbol.scope === 'module'
+        ? [node.symbol.name]
+        : [],
+    );
     if (name === undefined) return [];
     return [
       errorAt(
@@ -63,12 +66,6 @@ export function initialReadsBeside(
       ),
     ];
   });
-}
-
-function variablesOfModules(core: CoreArgument): readonly string[] {
-  if (core.kind === 'name' && core.symbol.kind === 'variable' && core.symbol.scope === 'module')
-    return [core.symbol.name];
-  return coreChildren(core).flatMap(variablesOfModules);
 }
 
 /** Reports assignments to a local that some process running the assignment does not have. */

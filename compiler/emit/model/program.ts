@@ -5,7 +5,7 @@ import type { Core, CoreArgument, LoweredOperator } from '../../lower/index.ts';
 import { collectDefinitions } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import type { Doc } from '../../layout/index.ts';
-import { hardLine, join, list, renderText } from '../../layout/index.ts';
+import { hardLine, join, renderText } from '../../layout/index.ts';
 import type { ModelLayout } from './layout.ts';
 import type { ImpureUse } from '../impurity.ts';
 import { impureUses } from '../impurity.ts';
@@ -22,7 +22,7 @@ import type { NotedChoice, NotedWait } from '../program/section-context.ts';
 import type { ChoiceRecording, Transition } from './transitions.ts';
 import type { SectionNotes } from './algorithm.ts';
 import { AlgorithmEmitter } from './algorithm.ts';
-import { expressionFunction, lines, objectOf } from './fragments.ts';
+import { expressionFunction, lines, objectOf, preamble } from './fragments.ts';
 import { beginningRoots, bodyRoots, initialRoots, stepRoots, transitionRoots } from './roots.ts';
 
 export interface ModelProgramRequest {
@@ -152,8 +152,7 @@ class ProgramEmitter {
       : undefined;
     const algorithmProperties = algorithm?.emit() ?? [];
     const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, false));
-    // Emitting one lazy variant may ask for another.
-    for (const symbol of module.lazyOperators) operators.push(this.operatorEmitter.emitLazy(symbol));
+    operators.push(...this.operatorEmitter.emitLazyVariants());
     const analysis = this.analysis();
     const result: Doc = [
       'return ',
@@ -169,21 +168,8 @@ class ProgramEmitter {
       ]),
       ';',
     ];
-    const sites = module.sites.isEmpty ? [] : module.sites.declarations(module.use('site'));
-    const imports = list(
-      'const { ',
-      [...module.imports].map(([name, local]) => (name === local ? name : `${name}: ${local}`)),
-      ' } = runtime;',
-    );
-    const hoisted = [...module.hoisted.values()].map(({ name, initializer }): Doc => [
-      `const ${name} = `,
-      initializer,
-      ';',
-    ]);
     const parts = [
-      imports,
-      ...sites,
-      ...hoisted,
+      ...preamble(module),
       ...(algorithm?.labels() ?? []),
       ...this.accessors(),
       ...operators,

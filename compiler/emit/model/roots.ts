@@ -1,6 +1,6 @@
 // The roots of a model are the expressions that it evaluates. Only definitions reachable from them are emitted.
-import type { Core, Step } from '../../lower/index.ts';
-import { bodyExpressions, forEachStep, stepExpressions } from '../definitions.ts';
+import type { Core } from '../../lower/index.ts';
+import { bodyExpressions, expressionsIn } from '../definitions.ts';
 import type { ModelLayout } from './layout.ts';
 import type { Transition } from './transitions.ts';
 
@@ -43,14 +43,6 @@ export function stepRoots(layout: ModelLayout): readonly Core[] {
     ...[...layout.declarations.map(({ body }) => body), ...layout.procedures].flatMap((body) =>
       body.paramInitials.flatMap((initial) => (initial === undefined ? [] : [initial.value])),
     ),
-    ...layout.mappingMacros.flatMap(({ read, write }) =>
-      [read, write].flatMap((steps) => expressionsIn(steps)),
-    ),
+    ...layout.mappingMacros.flatMap(({ read, write }) => expressionsIn([...read, ...write])),
   ];
-}
-
-function expressionsIn(steps: readonly Step[]): readonly Core[] {
-  const found: Core[] = [];
-  forEachStep(steps, (step) => found.push(...stepExpressions(step)));
-  return found;
 }

@@ -1,3 +1,4 @@
+import { isExpression, isTranslation } from '../../lower/index.ts';
 import type { ArchetypeParameterSymbol, TranslationSymbol, VariableSymbol } from '../../resolve/index.ts';
 import type { Core, CoreAction, CoreFunctionApplication, CorePrimitive } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -5,7 +6,7 @@ import { Block } from '../expressions/block.ts';
 import { atLeast, atom, level } from '../expressions/emitted.ts';
 import type { Emitted, ExpressionEmitting } from '../expressions/emitted.ts';
 import type { Doc } from '../../layout/index.ts';
-import { callOf } from '../../layout/index.ts';
+import { callOf, join } from '../../layout/index.ts';
 import type { ModelLayout, ModelVariable } from './layout.ts';
 import { quote } from '../text/names.ts';
 import type { ActionVariables } from './determined.ts';
@@ -130,9 +131,7 @@ export class StateEmitter implements StateEmitting {
     if (!this.isEnabling || core?.kind !== 'apply' || core.operator.kind !== 'operator') return undefined;
     const { operator, args, span } = core;
     if (operator.isVariableOfInstance !== true) return undefined;
-    const values = args.filter(
-      (argument) => argument.kind !== 'lambda' && argument.kind !== 'operatorReference',
-    );
+    const values = args.filter(isExpression);
     return { kind: 'tuple', elements: [{ kind: 'string', value: operator.name, span }, ...values], span };
   }
 
@@ -189,22 +188,12 @@ export class StateEmitter implements StateEmitting {
         `${iface}.isUnchanged(${variable.index}, ${this.emitter.module.site(operand.span)})`,
         'boolean',
       );
-    if (operand.kind === 'name' && operand.symbol.kind === 'translation' && operand.symbol.name === 'vars')
-      return atom(`${iface}.nothingChanged()`, 'boolean');
+    if (isTranslation(operand, 'vars')) return atom(`${iface}.nothingChanged()`, 'boolean');
     if (operand.kind === 'tuple') {
       const parts = operand.elements.map((element): Doc =>
         atLeast(this.unchanged(element, block), level.unary),
       );
-      return atom(
-        [
-          '(',
-          parts.length === 0
-            ? 'true'
-            : parts.flatMap((part, position): Doc[] => (position === 0 ? [part] : [' && ', part])),
-          ')',
-        ],
-        'boolean',
-      );
+      return atom(['(', parts.length === 0 ? 'true' : join(parts, ' && '), ')'], 'boolean');
     }
     const definition = this.definitionOf(operand, block);
     if (definition !== undefined) return this.unchanged(definition, block);

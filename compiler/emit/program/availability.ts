@@ -12,6 +12,7 @@ import {
   coreChildren,
   definitionChildren,
   definitionUsedBy,
+  findInCore,
   ownDependency,
   stateDependency,
 } from '../../lower/index.ts';
@@ -49,13 +50,7 @@ interface Obstacle {
 
 /** The first part of an expression that cannot be compiled in any context. */
 function firstObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {
-  const own = ownObstacle(core, unavailable);
-  if (own !== undefined) return own;
-  for (const child of coreChildren(core)) {
-    const inside = firstObstacle(child, unavailable);
-    if (inside !== undefined) return inside;
-  }
-  return undefined;
+  return findInCore(core, (node) => ownObstacle(node, unavailable));
 }
 
 function ownObstacle(core: CoreArgument, unavailable: Unavailable): Obstacle | undefined {

@@ -51,10 +51,7 @@ export class ModuleContext {
   /** Emits variables, primes and the names of the translation. Without it they are unsupported. */
   state: StateEmitting | undefined;
   /** Hoisted values and record makers by key, in order of first use. */
-  readonly hoisted = new Map<
-    string,
-    { readonly name: string; readonly initializer: Doc; readonly comment: string | undefined }
-  >();
+  readonly hoisted = new Map<string, { readonly name: string; readonly initializer: Doc }>();
   readonly usedConstants = new Set<ConstantSymbol>();
   readonly usedLabels = new Set<string>();
   /** Operators whose lazy variant is called, in the order of first use. */
@@ -184,13 +181,13 @@ export class ModuleContext {
   // --- hoisted constants ---
 
   /** The module-level constant with this initializer. `key` identifies it. */
-  hoist(kind: string, key: string, initializer: Doc, comment?: string): string {
+  hoist(kind: string, key: string, initializer: Doc): string {
     const known = this.hoisted.get(key);
     if (known !== undefined) return known.name;
     const number = (this.hoistedOf.get(kind) ?? 0) + 1;
     this.hoistedOf.set(kind, number);
     const name = this.declare(`${kind}$${number}`);
-    this.hoisted.set(key, { name, initializer, comment });
+    this.hoisted.set(key, { name, initializer });
     return name;
   }
 

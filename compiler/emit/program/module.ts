@@ -6,7 +6,7 @@ import type {
   LoweredSpec,
   LoweredVariable,
 } from '../../lower/index.ts';
-import { anyCore, definitionChildren } from '../../lower/index.ts';
+import { anyCore, coreNodes, definitionChildren, operatorUsedBy } from '../../lower/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
 import type { Unavailable } from './availability.ts';
@@ -20,6 +20,7 @@ import { reachableOperators } from '../reachable-operators.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
+import { placeComment } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
@@ -120,7 +121,7 @@ class ModuleEmitter {
     const archetypes = this.bodies
       .filter(({ body }) => body.kind === 'archetype')
       .map((body) => this.archetypeValue(body));
-    const lazyOperators = this.lazyOperators();
+    const lazyOperators = this.operatorEmitter.emitLazyVariants();
     const moduleValue = this.moduleValue();
     const factories = emitFactories(this.archetypeNames, this.needed, this.module);
     const code = [
@@ -178,12 +179,8 @@ class ModuleEmitter {
 
   private moduleValue(): Doc {
     const { module } = this;
-    const names = (constants: readonly { readonly name: string }[]): Doc =>
-      list(
-        '[',
-        constants.map((constant) => quote(constant.name)),
-        ']',
-      );
+    const names = (constants: readonly ConstantSymbol[]): Doc =>
+      stringList(constants.map(({ name }) => name));
     const optional = [...module.constants, ...module.constantOperators].filter(
       (constant) => !this.needed.has(constant),
     );
@@ -264,13 +261,6 @@ class ModuleEmitter {
           hardLine,
         ),
       );
-  }
-
-  /** Emitting one lazy variant may request another. */
-  private lazyOperators(): readonly Doc[] {
-    const emitted: Doc[] = [];
-    for (const symbol of this.module.lazyOperators) emitted.push(this.operatorEmitter.emitLazy(symbol));
-    return emitted;
   }
 
   private siteDeclarations(used: ReadonlySet<string>): readonly Doc[] {
@@ -369,8 +359,7 @@ class ModuleEmitter {
     const { symbol, initial } = variable;
     if (initial === undefined) return;
     const span = symbol.span ?? initial.value.span;
-    const line = span.source.positionAt(span.start).line;
-    block.add(`// ${fileNameOf(span.source)}:${line}`);
+    block.add(placeComment(span));
     const value = this.emitter.value(initial.value, block);
     const field = `frame.${fieldNameFor(symbol.name)}`;
     if (initial.relation === '=') {
@@ -416,11 +405,7 @@ class ModuleEmitter {
   private procedureValue(names: BodyNames): Doc {
     const { body } = names;
     const paramNames = (ref: boolean): Doc =>
-      list(
-        '[',
-        body.params.filter((parameter) => parameter.ref === ref).map((parameter) => quote(parameter.name)),
-        ']',
-      );
+      stringList(body.params.filter((parameter) => parameter.ref === ref).map(({ name }) => name));
     return objectOf([
       ['name', quote(body.name)],
       ['entry', this.module.labelConstant(names.sectionNames[0] ?? '')],
@@ -434,12 +419,8 @@ class ModuleEmitter {
     const { module } = this;
     const { body } = names;
     const paramNames = (ref: boolean): Doc =>
-      list(
-        '[',
-        body.params
-          .filter((parameter) => parameter.ref === ref)
-          .map((parameter) => quote(`${body.name}.${parameter.name}`)),
-        ']',
+      stringList(
+        body.params.filter((parameter) => parameter.ref === ref).map(({ name }) => `${body.name}.${name}`),
       );
     const fieldNames = this.fieldNames(body);
     const first = body.sections[0]?.label ?? '';
@@ -462,14 +443,7 @@ class ModuleEmitter {
 
   private frameProperties({ body, frameClass, preAmble }: BodyNames): readonly (readonly [string, Doc])[] {
     return [
-      [
-        'locals',
-        list(
-          '[',
-          body.variables.map(({ symbol }) => quote(symbol.name)),
-          ']',
-        ),
-      ],
+      ['locals', stringList(body.variables.map(({ symbol }) => symbol.name))],
       ['newFrame', `() => new ${frameClass}()`],
       ['preAmble', preAmble ?? '() => undefined'],
     ];
@@ -485,14 +459,8 @@ class ModuleEmitter {
 }
 
 function constantsIn(cores: readonly CoreArgument[]): ReadonlySet<object> {
-  const found = new Set<object>();
-  for (const core of cores)
-    anyCore(core, (node) => {
-      const symbol = node.kind === 'name' ? node.symbol : 'operator' in node ? node.operator : undefined;
-      if (typeof symbol === 'object' && symbol.kind === 'constant') found.add(symbol);
-      return false;
-    });
-  return found;
+  const symbols = coreNodes(cores).map((node) => (node.kind === 'name' ? node.symbol : operatorUsedBy(node)));
+  return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));
 }
 
 function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {
@@ -503,15 +471,17 @@ function objectOf(properties: readonly (readonly [name: string, value: Doc])[]):
   );
 }
 
+function stringList(texts: readonly string[]): Doc {
+  return list('[', texts.map(quote), ']');
+}
+
 /** One item per line, each with a comma. */
 function lines(open: string, items: readonly Doc[], close: string): Doc {
   if (items.length === 0) return open + close;
-  const [body] = [
-    join(
-      items.map((item): Doc => [item, ',']),
-      hardLine,
-    ),
-  ];
+  const body = join(
+    items.map((item): Doc => [item, ',']),
+    hardLine,
+  );
   return [open, indent([hardLine, body]), hardLine, close];
 }
 

@@ -1,6 +1,6 @@
 import type { Span } from '../../source/index.ts';
 import type { Core, CoreArgument, Step } from '../../lower/index.ts';
-import { anyCore, coreChildren } from '../../lower/index.ts';
+import { anyCore, coreNodes } from '../../lower/index.ts';
 import type { Block, ValueBinding } from '../expressions/block.ts';
 import { specialNames } from '../expressions/block.ts';
 import { stepExpressions, stepsWithin } from '../definitions.ts';
@@ -18,13 +18,11 @@ export interface NameRead {
 /** The outer names that an expression reads, without repetitions. */
 export function namesRead(expression: Core, block: Block): readonly NameRead[] {
   const found = new Map<object, NameRead>();
-  const visit = (core: CoreArgument): void => {
+  for (const core of coreNodes([expression])) {
     const key = keyOf(core);
     const binding = key === undefined ? undefined : block.lookup(key);
     if (key !== undefined && binding?.kind === 'value') found.set(key, { key, binding });
-    coreChildren(core).forEach(visit);
-  };
-  visit(expression);
+  }
   return [...found.values()];
 }
 

@@ -1,5 +1,5 @@
 import type { CoreArgument, Step } from '../../lower/index.ts';
-import { forEachStep, stepExpressions } from '../definitions.ts';
+import { stepExpressions, stepsWithin } from '../definitions.ts';
 import type { Strictness } from '../expressions/strictness.ts';
 
 /** True if the steps always evaluate `symbol` before the attempt can block or an assertion can fail. */
@@ -43,11 +43,7 @@ export function isOnDemand(node: CoreArgument): boolean {
 
 /** The variables that steps assign. */
 export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
-  const found = new Set<object>();
-  forEachStep(steps, (step) => {
-    if (step.kind === 'set') found.add(step.target);
-  });
-  return found;
+  return new Set(stepsWithin(steps).flatMap((step) => (step.kind === 'set' ? [step.target] : [])));
 }
 
 /** True if the steps only continue to another section. */

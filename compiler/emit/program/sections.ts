@@ -22,14 +22,14 @@ import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
 import type { Span } from '../../source/index.ts';
 import { isSamePlace } from '../../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
-import { anyCore, coreChildren, endsPath } from '../../lower/index.ts';
+import { anyCore, coreChildren, coreNodes, endsPath } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
-import { forEachStep, stepExpressions, stepsWithin } from '../definitions.ts';
+import { expressionsIn, stepsWithin } from '../definitions.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
 import type { ExpressionEmitting } from '../expressions/emitted.ts';
 import { keptValue } from '../expressions/kept-values.ts';
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, callOf, group, indent, line, list, mark } from '../../layout/index.ts';
+import { blockOf, callOf, list, mark } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
 import { emitCall } from './section-calls.ts';
@@ -81,7 +81,7 @@ class SectionEmitter implements Caller {
   private readonly root: Block;
   /** The JavaScript locals that hold variables of the frame. */
   readonly locals = new Map<StateSymbol, string>();
-  private readonly assignedAnywhere = new Set<object>();
+  private readonly assignedAnywhere: ReadonlySet<object>;
   /** In a mapping macro, the locals that hold `$variable` and the yielded value. */
   private mapped = { variable: '', result: '' };
   private mappedChanges = false;
@@ -89,6 +89,7 @@ class SectionEmitter implements Caller {
 
   constructor(section: Section, name: string, context: BodyContext, emitter: ExpressionEmitting) {
     this.section = section;
+    this.assignedAnywhere = assignedIn(section.body);
     this.name = name;
     this.context = context;
     this.emitter = emitter;
@@ -186,15 +187,10 @@ class SectionEmitter implements Caller {
   private loadVariables(): void {
     const used = new Set<object>();
     const assigned = this.assignedAnywhere;
-    const visit = (core: CoreArgument): void => {
+    for (const core of coreNodes(expressionsIn(this.section.body))) {
       if (core.kind === 'name') used.add(core.symbol);
       if (core.kind === 'nestedRead') used.add(core.parameter);
-      coreChildren(core).forEach(visit);
-    };
-    forEachStep(this.section.body, (step) => {
-      if (step.kind === 'set') assigned.add(step.target);
-      stepExpressions(step).forEach(visit);
-    });
+    }
     const { params } = this.context.body;
     for (const parameter of params)
       if (parameter.ref && used.has(parameter)) this.root.bind(parameter, this.field(parameter));
@@ -464,10 +460,7 @@ class SectionEmitter implements Caller {
   private kept(core: Core, block: Block): Doc {
     const { emitter, module } = this;
     this.keepsValues ??=
-      module.state !== undefined ||
-      !stepsWithin(this.section.body).some((step) =>
-        stepExpressions(step).some((each) => module.hasEffects(each)),
-      );
+      module.state !== undefined || !expressionsIn(this.section.body).some((each) => module.hasEffects(each));
     return this.keepsValues ? keptValue(core, emitter, block) : emitter.value(core, block);
   }
 
@@ -555,7 +548,7 @@ class SectionEmitter implements Caller {
       list('[', values, ']'),
       module.site(step.condition.span),
     ]);
-    block.add(group(['if (!', condition, ')', indent([line, failure, ';'])]));
+    block.add(unless(condition, [failure, ';']));
   }
 
   // --- ends of paths ---
