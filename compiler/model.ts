@@ -5,6 +5,7 @@ import { lower } from './lower/index.ts';
 import type { LoweredSpec } from './lower/index.ts';
 import type { FindModule } from './resolve/index.ts';
 import type { Source, Span } from './source/index.ts';
+import { plainDefinition } from './syntax/index.ts';
 import type { Expression, OperatorDefinition } from './syntax/index.ts';
 
 /** An error-free spec from which a model can be built. */
@@ -38,14 +39,5 @@ export function checkWithUnits(
 
 /** Builds `name == body`. Use a name that is not a legal identifier, to avoid clashes. */
 export function definitionOf(name: string, body: Expression, span: Span): OperatorDefinition {
-  return {
-    kind: 'operatorDefinition',
-    local: false,
-    name: { kind: 'name', text: name, span },
-    fixity: 'name',
-    params: [],
-    body,
-    comment: undefined,
-    span,
-  };
+  return plainDefinition({ kind: 'name', text: name, span }, body, span);
 }

@@ -1,3 +1,4 @@
+import { mapInnerStatements } from '../syntax/index.ts';
 import type { Statement } from '../syntax/index.ts';
 
 /** Shortens statements by merging directly nested `with`s and removing needless `skip`s. */
@@ -14,11 +15,6 @@ function tidy(statement: Statement): Statement {
       const isEmpty = otherwise?.every(({ kind, label }) => kind === 'skip' && label === undefined) === true;
       return { ...statement, then: tidied(statement.then), else: isEmpty ? undefined : otherwise };
     }
-    case 'either':
-      return { ...statement, branches: statement.branches.map(tidied) };
-    case 'while':
-    case 'block':
-      return { ...statement, body: tidied(statement.body) };
     case 'with': {
       const body = tidied(statement.body);
       const [only] = body;
@@ -27,6 +23,6 @@ function tidy(statement: Statement): Statement {
       return { ...statement, body };
     }
     default:
-      return statement;
+      return mapInnerStatements(statement, tidied);
   }
 }

@@ -1,7 +1,7 @@
 import { copyTree } from '../resolve/copy.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { nodesIn } from '../syntax/index.ts';
+import { nodesIn, plainDefinition } from '../syntax/index.ts';
 import type {
   Application,
   AssignStatement,
@@ -125,16 +125,7 @@ export function tuple(...elements: readonly Expression[]): Expression {
 
 /** `LET x == e IN body` */
 export function letIn(defined: string, value: Expression, body: Expression): Expression {
-  const definition = {
-    kind: 'operatorDefinition',
-    local: false,
-    name: name(defined),
-    fixity: 'name',
-    params: [],
-    body: value,
-    comment: undefined,
-    span: nowhere,
-  } as const;
+  const definition = plainDefinition(name(defined), value, nowhere);
   return body.kind === 'let'
     ? { ...body, definitions: [definition, ...body.definitions] }
     : { kind: 'let', definitions: [definition], body, span: nowhere };

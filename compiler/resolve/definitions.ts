@@ -148,13 +148,11 @@ export class DefinitionResolver {
           return;
         case 'instanceDefinition': {
           const members: DefinitionSymbol[] = [];
-          const add = (symbol: DefinitionSymbol): void => {
-            members.push(symbol);
-          };
-          const derived: DefinitionContext['derived'] = (_, symbol) => {
-            members.push(symbol);
-          };
-          this.instantiate(definition, { ...context, defined: add, derived });
+          this.instantiate(definition, {
+            ...context,
+            defined: (symbol) => members.push(symbol),
+            derived: (_, symbol) => members.push(symbol),
+          });
           this.findings.letInstances.set(definition, members);
           return;
         }

@@ -10,7 +10,6 @@ import type {
   LetExpression,
   Name,
   PathStep,
-  Pattern,
 } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { variantFor } from './former-signatures.ts';
@@ -337,10 +336,6 @@ export class ExpressionResolver {
   bounds(bounds: readonly Bound[], scope: Scope): Scope {
     for (const bound of bounds) this.expression(bound.set, scope);
     return this.bind(boundNames(bounds), scope);
-  }
-
-  pattern(pattern: Pattern, scope: Scope): Scope {
-    return this.bind(patternNames(pattern), scope);
   }
 
   private bind(names: readonly Name[], scope: Scope): Scope {

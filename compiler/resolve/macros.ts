@@ -15,7 +15,7 @@ import type {
   WithBinding,
   WithStatement,
 } from '../syntax/index.ts';
-import { statementSpellings } from '../syntax/index.ts';
+import { innerStatements, statementSpellings } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
 
@@ -280,22 +280,9 @@ export function endlessMacros(macros: ReadonlyMap<string, MacroDefinition>): Rea
 }
 
 function macroCallsIn(body: readonly Statement[]): readonly MacroCallStatement[] {
-  return body.flatMap((statement): readonly MacroCallStatement[] => {
-    switch (statement.kind) {
-      case 'macroCall':
-        return [statement];
-      case 'if':
-        return [...macroCallsIn(statement.then), ...macroCallsIn(statement.else ?? [])];
-      case 'either':
-        return statement.branches.flatMap(macroCallsIn);
-      case 'while':
-      case 'with':
-      case 'block':
-        return macroCallsIn(statement.body);
-      default:
-        return [];
-    }
-  });
+  return body.flatMap((statement) =>
+    statement.kind === 'macroCall' ? [statement] : macroCallsIn(innerStatements(statement)),
+  );
 }
 
 function wrap(inner: Expression, call: object): MacroArgument {

@@ -1,5 +1,6 @@
 import type { Diagnostic } from '../diagnostics/index.ts';
-import type { Expression, Name, OperatorDefinition, Unit } from '../syntax/index.ts';
+import { plainDefinition } from '../syntax/index.ts';
+import type { OperatorDefinition, Unit } from '../syntax/index.ts';
 import type { DefinitionContext, DefinitionResolver } from './definitions.ts';
 import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
@@ -15,23 +16,14 @@ export type Statement = Extract<Unit, { readonly kind: 'assume' | 'skipped' }>;
 export function definitionOf(unit: Unit): OperatorDefinition | undefined {
   if (unit.kind === 'assume') {
     const { span } = unit;
-    return defined(unit.name ?? { kind: 'name', text: `ASSUME!${span.start}`, span }, unit.body, unit);
+    return plainDefinition(
+      unit.name ?? { kind: 'name', text: `ASSUME!${span.start}`, span },
+      unit.body,
+      span,
+    );
   }
   const theorem = unit.kind === 'skipped' ? unit.theorem : undefined;
-  return theorem?.body === undefined ? undefined : defined(theorem.name, theorem.body, unit);
-}
-
-function defined(name: Name, body: Expression, { span }: Unit): OperatorDefinition {
-  return {
-    kind: 'operatorDefinition',
-    span,
-    local: false,
-    name,
-    fixity: 'name',
-    params: [],
-    body,
-    comment: undefined,
-  };
+  return theorem?.body === undefined ? undefined : plainDefinition(theorem.name, theorem.body, unit.span);
 }
 
 interface UsableTheorem {

@@ -200,7 +200,6 @@ export function describe(symbol: Symbol): string {
     case 'variable':
       return `variable ${symbol.name}`;
     case 'bound':
-      return symbol.name;
     case 'self':
       return symbol.name;
   }

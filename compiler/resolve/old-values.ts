@@ -19,6 +19,7 @@ export function withOldValue(value: Expression, old: (span: Span) => Expression)
   return copyTree(value, (node: TreeNode, copy) => {
     if (node.kind === 'atSign') return old((node as Expression).span);
     if (node.kind !== 'except') return undefined;
+    // An `@` in the new values of an inner EXCEPT belongs to that EXCEPT.
     const { base, updates, ...rest } = node as Except;
     return {
       ...rest,

@@ -1,16 +1,9 @@
 import type { Span } from '../source/index.ts';
-import type {
-  Application,
-  Argument,
-  CaseArm,
-  Except,
-  ExceptUpdate,
-  Expression,
-  Name,
-} from '../syntax/index.ts';
+import type { Application, Argument, CaseArm, Except, Expression, Name } from '../syntax/index.ts';
 import { boundNames, patternNames } from './binders.ts';
 import { copyTree } from './copy.ts';
 import { applyArgument, bareName } from './instances.ts';
+import { withOldValue } from './old-values.ts';
 
 /** `OTHER -> e`: an arm without a condition. */
 interface OtherArm {
@@ -139,21 +132,7 @@ function newValue(except: Except, index: number): Expression | undefined {
         : { kind: 'functionApplication', function: value, args: step.args, span: step.span },
     base,
   );
-  return copyTree(update.value, (node, copy) => {
-    if (node.kind === 'atSign') return copyTree(old);
-    if (node.kind !== 'except') return undefined;
-    // An `@` in the new values of an inner EXCEPT belongs to that EXCEPT.
-    const inner = node as Except;
-    return {
-      ...inner,
-      base: copy(inner.base),
-      updates: inner.updates.map((each): ExceptUpdate => ({
-        ...each,
-        path: copy(each.path),
-        value: copyTree(each.value),
-      })),
-    };
-  });
+  return withOldValue(update.value, () => copyTree(old));
 }
 
 /** The parameters and body of an operator argument. Undefined for a value. */

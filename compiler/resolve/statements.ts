@@ -1,4 +1,5 @@
 import { errorAt } from '../diagnostics/index.ts';
+import { mapInnerStatements } from '../syntax/index.ts';
 import type {
   AssignStatement,
   AssignmentTarget,
@@ -62,17 +63,12 @@ export class StatementResolver {
       case 'assign':
         return this.assign(statement, scope);
       case 'if':
-        this.expressions.expression(statement.condition, scope);
-        return {
-          ...statement,
-          then: this.all(statement.then, scope),
-          else: statement.else === undefined ? undefined : this.all(statement.else, scope),
-        };
       case 'while':
         this.expressions.expression(statement.condition, scope);
-        return { ...statement, body: this.all(statement.body, scope) };
+        return mapInnerStatements(statement, (list) => this.all(list, scope));
       case 'either':
-        return { ...statement, branches: statement.branches.map((branch) => this.all(branch, scope)) };
+      case 'block':
+        return mapInnerStatements(statement, (list) => this.all(list, scope));
       case 'with':
         return this.with(statement, scope);
       case 'await':
@@ -88,8 +84,6 @@ export class StatementResolver {
         return statement;
       case 'macroCall':
         return this.macroCall(statement, scope);
-      case 'block':
-        return { ...statement, body: this.all(statement.body, scope) };
       case 'skip':
       case 'return':
       case 'goto':

@@ -13,6 +13,7 @@
  */
 import { errorAt, relatedAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
+import { plainDefinition } from '../syntax/index.ts';
 import type { Definition, Expression, LetExpression, Name, OperatorParameter } from '../syntax/index.ts';
 import { copyTree } from './copy.ts';
 import { parameterSymbol } from './expressions.ts';
@@ -135,16 +136,7 @@ export class SubexpressionNames {
       kind: 'operator',
       name: name.text,
       span: part.span,
-      definition: {
-        kind: 'operatorDefinition',
-        local: true,
-        name,
-        fixity: 'name',
-        params: walk.params,
-        body,
-        comment: undefined,
-        span: part.span,
-      },
+      definition: { ...plainDefinition(name, body, part.span), local: true, params: walk.params },
       params: walk.symbols,
       level: context.level,
       recursive: false,

@@ -1,3 +1,4 @@
+import { mapInnerStatements } from '../syntax/index.ts';
 import type { Algorithm, Name, Statement } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
 
@@ -91,29 +92,9 @@ export function renameLabels(
 ): readonly Statement[] {
   if (names.size === 0) return statements;
   const renamed = (name: Name): Name => ({ ...name, text: names.get(name.text) ?? name.text });
-  const all = (list: readonly Statement[]): readonly Statement[] => list.map(one);
-  const one = (statement: Statement): Statement => {
-    const label =
-      statement.label === undefined ? undefined : { ...statement.label, name: renamed(statement.label.name) };
-    switch (statement.kind) {
-      case 'if':
-        return {
-          ...statement,
-          label,
-          then: all(statement.then),
-          else: statement.else === undefined ? undefined : all(statement.else),
-        };
-      case 'either':
-        return { ...statement, label, branches: statement.branches.map(all) };
-      case 'while':
-      case 'with':
-      case 'block':
-        return { ...statement, label, body: all(statement.body) };
-      case 'goto':
-        return { ...statement, label, target: renamed(statement.target) };
-      default:
-        return { ...statement, label };
-    }
-  };
-  return all(statements);
+  return statements.map((statement) => {
+    const label = statement.label && { ...statement.label, name: renamed(statement.label.name) };
+    if (statement.kind === 'goto') return { ...statement, label, target: renamed(statement.target) };
+    return mapInnerStatements({ ...statement, label }, (list) => renameLabels(list, names));
+  });
 }

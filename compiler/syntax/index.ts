@@ -11,9 +11,15 @@ export type { ParsedModule } from './parse.ts';
 export { algorithmText } from './comments.ts';
 export type { AlgorithmText, Allowance } from './comments.ts';
 export type { Comment } from './lexer.ts';
-export { anyStatement, innerStatements, isJumpOrLabelled, leavesStep } from './inner-statements.ts';
+export {
+  anyStatement,
+  innerStatements,
+  isJumpOrLabelled,
+  leavesStep,
+  mapInnerStatements,
+} from './inner-statements.ts';
 export { numberLiteral } from './literals.ts';
-export { byName } from './named.ts';
+export { byName, plainDefinition } from './named.ts';
 export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 export { statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';

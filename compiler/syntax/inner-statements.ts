@@ -16,6 +16,25 @@ export function innerStatements(statement: Statement): readonly Statement[] {
   }
 }
 
+/** Copies a statement, applying `map` to each list of statements directly inside it. */
+export function mapInnerStatements(
+  statement: Statement,
+  map: (list: readonly Statement[]) => readonly Statement[],
+): Statement {
+  switch (statement.kind) {
+    case 'if':
+      return { ...statement, then: map(statement.then), else: statement.else && map(statement.else) };
+    case 'either':
+      return { ...statement, branches: statement.branches.map(map) };
+    case 'with':
+    case 'while':
+    case 'block':
+      return { ...statement, body: map(statement.body) };
+    default:
+      return statement;
+  }
+}
+
 /** True if `test` holds for a statement or any nested one. */
 export function anyStatement(statement: Statement, test: (one: Statement) => boolean): boolean {
   return test(statement) || innerStatements(statement).some((inner) => anyStatement(inner, test));

@@ -1,4 +1,6 @@
-import type { Name } from './expressions.ts';
+import type { Span } from '../source/index.ts';
+import type { Expression, Name } from './expressions.ts';
+import type { OperatorDefinition } from './modules.ts';
 
 /** Indexes declarations by name, for repeated lookups. The first of several with one name wins. */
 export function byName<T extends { readonly name: Name }>(
@@ -9,4 +11,18 @@ export function byName<T extends { readonly name: Name }>(
     if (!found.has(declaration.name.text)) found.set(declaration.name.text, declaration);
   }
   return found;
+}
+
+/** Builds `name == body`. */
+export function plainDefinition(name: Name, body: Expression, span: Span): OperatorDefinition {
+  return {
+    kind: 'operatorDefinition',
+    local: false,
+    name,
+    fixity: 'name',
+    params: [],
+    body,
+    comment: undefined,
+    span,
+  };
 }
