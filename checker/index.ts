@@ -22,9 +22,17 @@ export { CheckerError } from './errors.ts';
 export type { CheckerErrorCode } from './errors.ts';
 
 // Reports and counterexamples.
-export { placeText, reportToJson } from './report/report.ts';
+export { reportToJson } from './report/report.ts';
 export type { CheckReport, CheckResult, JsonReport, LabelCoverage } from './report/report.ts';
-export { readTrace, renderTrace, replay, traceToItf, traceToJson, traceToModule } from './trace/index.ts';
+export {
+  placeText,
+  readTrace,
+  renderTrace,
+  replay,
+  traceToItf,
+  traceToJson,
+  traceToModule,
+} from './trace/index.ts';
 export type { Painter, RecordedTrace, ReplayOutcome, Trace, TraceModule } from './trace/index.ts';
 export { diagramOfLogs, diagramOfTrace, diagramPage } from './diagram/index.ts';
 export type { Diagram } from './diagram/index.ts';

@@ -21,5 +21,5 @@ export {
   safetyChecksOf,
 } from './search/index.ts';
 export type { BlockStore, Spill, StateGraph } from './search/index.ts';
-export { TraceFormatError, minimize, plainPainter, traceOf, writtenBy } from './trace/index.ts';
+export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
 export type { Path } from './trace/index.ts';

@@ -3,8 +3,7 @@ import { Source, parseModule, spanText } from '../compiler/internals.ts';
 import type { Diagnostic, Span } from '../compiler/internals.ts';
 import { plainCrc32 } from '../runtime/crc32.ts';
 import type { BuiltModel } from './model/index.ts';
-import { placeText } from './report/report.ts';
-import { placeOf } from './trace/index.ts';
+import { placeOf, placeText } from './trace/index.ts';
 
 /** Blanks out the algorithm of a module that has a translation, so that it is read as TLC reads it. */
 export function withoutAlgorithm(source: Source): Source {

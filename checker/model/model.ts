@@ -227,3 +227,13 @@ export class StepFailure extends CheckerError {
     this.step = step;
   }
 }
+
+/** The result of `attempt`, or `otherwise` if it throws a StepFailure. */
+export function unlessStepFails<T>(otherwise: NoInfer<T>, attempt: () => T): T {
+  try {
+    return attempt();
+  } catch (error) {
+    if (error instanceof StepFailure) return otherwise;
+    throw error;
+  }
+}

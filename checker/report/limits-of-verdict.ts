@@ -2,9 +2,8 @@ import type { Diagnostic, ImpureUse } from '../../compiler/internals.ts';
 import { errorAt } from '../../compiler/internals.ts';
 import type { Model } from '../model/index.ts';
 import type { Finding } from './report.ts';
-import { placeText } from './report.ts';
 import type { SearchStatistics } from '../search/index.ts';
-import { placeOf } from '../trace/index.ts';
+import { placeOf, placeText } from '../trace/index.ts';
 
 /**
  * Rejects random operators in steps and formulas, which an exhaustive search cannot cover. Initial values may be

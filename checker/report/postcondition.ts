@@ -3,8 +3,7 @@ import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.t
 import type { TlcStatistics, Model, Possibility, Postcondition } from '../model/index.ts';
 import { counterExampleValue, statisticOf, uses, withHooks } from '../model/index.ts';
 import type { Finding } from './report.ts';
-import { placeText } from './report.ts';
-import { placeOf } from '../trace/index.ts';
+import { placeOf, placeText } from '../trace/index.ts';
 
 /** Evaluates the postconditions after a search or simulation that found no violation. Reports the first that fails. */
 export function withPostconditions(model: Model, finding: Finding, figures: TlcStatistics): Finding {

@@ -10,7 +10,7 @@ import type {
   StepCoverage,
   Verdict,
 } from '../search/index.ts';
-import { placeOf, traceOf, traceToJson } from '../trace/index.ts';
+import { placeOf, placeText, traceOf, traceToJson } from '../trace/index.ts';
 import type {
   JsonTrace,
   Path,
@@ -170,19 +170,12 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
       };
     }
     case 'invariant':
-      return {
-        ...base,
-        result: 'invariant',
-        violated: verdict.name,
-        message: `Invariant ${verdict.name} is violated`,
-        path: pathOf(verdict.path),
-      };
     case 'property':
       return {
         ...base,
-        result: 'property',
+        result: verdict.kind,
         violated: verdict.name,
-        message: `Property ${verdict.name} is violated`,
+        message: `${verdict.kind === 'invariant' ? 'Invariant' : 'Property'} ${verdict.name} is violated`,
         path: pathOf(verdict.path),
       };
     case 'deadlock':
@@ -233,11 +226,6 @@ function isAtEnd(model: Model, { states }: StatePath): boolean {
   const last = states.at(-1);
   const values = last === undefined ? [] : model.valuesOf(last);
   return model.slots.every(({ variable }, slot) => variable !== 'pc' || values[slot] === 'Done');
-}
-
-/** `raftkvs.tla:12:3` */
-export function placeText({ file, line, column }: SourcePosition): string {
-  return `${file}:${line}:${column}`;
 }
 
 function stepText(model: Model, id: number): string {

@@ -35,7 +35,7 @@ export {
 export { DamagedCheckpoint, wordsOf } from './pieces.ts';
 export { allHold, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';
-export { NO_PARENT, OUTSIDE, pathOfIds } from './state-graph.ts';
+export { NO_PARENT, OUTSIDE } from './state-graph.ts';
 export { supervise } from './supervise.ts';
 
 /** Building blocks for checker/parallel. */

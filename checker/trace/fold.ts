@@ -42,6 +42,14 @@ function packed(elements: readonly string[], room: number): readonly string[] {
   return lines;
 }
 
+/** Wraps prose between words. The first line begins with `prefix`, and the others are indented to match. */
+export function wrapped(prefix: string, text: string): readonly string[] {
+  const indent = ' '.repeat(prefix.length);
+  return packed(text.split(' '), columns - prefix.length).map(
+    (line, index) => (index === 0 ? prefix : indent) + line,
+  );
+}
+
 /** Wraps an element, including its trailing separator. In `key |-> value` and `key :> value`, it wraps the value. */
 function foldedElement(element: string, before: number): string {
   if (before + element.length <= columns) return element;

@@ -4,6 +4,7 @@
  * trace.ts turns a search's `Path` into a `Trace`. Each output format is one file that converts a `Trace` (text.ts,
  * json.ts, itf.ts, module.ts). To make a format replayable, also add its reader to read.ts.
  */
+export { wrapped } from './fold.ts';
 export type {
   ExpressionOutcome,
   Path,
@@ -17,7 +18,7 @@ export type {
   TraceStep,
   ViolationKind,
 } from './trace.ts';
-export { placeOf, traceOf } from './trace.ts';
+export { placeOf, placeText, traceOf } from './trace.ts';
 export type { Change } from './difference.ts';
 export { isListable, differences } from './difference.ts';
 export type { Painter } from './painter.ts';

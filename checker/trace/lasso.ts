@@ -1,4 +1,4 @@
-import { StepFailure } from '../model/index.ts';
+import { unlessStepFails } from '../model/index.ts';
 import type { Formula, Model, State, StepFairness } from '../model/index.ts';
 import { movesBy } from './moves.ts';
 import { sameState } from './states.ts';
@@ -85,13 +85,7 @@ export function isFair(model: Model, fairness: StepFairness, lasso: Lasso): bool
 
 /** The successors that differ from the state. A step that changes nothing does not count as taken. */
 function changingSuccessors(model: Model, fairness: StepFairness, state: State): readonly State[] {
-  const found: State[] = [];
-  for (const step of fairness.steps) {
-    try {
-      found.push(...movesBy(model, state, step).filter((next) => !sameState(state, next)));
-    } catch (error) {
-      if (!(error instanceof StepFailure)) throw error;
-    }
-  }
-  return found;
+  return [...fairness.steps]
+    .flatMap((step) => unlessStepFails([], () => movesBy(model, state, step)))
+    .filter((next) => !sameState(state, next));
 }

@@ -1,8 +1,8 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { StepFailure } from '../model/index.ts';
+import { unlessStepFails } from '../model/index.ts';
 import type { Fingerprint, Model, State } from '../model/index.ts';
 import type { Move } from './moves.ts';
-import { initialStatesOf, movesBy, movesFrom } from './moves.ts';
+import { failureBy, initialStatesOf, movesBy, movesFrom } from './moves.ts';
 import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
@@ -108,13 +108,9 @@ class Minimizer {
   /** Applies the path's i-th step to `before`. Among several successors, it picks the one with the original choices. */
   #sameMove(path: Path, i: number, before: State): State | undefined {
     const step = path.steps[i] as number;
-    let successors: readonly State[];
-    try {
-      successors = movesBy(this.#model, before, step).filter((after) => this.#allows(before, after));
-    } catch (error) {
-      if (error instanceof StepFailure) return undefined;
-      throw error;
-    }
+    const successors = unlessStepFails([], () =>
+      movesBy(this.#model, before, step).filter((after) => this.#allows(before, after)),
+    );
     if (successors.length <= 1) return successors[0];
     const wanted = this.#choices(path.states[i] as State, step, path.states[i + 1] as State);
     return successors.find((after) => this.#choices(before, step, after) === wanted);
@@ -145,29 +141,16 @@ class Minimizer {
         return found(before !== undefined && target.isBad(before, after));
       case 'deadlock':
         return found(this.#goesOn(after) && this.#isDeadlock(after));
-      case 'failure':
-        return this.#goesOn(after) ? this.#failure(after, target.step) : undefined;
+      case 'failure': {
+        const end = this.#goesOn(after) ? failureBy(this.#model, after, target.step) : undefined;
+        return end && { end };
+      }
     }
   }
 
   #isDeadlock(state: State): boolean {
     if (this.#model.isTerminated(state)) return false;
-    try {
-      return movesFrom(this.#model, state).length === 0;
-    } catch (error) {
-      if (error instanceof StepFailure) return false;
-      throw error;
-    }
-  }
-
-  #failure(state: State, step: number): { readonly end: Path['end'] } | undefined {
-    try {
-      movesBy(this.#model, state, step);
-      return undefined;
-    } catch (error) {
-      if (!(error instanceof StepFailure)) throw error;
-      return { end: { kind: 'failure', step, message: error.message } };
-    }
+    return unlessStepFails(false, () => movesFrom(this.#model, state).length === 0);
   }
 
   /**
@@ -208,12 +191,9 @@ class Minimizer {
   }
 
   #moves(state: State): readonly Move[] {
-    try {
-      return movesFrom(this.#model, state).filter((move) => this.#allows(state, move.state));
-    } catch (error) {
-      if (error instanceof StepFailure) return [];
-      throw error;
-    }
+    return unlessStepFails([], () =>
+      movesFrom(this.#model, state).filter((move) => this.#allows(state, move.state)),
+    );
   }
 
   readonly #fingerprint: Fingerprint = { low: 0, high: 0 };

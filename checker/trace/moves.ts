@@ -1,5 +1,6 @@
-import { StepFailure } from '../model/index.ts';
+import { StepFailure, unlessStepFails } from '../model/index.ts';
 import type { Model, State } from '../model/index.ts';
+import type { PathEnd } from './trace.ts';
 
 /** A successor with the step that leads there. */
 export interface Move {
@@ -29,13 +30,18 @@ export function movesBy(model: Model, state: State, step: number): readonly Stat
 
 /** The successors of all steps that do not fail. A failure ends only the behaviours that take that step. */
 export function possibleMoves(model: Model, state: State): readonly Move[] {
-  const moves: Move[] = [];
-  for (const step of model.steps.keys()) {
-    try {
-      for (const next of movesBy(model, state, step)) moves.push({ step, state: next });
-    } catch (error) {
-      if (!(error instanceof StepFailure)) throw error;
-    }
+  return [...model.steps.keys()].flatMap((step) =>
+    unlessStepFails([], () => movesBy(model, state, step)).map((next) => ({ step, state: next })),
+  );
+}
+
+/** The end of a behaviour whose step fails in `state`. Undefined if the step does not fail. */
+export function failureBy(model: Model, state: State, step: number): PathEnd | undefined {
+  try {
+    model.successorsOf(state, step, () => undefined);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof StepFailure)) throw error;
+    return { kind: 'failure', step, message: error.message };
   }
-  return moves;
 }

@@ -1,8 +1,8 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
-import { StepFailure, retracing } from '../model/index.ts';
+import { retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair } from './lasso.ts';
-import { initialStatesOf, possibleMoves } from './moves.ts';
+import { failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
 import { sameState } from './states.ts';
 import type { Path, PathEnd } from './trace.ts';
@@ -151,12 +151,8 @@ function failureIn(model: Model, state: State, trace: RecordedTrace): PathEnd | 
   const recorded = trace.end?.kind === 'failure' ? trace.end.step : undefined;
   for (const step of model.steps.keys()) {
     if (recorded !== undefined && !isStep(model, step, recorded)) continue;
-    try {
-      model.successorsOf(state, step, () => undefined);
-    } catch (error) {
-      if (!(error instanceof StepFailure)) throw error;
-      return { kind: 'failure', step, message: error.message };
-    }
+    const failure = failureBy(model, state, step);
+    if (failure !== undefined) return failure;
   }
   if (recorded !== undefined) return undefined;
   for (const predicate of [...model.invariants, ...model.constraints]) {

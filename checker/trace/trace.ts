@@ -261,3 +261,8 @@ function stepOf(
     })),
   };
 }
+
+/** `raftkvs.tla:12:3` */
+export function placeText({ file, line, column }: SourcePosition): string {
+  return `${file}:${line}:${column}`;
+}

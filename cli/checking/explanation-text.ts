@@ -1,3 +1,4 @@
+import { placeText } from '../../checker/index.ts';
 import type { ExplainedPart, ExplainedProcess, Explanation } from '../../checker/report/explain.ts';
 import type { Painter } from '../../checker/index.ts';
 import { columns, folded } from '../../checker/trace/fold.ts';
@@ -34,7 +35,7 @@ export function isAction(
 function alike(waiting: readonly ExplainedProcess[]): ReadonlyMap<string, readonly ExplainedProcess[]> {
   const groups = new Map<string, ExplainedProcess[]>();
   for (const process of waiting) {
-    const places = process.waitsFor.map(({ place }) => `${place.file}:${place.line}:${place.column}`);
+    const places = process.waitsFor.map(({ place }) => placeText(place));
     const key = [process.process, process.label, ...places].join(' ');
     groups.set(key, [...(groups.get(key) ?? []), process]);
   }
@@ -47,16 +48,16 @@ function groupLines(processes: readonly ExplainedProcess[], painter: Painter): r
   const names = processes.map(({ process, self }) => (self === null ? process : `${process}(${self})`));
   const shown = names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
   const verb = names.length > 1 ? 'wait' : 'waits';
-  const { file, line, column } = first.place;
+  const where = painter.faint(placeText(first.place));
   const at = painter.label(first.label);
   if (isAction(first)) {
     const [guard] = first.waitsFor;
     if (guard !== undefined) return partLines(`  ${first.label} needs `, guard, '', painter);
-    return [`  ${first.label} is not enabled  ${painter.faint(`${file}:${line}:${column}`)}`];
+    return [`  ${first.label} is not enabled  ${where}`];
   }
   if (first.waitsFor.length === 0)
     return [
-      `  ${shown} ${verb} at ${at}: the step is not possible, or not allowed by the specification  ${painter.faint(`${file}:${line}:${column}`)}`,
+      `  ${shown} ${verb} at ${at}: the step is not possible, or not allowed by the specification  ${where}`,
     ];
   const heading = `  ${shown} ${verb} at ${at} for`;
   return [
@@ -80,7 +81,7 @@ function partLines(
   after: string,
   painter: Painter,
 ): readonly string[] {
-  const where = `${place.file}:${place.line}:${place.column}`;
+  const where = placeText(place);
   const room = columns - before.length - after.length;
   const part = text.length <= room ? text : `${text.slice(0, Math.max(20, room - 1))}…`;
   const margin = ' '.repeat(before.search(/\S/) + 2);

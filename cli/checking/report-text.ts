@@ -1,5 +1,5 @@
-import { renderTrace } from '../../checker/index.ts';
-import { nothingClaimed } from '../../checker/internals.ts';
+import { placeText, renderTrace } from '../../checker/index.ts';
+import { counted, nothingClaimed } from '../../checker/internals.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
 import { columns } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
@@ -88,11 +88,6 @@ function statisticsLines(report: CheckReport, all: boolean): readonly string[] {
   return lines;
 }
 
-/** `1 state`, `1,200 states` */
-function counted(count: number, what: string): string {
-  return `${grouped(count)} ${what}${count === 1 ? '' : 's'}`;
-}
-
 function walksLines(
   { generated, depth, seed }: CheckReport,
   { count, violating }: NonNullable<CheckReport['walks']>,
@@ -113,7 +108,7 @@ function coverageLines(coverage: readonly LabelCoverage[], withStates: boolean):
       : `${process}${self === undefined ? '' : `(${self})`} ${label}`,
     taken,
     text: takenText(taken, newStates, withStates),
-    place: `${place.file}:${place.line}:${place.column}`,
+    place: placeText(place),
   }));
   const width = Math.max(0, ...rows.map(({ name }) => name.length));
   const textWidth = Math.max(0, ...rows.map(({ text }) => text.length));

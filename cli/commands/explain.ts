@@ -1,4 +1,5 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { wrapped } from '../../checker/trace/fold.ts';
 import { diagnosticTitles, explanations } from '../../compiler/index.ts';
 import type { DiagnosticCode, Explanation } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
@@ -58,10 +59,8 @@ function json(value: unknown): string {
   return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
-const columns = 80;
-
 function explained(code: DiagnosticCode, title: string, { meaning, examples }: Explanation): string {
-  const parts = [`${code}: ${title}`, wrapped(meaning)];
+  const parts = [`${code}: ${title}`, wrapped('', meaning).join('\n')];
   if (examples !== undefined) {
     parts.push(`Wrong:\n\n${indented(examples.wrong)}`, `Right:\n\n${indented(examples.right)}`);
   }
@@ -70,15 +69,4 @@ function explained(code: DiagnosticCode, title: string, { meaning, examples }: E
 
 function indented(text: string): string {
   return text.replace(/^(?=.)/gm, '    ');
-}
-
-function wrapped(text: string): string {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= columns)
-      lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines.join('\n');
 }

@@ -1,10 +1,9 @@
-import type { Painter, SourcePosition } from '../../trace/index.ts';
-import { plainPainter } from '../../trace/index.ts';
+import type { Painter } from '../../trace/index.ts';
+import { placeText as inSpec, plainPainter, wrapped } from '../../trace/index.ts';
 import { placeText } from '../logs/log.ts';
 import type { ConformanceReport, Difference, Reason } from './report.ts';
 import { counted } from './report.ts';
 
-const columns = 80;
 const mostReasons = 6;
 const mostOthers = 4;
 
@@ -84,25 +83,9 @@ function adviceLines({ reasons: [closest] }: Difference): readonly string[] {
   );
 }
 
-function inSpec({ file, line, column }: SourcePosition): string {
-  return `${file}:${line}:${column}`;
-}
-
 function coverageLines({ coverage }: ConformanceReport, painter: Painter): readonly string[] {
   return coverage.map(({ process, label, events }) => {
     const line = `${events.toLocaleString('en-US').padStart(9)}  ${process === label ? '' : `${process}.`}${label}`;
     return events === 0 ? painter.bad(line) : line;
   });
-}
-
-/** Breaks a text at spaces, with a hanging indent. Paths stay whole. */
-function wrapped(prefix: string, text: string): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + word.length < columns)
-      lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push((last === undefined ? prefix : ' '.repeat(prefix.length)) + word);
-  }
-  return lines;
 }

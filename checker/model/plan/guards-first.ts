@@ -1,5 +1,5 @@
 import type { Levels, Core, Replace } from '../../../compiler/internals.ts';
-import { levelOf, anyCore, mapChildren, mapCore, patternSymbols } from '../../../compiler/internals.ts';
+import { boundSymbols, levelOf, mapChildren, mapCore, mentionsAny } from '../../../compiler/internals.ts';
 
 /**
  * Speeds up an unfolded action that is tested on a given step, as in refinement and fairness. Before an `\E` tries its elements, it tests the
@@ -13,13 +13,13 @@ export function guardsFirst(action: Core, levels: Levels): Core {
     if (node.kind === 'let') return { ...node, body: mapCore(node.body, replace) };
     if (node.kind !== 'quantifier' || node.quantifier !== '\\E') return undefined;
     const { span } = node;
-    const local = new Set<object>(node.bounds.flatMap(({ patterns }) => patterns.flatMap(patternSymbols)));
+    const local = new Set<object>(boundSymbols(node.bounds));
     const conjuncts = conjunctsOf(node.body, local);
     const guards = conjuncts.slice(
       0,
       Math.max(
         0,
-        conjuncts.findIndex((part) => mentions(part, local)),
+        conjuncts.findIndex((part) => mentionsAny(part, local)),
       ),
     );
     const isNotEmpty: Core = { ...node, body: { kind: 'boolean', value: true, span } };
@@ -39,14 +39,6 @@ function conjunctsOf(core: Core, local: Set<object>): readonly Core[] {
   if (core.kind !== 'let') return [core];
   for (const { symbol } of core.definitions) local.add(symbol);
   return conjunctsOf(core.body, local);
-}
-
-function mentions(core: Core, symbols: ReadonlySet<unknown>): boolean {
-  return anyCore(
-    core,
-    (node) =>
-      ('symbol' in node && symbols.has(node.symbol)) || ('operator' in node && symbols.has(node.operator)),
-  );
 }
 
 function keepsVariables(core: Core): boolean {

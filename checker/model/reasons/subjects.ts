@@ -1,5 +1,11 @@
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
-import { coreChildren, patternSymbols, spanText } from '../../../compiler/internals.ts';
+import {
+  boundSymbols,
+  coreChildren,
+  mentionsAny,
+  patternSymbols,
+  spanText,
+} from '../../../compiler/internals.ts';
 
 /**
  * Selects the subexpressions whose values explain a condition, in source order and without duplicates. For `Len(queue)
@@ -23,25 +29,21 @@ export function subjectsOf(condition: Core): readonly Core[] {
 
 /** Collects the names bound inside the condition, which have no value outside it. */
 function collectBound(core: CoreArgument, bound: Set<object>): void {
-  if ('bounds' in core)
-    for (const { patterns } of core.bounds)
-      for (const symbol of patterns.flatMap(patternSymbols)) bound.add(symbol);
+  if ('bounds' in core) for (const symbol of boundSymbols(core.bounds)) bound.add(symbol);
   if ('pattern' in core) for (const symbol of patternSymbols(core.pattern)) bound.add(symbol);
   if (core.kind === 'lambda') for (const parameter of core.params) bound.add(parameter);
   if (core.kind === 'let')
     for (const definition of core.definitions) {
       bound.add(definition.symbol);
       if (definition.kind === 'operator') for (const parameter of definition.params) bound.add(parameter);
-      else
-        for (const symbol of definition.bounds.flatMap(({ patterns }) => patterns.flatMap(patternSymbols)))
-          bound.add(symbol);
+      else for (const symbol of boundSymbols(definition.bounds)) bound.add(symbol);
     }
   for (const child of coreChildren(core)) collectBound(child, bound);
 }
 
 function collect(core: CoreArgument, inner: ReadonlySet<object>, add: (core: Core) => void): void {
   if (core.kind === 'lambda' || core.kind === 'operatorReference') return;
-  const hasValueHere = !mentions(core, inner);
+  const hasValueHere = !mentionsAny(core, inner);
   if (hasValueHere && (isName(core) || isTelling(core))) {
     add(core);
     if (core.kind === 'functionApplication') for (const argument of core.args) collect(argument, inner, add);
@@ -77,12 +79,4 @@ function isTelling(core: Core): boolean {
     default:
       return false;
   }
-}
-
-function mentions(core: CoreArgument, names: ReadonlySet<object>): boolean {
-  if (names.size === 0) return false;
-  if (core.kind === 'name' && names.has(core.symbol)) return true;
-  if ((core.kind === 'apply' || core.kind === 'operatorReference') && names.has(core.operator as object))
-    return true;
-  return coreChildren(core).some((child) => mentions(child, names));
 }

@@ -5,9 +5,9 @@ import type { Model } from '../../../checker/model/index.ts';
 import { parallelSearch } from '../../../checker/parallel/index.ts';
 import type { SearchOutcome, StateGraph } from '../../../checker/search/index.ts';
 import { OUTSIDE, search } from '../../../checker/search/index.ts';
-import { pathOfIds } from '../../../checker/search/state-graph.ts';
 import type { OracleEntry } from '../oracle-entries.ts';
 import { expectedReport, modelOfEntry, oracleEntries, preparedEntry, reported } from '../oracle-entries.ts';
+import { pathOfIds } from '../search/path-of-ids.ts';
 
 /** One line for each state, with its depth and its edges, in an order that does not depend on ids. */
 function linesOf(model: Model, outcome: SearchOutcome): string {
