@@ -1,5 +1,14 @@
 import type { Argv } from 'yargs';
 
+/** An option that is off unless it is given. */
+export const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const;
+
+/** An option that requires a text. */
+export const textOption = (describe: string) => ({ type: 'string', requiresArg: true, describe }) as const;
+
+/** An option that requires a number. */
+export const numberOption = (describe: string) => ({ type: 'number', requiresArg: true, describe }) as const;
+
 /** Settings for a repeatable option that takes one value each time. */
 export const severalValues = {
   type: 'string',

@@ -1,5 +1,5 @@
 import type { Argv } from 'yargs';
-import { severalValues, withModulePath, withSpec, withSwitchOff } from '../options.ts';
+import { flag, severalValues, textOption, withModulePath, withSpec, withSwitchOff } from '../options.ts';
 import type { ModulePathArgument, SpecArgument } from '../options.ts';
 
 /** The arguments shared by `check` and `simulate`. */
@@ -41,16 +41,8 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
         ...severalValues,
         describe: 'Also check this temporal property; can be repeated',
       })
-      .option('big-integers', {
-        type: 'boolean',
-        default: false,
-        describe: "In plain TLA+, use 53-bit integers instead of TLC's 32-bit ones",
-      })
-      .option('translation', {
-        type: 'boolean',
-        default: false,
-        describe: 'Check the TLA+ translation in the file instead of the algorithm',
-      })
+      .option('big-integers', flag("In plain TLA+, use 53-bit integers instead of TLC's 32-bit ones"))
+      .option('translation', flag('Check the TLA+ translation in the file instead of the algorithm'))
       .option('const', {
         ...severalValues,
         describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated",
@@ -68,43 +60,26 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       ...severalValues,
       describe: 'Also show the value of this expression in each state of a trace; can be repeated',
     })
-    .option('minimize', {
-      type: 'boolean',
-      default: false,
-      describe: 'Look for a shorter trace that shows the same violation',
-    })
+    .option('minimize', flag('Look for a shorter trace that shows the same violation'))
     .option('statistics', {
       alias: 'stats',
       type: 'boolean',
       default: false,
       describe: 'Print full statistics',
     })
-    .option('coverage', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print how often each label or action was taken',
-    })
+    .option('coverage', flag('Print how often each label or action was taken'))
     .option('warnings', {
       type: 'boolean',
       describe: 'Print all warnings in full; --no-warnings prints none',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'Print the result as one JSON object' })
+    .option('json', flag('Print the result as one JSON object'))
     .group(['trace-expr', 'minimize', 'statistics', 'coverage', 'warnings', 'json'], 'What to print:');
   return checked
-    .option('itf', {
-      type: 'string',
-      requiresArg: true,
-      describe: "Write the trace to this file, in Apalache's Informal Trace Format",
-    })
-    .option('trace-tla', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Write the trace to this .tla file, as a module, with a .cfg file beside it',
-    })
-    .option('html', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Write the trace to this file, as an HTML page',
-    })
+    .option('itf', textOption("Write the trace to this file, in Apalache's Informal Trace Format"))
+    .option(
+      'trace-tla',
+      textOption('Write the trace to this .tla file, as a module, with a .cfg file beside it'),
+    )
+    .option('html', textOption('Write the trace to this file, as an HTML page'))
     .group(['itf', 'trace-tla', 'html'], 'Files to write:');
 }

@@ -10,7 +10,7 @@ import type { Command } from '../command.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { isFolder, readText, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
 import { findModules, pathOf, printDiagnostics, shownPath, wantedOf } from '../inputs.ts';
-import { withExamples, withModulePath, withSpec, withSwitchOff, withWarnings } from '../options.ts';
+import { flag, withExamples, withModulePath, withSpec, withSwitchOff, withWarnings } from '../options.ts';
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -36,16 +36,8 @@ export const compileCommand: Command<CompileArguments> = {
             requiresArg: true,
             describe: 'Output file or folder; by default <spec>.ts in the current folder',
           })
-          .option('json', {
-            type: 'boolean',
-            default: false,
-            describe: 'Print problems, and the name of the file written, as JSON',
-          })
-          .option('force', {
-            type: 'boolean',
-            default: false,
-            describe: 'Overwrite the file even if mpcal-ts did not generate it',
-          }),
+          .option('json', flag('Print problems, and the name of the file written, as JSON'))
+          .option('force', flag('Overwrite the file even if mpcal-ts did not generate it')),
         'multiple-writes',
         'Reject multiple assignments to a variable in one step',
       ),

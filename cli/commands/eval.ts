@@ -4,7 +4,7 @@ import type { Command } from '../command.ts';
 import { outcomeToJson, renderOutcome } from '../evaluating/outcomes.ts';
 import { openSession, sessionOptions } from '../evaluating/session-options.ts';
 import type { SessionArguments } from '../evaluating/session-options.ts';
-import { withExamples } from '../options.ts';
+import { flag, withExamples } from '../options.ts';
 import { withoutProtection } from '../protected-arguments.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -26,11 +26,7 @@ export const evalCommand: Command<EvalArguments> = {
           demandOption: true,
           describe: 'The expression; - reads it from standard input',
         }),
-      ).option('json', {
-        type: 'boolean',
-        default: false,
-        describe: 'Print the value, or the problem, as JSON',
-      }),
+      ).option('json', flag('Print the value, or the problem, as JSON')),
       [
         ["$0 eval '{x * x : x \\in 1..4}'", 'Prints {1, 4, 9, 16}'],
         [

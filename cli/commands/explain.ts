@@ -4,7 +4,7 @@ import { diagnosticTitles, explanations } from '../../compiler/index.ts';
 import type { DiagnosticCode, Explanation } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
-import { withExamples } from '../options.ts';
+import { flag, withExamples } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 
@@ -21,7 +21,7 @@ export const explainCommand: Command<ExplainArguments> = {
     withExamples(
       yargs
         .positional('code', { type: 'string', describe: 'A code such as MP301; without one, all are listed' })
-        .option('json', { type: 'boolean', default: false, describe: 'Print the explanation as JSON' }),
+        .option('json', flag('Print the explanation as JSON')),
       [
         ['$0 explain MP301', 'Explain the missing-label error, with examples'],
         ['$0 explain', 'List all codes'],

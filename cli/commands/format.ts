@@ -4,7 +4,7 @@ import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
 import { readForRewriting, rewrite } from '../files.ts';
 import { pathOf, printDiagnostics, shownPath } from '../inputs.ts';
-import { withExamples, withSpec } from '../options.ts';
+import { flag, withExamples, withSpec } from '../options.ts';
 import type { SpecArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -21,16 +21,8 @@ export const formatCommand: Command<FormatArguments> = {
   options: (yargs: Argv): Argv<FormatArguments> =>
     withExamples(
       withSpec(yargs)
-        .option('check', {
-          type: 'boolean',
-          default: false,
-          describe: 'Write nothing; exit with 1 if the file would change',
-        })
-        .option('stdout', {
-          type: 'boolean',
-          default: false,
-          describe: 'Print the result instead of changing the file',
-        }),
+        .option('check', flag('Write nothing; exit with 1 if the file would change'))
+        .option('stdout', flag('Print the result instead of changing the file')),
       [
         ['$0 format raftkvs.tla', 'Format the file in place, keeping comments'],
         ['$0 format raftkvs.tla --check', 'For continuous integration'],

@@ -10,7 +10,7 @@ import {
 import type { Command } from '../command.ts';
 import { readText } from '../files.ts';
 import { pathOf, printDiagnostics, shownPath } from '../inputs.ts';
-import { withExamples, withSpec } from '../options.ts';
+import { flag, withExamples, withSpec } from '../options.ts';
 import type { SpecArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -25,11 +25,7 @@ export const parseCommand: Command<ParseArguments> = {
   summary: 'Check the syntax of a spec, or print its tree',
   options: (yargs: Argv): Argv<ParseArguments> =>
     withExamples(
-      withSpec(yargs).option('json', {
-        type: 'boolean',
-        default: false,
-        describe: 'Print the syntax tree with positions, and problems, as JSON',
-      }),
+      withSpec(yargs).option('json', flag('Print the syntax tree with positions, and problems, as JSON')),
       [
         ['$0 parse raftkvs.tla', 'Check the syntax only'],
         ['$0 parse raftkvs.tla --json', 'Print the syntax tree for other tools'],

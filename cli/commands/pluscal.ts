@@ -3,7 +3,7 @@ import { Source, pluscalOf } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { readForRewriting, rewrite } from '../files.ts';
 import { findModules, pathOf, printDiagnostics, shownPath, wantedOf } from '../inputs.ts';
-import { withExamples, withModulePath, withSpec, withWarnings } from '../options.ts';
+import { flag, withExamples, withModulePath, withSpec, withWarnings } from '../options.ts';
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -18,11 +18,10 @@ export const pluscalCommand: Command<PlusCalArguments> = {
   summary: 'Translate Modular PlusCal to plain PlusCal',
   options: (yargs: Argv): Argv<PlusCalArguments> =>
     withExamples(
-      withWarnings(withModulePath(withSpec(yargs))).option('stdout', {
-        type: 'boolean',
-        default: false,
-        describe: 'Print the PlusCal instead of changing the file',
-      }),
+      withWarnings(withModulePath(withSpec(yargs))).option(
+        'stdout',
+        flag('Print the PlusCal instead of changing the file'),
+      ),
       [
         ['$0 pluscal raftkvs.tla', 'Write the PlusCal between the markers in the file'],
         ['$0 pluscal raftkvs.tla --stdout', 'Preview the translation'],

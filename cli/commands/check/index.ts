@@ -5,7 +5,7 @@ import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
-import { withExamples, withSwitchOff } from '../../options.ts';
+import { flag, numberOption, textOption, withExamples, withSwitchOff } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { runCheck } from './run-check.ts';
 import type { TlcArguments } from './tlc/options.ts';
@@ -43,37 +43,22 @@ export const checkCommand: Command<CheckArguments> = {
           requiresArg: true,
           describe: 'Number of threads, or auto for one per processor; by default 1',
         })
-        .option('depth', {
-          type: 'number',
-          requiresArg: true,
-          describe: 'Limit behaviours to this many states',
-        })
-        .option('depth-first', {
-          type: 'boolean',
-          default: false,
-          describe: 'Search depth-first; traces may not be the shortest',
-        })
-        .option('memory', {
-          type: 'string',
-          requiresArg: true,
-          describe:
+        .option('depth', numberOption('Limit behaviours to this many states'))
+        .option('depth-first', flag('Search depth-first; traces may not be the shortest'))
+        .option(
+          'memory',
+          textOption(
             'Spill queued states to disk above this limit, such as 4GB; by default when they take a quarter of the memory',
-        })
-        .option('checkpoint', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Save the search to this file regularly, on Ctrl-C or SIGTERM, and when memory runs out',
-        })
-        .option('checkpoint-every', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Save this often, such as 30s or 1h; by default 5min',
-        })
-        .option('resume', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Resume the search saved in this file',
-        })
+          ),
+        )
+        .option(
+          'checkpoint',
+          textOption(
+            'Save the search to this file regularly, on Ctrl-C or SIGTERM, and when memory runs out',
+          ),
+        )
+        .option('checkpoint-every', textOption('Save this often, such as 30s or 1h; by default 5min'))
+        .option('resume', textOption('Resume the search saved in this file'))
         .group(
           [
             'workers',
@@ -92,22 +77,10 @@ export const checkCommand: Command<CheckArguments> = {
           requiresArg: true,
           describe: 'Write the graph of all states, as dot or json; for small models',
         })
-        .option('dump-to', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Write that graph to this file; by default <spec>.dot or <spec>.json',
-        })
+        .option('dump-to', textOption('Write that graph to this file; by default <spec>.dot or <spec>.json'))
         .group(['dump', 'dump-to'], 'Files to write:')
-        .option('replay', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Replay a trace from --json or --itf to see if the violation remains',
-        })
-        .option('init-cfg', {
-          type: 'boolean',
-          default: false,
-          describe: 'Write a configuration for you to fill in',
-        })
+        .option('replay', textOption('Replay a trace from --json or --itf to see if the violation remains'))
+        .option('init-cfg', flag('Write a configuration for you to fill in'))
         .group(['replay', 'init-cfg'], 'Instead of a search:')
         .group(
           ['engine', 'tlc-distributed', 'tlc-host', 'tlc-port', 'tlc-fpsets', 'tlc-wait'],

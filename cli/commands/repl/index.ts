@@ -5,7 +5,7 @@ import { renderOutcome } from '../../evaluating/outcomes.ts';
 import { openSession, sessionOptions } from '../../evaluating/session-options.ts';
 import type { SessionArguments } from '../../evaluating/session-options.ts';
 import { readTextIfThere, writeAtomically } from '../../files.ts';
-import { withExamples } from '../../options.ts';
+import { textOption, withExamples } from '../../options.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { Repl } from './repl.ts';
@@ -21,11 +21,10 @@ export const replCommand: Command<ReplArguments> = {
   summary: 'Evaluate TLA+ expressions as you type them',
   options: (yargs: Argv): Argv<ReplArguments> =>
     withExamples(
-      sessionOptions(yargs).option('history', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Save the input history in this file; defaults to $MPCAL_TS_HISTORY',
-      }),
+      sessionOptions(yargs).option(
+        'history',
+        textOption('Save the input history in this file; defaults to $MPCAL_TS_HISTORY'),
+      ),
       [
         ['$0 repl', 'All standard modules are in scope; :help lists what you can type'],
         ['$0 repl -s raftkvs.tla -c models/MC.cfg', "With a spec's definitions and constants"],

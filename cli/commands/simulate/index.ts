@@ -4,7 +4,7 @@ import { countOf, seedOf, workersOf } from '../../checking/amounts.ts';
 import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
-import { withExamples } from '../../options.ts';
+import { numberOption, withExamples } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { runSimulate } from './run-simulate.ts';
 
@@ -34,11 +34,10 @@ export const simulateCommand: Command<SimulateArguments> = {
           requiresArg: true,
           describe: 'Maximum number of states in a walk; by default 100',
         })
-        .option('seed', {
-          type: 'number',
-          requiresArg: true,
-          describe: 'Seed for reproducible walks; by default a random one, which is printed',
-        })
+        .option(
+          'seed',
+          numberOption('Seed for reproducible walks; by default a random one, which is printed'),
+        )
         .option('workers', {
           type: 'string',
           default: '1',

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { countOf } from '../../../checking/amounts.ts';
 import { UsageError } from '../../../failures.ts';
+import { numberOption, textOption } from '../../../options.ts';
 import type { DistributedRequest } from './distributed.ts';
 
 /** The arguments of `check` that concern TLC. */
@@ -21,32 +22,21 @@ export function withTlcOptions<T>(yargs: Argv<T>): Argv<T & TlcArguments> {
       requiresArg: true,
       describe: 'Use tlc to search with TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar',
     })
-    .option('tlc-distributed', {
-      type: 'number',
-      requiresArg: true,
-      describe:
+    .option(
+      'tlc-distributed',
+      numberOption(
         "Run TLC's distributed mode with this many local workers, each with --workers threads; safety only",
-    })
-    .option('tlc-host', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Host name at which remote workers can reach this machine',
-    })
-    .option('tlc-port', {
-      type: 'number',
-      requiresArg: true,
-      describe: "Port of TLC's coordinator; by default 10997",
-    })
-    .option('tlc-fpsets', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Wait for this many fingerprint sets on other machines',
-    })
-    .option('tlc-wait', {
-      type: 'number',
-      requiresArg: true,
-      describe: `Give up if the coordinator is not ready after this many seconds; by default ${usualWaitSeconds}`,
-    });
+      ),
+    )
+    .option('tlc-host', textOption('Host name at which remote workers can reach this machine'))
+    .option('tlc-port', numberOption("Port of TLC's coordinator; by default 10997"))
+    .option('tlc-fpsets', numberOption('Wait for this many fingerprint sets on other machines'))
+    .option(
+      'tlc-wait',
+      numberOption(
+        `Give up if the coordinator is not ready after this many seconds; by default ${usualWaitSeconds}`,
+      ),
+    );
 }
 
 /** Allows time to compute the initial states and to start remote fingerprint sets. */
