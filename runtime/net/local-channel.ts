@@ -2,41 +2,24 @@ import type { Value } from '../tla/index.ts';
 import { Deque } from '../deque.ts';
 import type { Directory } from './directory.ts';
 import type { ProbedChannel } from './relaxed/gated-channel.ts';
-import { SendBuffer } from './mail.ts';
-import type { MessageOrigin, OutgoingChannel } from './mail.ts';
+import { BufferedChannel, LossyChannel, SendBuffer } from './mail.ts';
+import type { MessageOrigin } from './mail.ts';
 import type { Deliverer, MailboxSlot } from './mailbox-slot.ts';
 
 /**
  * A reliable channel to a mailbox on the same hub, bypassing the network. Messages queue here while the mailbox does
  * not exist or has reached its per-sender capacity.
  */
-export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
+export class LocalChannel extends BufferedChannel implements Deliverer, MessageOrigin {
   private readonly slot: MailboxSlot;
-  private readonly buffer: SendBuffer;
   private readonly queue = new Deque<Uint8Array>();
   /** Messages that the mailbox has received from this channel and not consumed. */
   private unreadMessages = 0;
   private unreadBytes = 0;
 
   constructor(directory: Directory, id: Value, bufferMessages: number, bufferBytes: number) {
-    this.buffer = new SendBuffer(bufferMessages, bufferBytes);
+    super(new SendBuffer(bufferMessages, bufferBytes));
     this.slot = directory.attach(id, this);
-  }
-
-  hasRoom(): boolean {
-    return this.buffer.hasRoom();
-  }
-
-  reserve(bytes: number): void {
-    this.buffer.add(bytes);
-  }
-
-  unreserve(bytes: number): void {
-    this.buffer.remove(bytes);
-  }
-
-  subscribe(listener: () => void): () => void {
-    return this.buffer.subscribe(listener);
   }
 
   send(payload: Uint8Array): void {
@@ -75,28 +58,13 @@ export class LocalChannel implements OutgoingChannel, Deliverer, MessageOrigin {
  * A relaxed channel to a mailbox on the same hub. Messages that cannot be delivered immediately are dropped and
  * counted.
  */
-export class RelaxedLocalChannel implements ProbedChannel, Deliverer {
+export class RelaxedLocalChannel extends LossyChannel implements ProbedChannel, Deliverer {
   private readonly watchers = new Set<() => void>();
   private readonly slot: MailboxSlot;
 
   constructor(directory: Directory, id: Value) {
+    super();
     this.slot = directory.attach(id, this);
-  }
-
-  hasRoom(): boolean {
-    return true;
-  }
-
-  reserve(): void {
-    // No reservation is needed, because overflow is dropped.
-  }
-
-  unreserve(): void {
-    // Nothing was reserved.
-  }
-
-  subscribe(): () => void {
-    return () => undefined;
   }
 
   send(payload: Uint8Array): void {

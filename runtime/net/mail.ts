@@ -17,6 +17,55 @@ export interface OutgoingChannel {
   connect?(): void;
 }
 
+/** A channel that drops messages instead of blocking. It always has room, and reserves none. */
+export abstract class LossyChannel implements OutgoingChannel {
+  abstract send(payload: Uint8Array): void;
+
+  hasRoom(): boolean {
+    return true;
+  }
+
+  reserve(): void {
+    // No reservation is needed, because overflow is dropped.
+  }
+
+  unreserve(): void {
+    // Nothing was reserved.
+  }
+
+  subscribe(): () => void {
+    return () => undefined;
+  }
+}
+
+/** A channel that has room while its buffer does. */
+export abstract class BufferedChannel implements OutgoingChannel {
+  /** Holds a message from its reservation until its delivery. */
+  readonly buffer: SendBuffer;
+
+  constructor(buffer: SendBuffer) {
+    this.buffer = buffer;
+  }
+
+  abstract send(payload: Uint8Array): void;
+
+  hasRoom(): boolean {
+    return this.buffer.hasRoom();
+  }
+
+  reserve(bytes: number): void {
+    this.buffer.add(bytes);
+  }
+
+  unreserve(bytes: number): void {
+    this.buffer.remove(bytes);
+  }
+
+  subscribe(listener: () => void): () => void {
+    return this.buffer.subscribe(listener);
+  }
+}
+
 /** The receiving end: a mailbox of this process. */
 export interface Inbox {
   /** The most unread messages that one reliable sender may have here before it is blocked. At least 1. */

@@ -2,6 +2,7 @@ import { ValueMap, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
+import { LossyChannel } from '../mail.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
 import { Deque } from '../../deque.ts';
@@ -242,7 +243,7 @@ export class RelaxedLink {
 }
 
 /** A mailbox at the other end of a relaxed link. It always has room, because overflow is dropped. */
-class RelaxedChannel implements ProbedChannel {
+class RelaxedChannel extends LossyChannel implements ProbedChannel {
   readonly number: number;
   readonly id: Uint8Array;
   /** The number of the last connection on which this channel was opened. */
@@ -258,6 +259,7 @@ class RelaxedChannel implements ProbedChannel {
     enqueued: (channel: RelaxedChannel, payload: Uint8Array) => void,
     link: Pick<RelaxedChannel, 'connect' | 'probe' | 'watch'>,
   ) {
+    super();
     this.connect = link.connect;
     this.probe = link.probe;
     this.watch = link.watch;
@@ -266,23 +268,7 @@ class RelaxedChannel implements ProbedChannel {
     this.enqueued = enqueued;
   }
 
-  hasRoom(): boolean {
-    return true;
-  }
-
-  reserve(): void {
-    // Room is made by dropping older messages.
-  }
-
-  unreserve(): void {
-    // Nothing was reserved.
-  }
-
   send(payload: Uint8Array): void {
     this.enqueued(this, payload);
-  }
-
-  subscribe(): () => void {
-    return () => undefined;
   }
 }

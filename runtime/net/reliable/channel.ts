@@ -1,12 +1,11 @@
 import { Deque } from '../../deque.ts';
-import type { OutgoingChannel, SendBuffer } from '../mail.ts';
+import { BufferedChannel } from '../mail.ts';
+import type { SendBuffer } from '../mail.ts';
 
 /** One mailbox at the other end of a reliable link. */
-export class ReliableChannel implements OutgoingChannel {
+export class ReliableChannel extends BufferedChannel {
   readonly number: number;
   readonly id: Uint8Array;
-  /** Reserved, waiting and unacknowledged messages. */
-  readonly buffer: SendBuffer;
   private readonly enqueued: (channel: ReliableChannel) => void;
   private readonly left: () => void;
   private readonly queue = new Deque<Uint8Array>();
@@ -24,32 +23,16 @@ export class ReliableChannel implements OutgoingChannel {
     enqueued: (channel: ReliableChannel) => void,
     left: () => void,
   ) {
+    super(buffer);
     this.number = number;
     this.id = id;
-    this.buffer = buffer;
     this.enqueued = enqueued;
     this.left = left;
-  }
-
-  hasRoom(): boolean {
-    return this.buffer.hasRoom();
-  }
-
-  reserve(bytes: number): void {
-    this.buffer.add(bytes);
-  }
-
-  unreserve(bytes: number): void {
-    this.buffer.remove(bytes);
   }
 
   send(payload: Uint8Array): void {
     this.queue.push(payload);
     this.enqueued(this);
-  }
-
-  subscribe(listener: () => void): () => void {
-    return this.buffer.subscribe(listener);
   }
 
   leave(): void {

@@ -1,10 +1,9 @@
-import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
-import type { Storage } from '../../kernel/environment.ts';
+import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
-import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
+import { claimKey, escapedName, keyPrefixes, storedEntries } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
-import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { DurableVariable } from './durable-variable.ts';
 import { StructureChanges } from './structure-changes.ts';
 import { recoverStructure } from './structure-records.ts';
 import type { StructureRecords } from './structure-records.ts';
@@ -13,12 +12,8 @@ import type { StructureRecords } from './structure-records.ts';
  * Like PersistentValue, for a large value that changes a little at a time, such as a database snapshot. Each batch
  * stores only the changed elements, at any depth of functions and records.
  */
-export class PersistentStructure extends LocalSharedVariable implements DurableParticipant {
+export class PersistentStructure extends DurableVariable implements DurableParticipant {
   private readonly records: StructureRecords;
-  private readonly domain: DurableDomain;
-  private readonly giveFree: () => void;
-  /** The value on disk once the current batch is synced. */
-  private stored: Value | undefined;
 
   constructor(
     records: StructureRecords,
@@ -27,21 +22,8 @@ export class PersistentStructure extends LocalSharedVariable implements DurableP
     domain: DurableDomain,
     giveFree: () => void,
   ) {
-    super(initial);
-    if (stored !== undefined) this.current = this.committed = stored;
+    super(initial, stored, domain, giveFree);
     this.records = records;
-    this.stored = stored;
-    this.domain = domain;
-    this.dependsOnStores = storesOf(domain);
-    this.giveFree = giveFree;
-  }
-
-  override get durableStorage(): Storage {
-    return this.domain.storage;
-  }
-
-  override sharedCarriers(): readonly Carrier[] {
-    return storesOf(this.domain) ?? [];
   }
 
   override preCommit(_attempt: Attempt): boolean {
@@ -67,11 +49,6 @@ export class PersistentStructure extends LocalSharedVariable implements DurableP
     const before = this.stored;
     this.stored = this.committed;
     return this.records.collect(before, this.committed, batch);
-  }
-
-  override close(): Promise<void> {
-    this.giveFree();
-    return Promise.resolve();
   }
 }
 

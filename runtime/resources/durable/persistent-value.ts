@@ -1,5 +1,4 @@
-import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
-import type { Storage } from '../../kernel/environment.ts';
+import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { sameValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import {
@@ -10,21 +9,16 @@ import {
   openRecord,
   sealRecord,
   storedEntries,
-  storesOf,
 } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
-import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { DurableVariable } from './durable-variable.ts';
 
 /**
  * A shared variable that survives restarts. A committed value is synced with the domain's next batch, before any output
  * of its section leaves the process.
  */
-export class PersistentValue extends LocalSharedVariable implements DurableParticipant {
+export class PersistentValue extends DurableVariable implements DurableParticipant {
   private readonly key: string;
-  private readonly domain: DurableDomain;
-  private readonly giveFree: () => void;
-  /** The value on disk once the current batch is synced. */
-  private stored: Value | undefined;
   /** The current section's value, encoded before the commit so that an unencodable value fails that section. */
   private encoded: Uint8Array | undefined = undefined;
   private committedBytes: Uint8Array | undefined = undefined;
@@ -36,21 +30,8 @@ export class PersistentValue extends LocalSharedVariable implements DurableParti
     domain: DurableDomain,
     giveFree: () => void,
   ) {
-    super(initial);
-    if (stored !== undefined) this.current = this.committed = stored;
+    super(initial, stored, domain, giveFree);
     this.key = key;
-    this.domain = domain;
-    this.dependsOnStores = storesOf(domain);
-    this.stored = stored;
-    this.giveFree = giveFree;
-  }
-
-  override get durableStorage(): Storage {
-    return this.domain.storage;
-  }
-
-  override sharedCarriers(): readonly Carrier[] {
-    return storesOf(this.domain) ?? [];
   }
 
   override preCommit(_attempt: Attempt): boolean {
@@ -79,11 +60,6 @@ export class PersistentValue extends LocalSharedVariable implements DurableParti
     batch.put(this.key, this.committedBytes);
     this.stored = this.committed;
     this.committedBytes = undefined;
-  }
-
-  override close(): Promise<void> {
-    this.giveFree();
-    return Promise.resolve();
   }
 }
 

@@ -1,0 +1,36 @@
+import type { Storage } from '../../kernel/environment.ts';
+import type { Carrier } from '../../kernel/resource.ts';
+import type { Value } from '../../tla/index.ts';
+import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { storesOf } from './durable-record.ts';
+import type { DurableDomain } from './durable-record.ts';
+
+/** A shared variable that is stored under a key of its domain. Subclasses decide how. */
+export abstract class DurableVariable extends LocalSharedVariable {
+  /** The value on disk once the current batch is synced. */
+  protected stored: Value | undefined;
+  private readonly domain: DurableDomain;
+  private readonly giveFree: () => void;
+
+  constructor(initial: Value, stored: Value | undefined, domain: DurableDomain, giveFree: () => void) {
+    super(initial);
+    if (stored !== undefined) this.current = this.committed = stored;
+    this.stored = stored;
+    this.domain = domain;
+    this.dependsOnStores = storesOf(domain);
+    this.giveFree = giveFree;
+  }
+
+  override get durableStorage(): Storage {
+    return this.domain.storage;
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    return storesOf(this.domain) ?? [];
+  }
+
+  override close(): Promise<void> {
+    this.giveFree();
+    return Promise.resolve();
+  }
+}
