@@ -1,3 +1,4 @@
+import { errorAt } from '../diagnostics/index.ts';
 import { spanning } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { call } from './cursor.ts';
@@ -186,14 +187,8 @@ export abstract class BracketRules extends ExpressionRules {
   }
 
   private reportTwice(name: string, span: Span, earlier: Span): void {
-    this.diagnostics.push({
-      code: 'MP203',
-      severity: 'error',
-      message: `The field \`${name}\` is given twice.`,
-      span,
-      related: [{ span: earlier, message: 'first given here' }],
-      hint: undefined,
-    });
+    const related = [{ span: earlier, message: 'first given here' }];
+    this.diagnostics.push(errorAt('MP203', span, `The field \`${name}\` is given twice.`, { related }));
   }
 
   /** `[f EXCEPT !.a[i] = e, ...]` */

@@ -1,5 +1,5 @@
 import { errorAt } from '../diagnostics/index.ts';
-import { spanning } from '../source/index.ts';
+import { spanning, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { call, run, SyntaxFailure } from './cursor.ts';
 import type { Bullet, Rule } from './cursor.ts';
@@ -197,7 +197,7 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   private conflict(left: Pending, right: Pending): void {
-    const [a, b] = [sourceSpelling(left), sourceSpelling(right)];
+    const [a, b] = [spanText(left.span), spanText(right.span)];
     const message =
       a === b
         ? `\`${a}\` is not associative, so this chain is ambiguous.`
@@ -419,15 +419,6 @@ function throughInstance(
   args: readonly Expression[],
 ): Application {
   const name: Name = { kind: 'name', text: operator, span: operatorSpan };
-  const span = [...steps, ...args].reduce((whole, { span: part }) => around(whole, part), operatorSpan);
+  const span = [...steps, ...args].reduce((whole, { span: part }) => spanning(whole, part), operatorSpan);
   return { kind: 'application', steps, name, args, fixity, span };
-}
-
-function around(a: Span, b: Span): Span {
-  return { source: a.source, start: Math.min(a.start, b.start), end: Math.max(a.end, b.end) };
-}
-
-/** The operator's source spelling, for messages. */
-function sourceSpelling(pending: Pending): string {
-  return pending.span.source.text.slice(pending.span.start, pending.span.end);
 }

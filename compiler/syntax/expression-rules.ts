@@ -2,16 +2,7 @@ import { spanning } from '../source/index.ts';
 import type { TokenType } from './chevrotain.ts';
 import { Cursor, call } from './cursor.ts';
 import type { Rule } from './cursor.ts';
-import type {
-  Application,
-  Argument,
-  Bound,
-  Expression,
-  InstanceStep,
-  Name,
-  Pattern,
-  TuplePattern,
-} from './expressions.ts';
+import type { Argument, Bound, Expression, InstanceStep, Name, Pattern } from './expressions.ts';
 import type { Definition, OperatorParameter } from './modules.ts';
 import { tokenSpan } from './lexer.ts';
 import { canonicalSpelling, prefixOperators } from './operators.ts';
@@ -76,14 +67,10 @@ export abstract class ExpressionRules extends Cursor {
     const name = bareName(expression);
     if (name !== undefined) return name;
     if (expression.kind !== 'tuple' || expression.elements.length === 0) return undefined;
-    const names: Name[] = [];
-    for (const element of expression.elements) {
-      const elementName = bareName(element);
-      if (elementName === undefined) return undefined;
-      names.push(elementName);
-    }
-    const pattern: TuplePattern = { kind: 'tuplePattern', names, span: expression.span };
-    return pattern;
+    const names = expression.elements.map(bareName);
+    return names.every((each) => each !== undefined)
+      ? { kind: 'tuplePattern', names, span: expression.span }
+      : undefined;
   }
 
   /** `(a, b)` after an operator's name; empty without parentheses. */
@@ -223,14 +210,7 @@ export abstract class ExpressionRules extends Cursor {
       steps.push({ kind: 'instanceStep', name, args: [], span: name.span });
       name = this.at(t.LeftParenthesis) ? this.name() : this.partName();
     }
-    const application: Application = {
-      kind: 'application',
-      steps,
-      name,
-      args: [],
-      span: this.spanFrom(start),
-    };
-    return application;
+    return { kind: 'application', steps, name, args: [], span: this.spanFrom(start) };
   }
 
   /** An expression that begins with a bracket. */

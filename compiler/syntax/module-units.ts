@@ -72,7 +72,7 @@ export class ModuleReader {
     const closed = this.parser.accept(t.ModuleEnd) !== undefined;
     // A comment that is never closed has swallowed the end, and has been reported.
     if (!closed && this.text.comments.every((comment) => comment.closed)) {
-      this.report(() => this.parser.fail('Expected `====` at the end of the module'));
+      this.diagnostics.push(this.parser.unexpected('Expected `====` at the end of the module'));
     }
     return { kind: 'module', name, extends: extended, units, closed, span: this.parser.spanFrom(start) };
   }
@@ -81,7 +81,8 @@ export class ModuleReader {
   units(): readonly Unit[] {
     const units: Unit[] = [];
     while (!this.atEnd()) this.recovering(() => this.unit(units));
-    if (this.parser.at(t.ModuleEnd)) this.report(() => this.parser.fail('There is no module to end here.'));
+    if (this.parser.at(t.ModuleEnd))
+      this.diagnostics.push(this.parser.unexpected('There is no module to end here.'));
     return units;
   }
 
@@ -219,14 +220,6 @@ export class ModuleReader {
       if (this.parser.position === before) this.parser.position += 1;
       this.skipUnit(first);
       this.parser.broken.push(this.parser.spanFrom(first.startOffset));
-    }
-  }
-
-  private report(step: () => void): void {
-    try {
-      step();
-    } catch (failure) {
-      this.note(failure);
     }
   }
 
