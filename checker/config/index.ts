@@ -4,7 +4,7 @@
  * A new statement needs a keyword in parse.ts and a field in config.ts. Add hints for common mistakes to foreign.ts.
  */
 export { emptyConfig } from './config.ts';
-export type { Config, ConfigName, ConfigReplacement, ConfigValue } from './config.ts';
+export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
 export { hasOwnConfig } from './block.ts';
 export { misspeltKeyword, parseConfig, parseConstant } from './parse.ts';

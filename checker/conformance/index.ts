@@ -9,10 +9,10 @@
 export { parseAssumptions } from './assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';
 export { compileSpec } from './logged-spec.ts';
-export type { LoggedSpec, SpecToCompile } from './logged-spec.ts';
+export type { LoggedSpec } from './logged-spec.ts';
 export { historiesOf } from './logs/histories.ts';
 export { LogProblem, accessName, loggedText, placeText, splitName } from './logs/log.ts';
-export type { Log, LogPlace, LoggedAccess } from './logs/log.ts';
+export type { Log, LoggedAccess } from './logs/log.ts';
 export { assertConforms, conformanceMatchers } from './report/matchers.ts';
 export { fileNotes } from './report/notes.ts';
 export type { ValidationOptions } from './options.ts';

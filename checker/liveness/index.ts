@@ -13,6 +13,5 @@ export type {
   PropertyVerdict,
 } from './check-properties.ts';
 export type { CheckedModel } from './checked-model.ts';
-export type { BehaviourStep, Counterexample } from './counterexample.ts';
+export type { Counterexample } from './counterexample.ts';
 export { describeFormula } from './describe.ts';
-export type { VacuityNote } from './vacuity.ts';

@@ -1,22 +1,17 @@
 /** A spec with a configuration as something to explore: states, steps, predicates and formulas. */
-export { NOBODY, StepFailure, unlessStepFails } from './model.ts';
+export { StepFailure, unlessStepFails } from './model.ts';
 export type {
   ActionPredicate,
-  ChoiceTaken,
   Fingerprint,
   Model,
   ModelProcess,
   ModelStep,
   Possibility,
   Postcondition,
-  Slot,
-  SlotValues,
   State,
   StateCollector,
   StateMessage,
   StatePredicate,
-  StateReceiver,
-  StateSender,
   StepFairness,
   ViolatedAssumption,
   SuccessorSink,
@@ -24,7 +19,7 @@ export type {
 } from './model.ts';
 export type { Formula } from './formula.ts';
 export { buildModel } from './build.ts';
-export type { BuildModelOptions, BuiltModel, ModelOverrides } from './build.ts';
+export type { BuiltModel, ModelOverrides } from './build.ts';
 export { ExpressionProblem } from './compiled-spec.ts';
 export {
   readsStatistics,
@@ -37,12 +32,10 @@ export {
   withHooks,
 } from './tlc-statistics.ts';
 export type { TlcStatistics } from './tlc-statistics.ts';
-export { counterExampleValue, recordOfState, recordOfStep, traceValue } from './reflection.ts';
+export { counterExampleValue, recordOfState, recordOfStep } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
-export type { Requirements } from './plan/initial-config.ts';
 export { listenToWarnings } from './plan/warnings.ts';
-export type { WarningSink } from './plan/warnings.ts';
 export { collectorOf } from './model.ts';
 export { fromPortable, toPortable } from './handover.ts';
 export type { PortableModel } from './handover.ts';

@@ -5,9 +5,7 @@
  * statistic to statistics.ts, and a kind of verdict to outcome.ts.
  */
 export type {
-  CollisionProbability,
   IncompleteReason,
-  OutDegree,
   SearchOutcome,
   SearchProgress,
   SearchStatistics,
@@ -23,15 +21,7 @@ export type { Supervised, Supervision, TimedProgress } from './supervise.ts';
 export type { Checkpoint, CheckpointPieces } from './checkpoint.ts';
 export { CheckpointMismatch } from './checkpoint.ts';
 export { NondeterministicModel } from './counterexample.ts';
-export { FingerprintSetFull } from './fingerprint-set.ts';
-export {
-  OutOfMemory,
-  isAllocationFailure,
-  isShortage,
-  lengthAfter,
-  shortageOf,
-  tellingMemory,
-} from './memory.ts';
+export { OutOfMemory, isAllocationFailure, isShortage, shortageOf, tellingMemory } from './memory.ts';
 export { DamagedCheckpoint, wordsOf } from './pieces.ts';
 export { allHold, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';

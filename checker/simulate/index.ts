@@ -4,5 +4,4 @@
  * To change how steps are chosen, see `#moveFrom` in simulation.ts. checker/parallel divides walks among threads.
  */
 export type { SimulationOptions, SimulationOutcome, SimulationStatistics } from './simulation.ts';
-export { Random } from '../model/index.ts';
 export { Simulation, simulate } from './simulation.ts';

@@ -6,12 +6,10 @@
  */
 export { wrapped } from './fold.ts';
 export type {
-  ExpressionOutcome,
   Path,
   PathEnd,
   SourcePosition,
   Trace,
-  TraceChoice,
   TraceEnd,
   TraceExpression,
   TraceState,
@@ -19,14 +17,12 @@ export type {
   ViolationKind,
 } from './trace.ts';
 export { placeOf, placeText, traceOf } from './trace.ts';
-export type { Change } from './difference.ts';
 export { isListable, differences } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
 export { renderTrace, stepName } from './text.ts';
-export type { JsonTrace, JsonTraceEnd, JsonTraceState, JsonTraceStep } from './json.ts';
+export type { JsonTrace } from './json.ts';
 export { traceToJson } from './json.ts';
-export type { ItfTrace } from './itf.ts';
 export { traceToItf } from './itf.ts';
 export type { TraceModule } from './module.ts';
 export { traceToModule, writtenBy } from './module.ts';
@@ -35,6 +31,6 @@ export { TraceFormatError } from './recorded.ts';
 export { readTrace } from './read.ts';
 export type { Agreement, ReplayOutcome } from './replay.ts';
 export { replay } from './replay.ts';
-export type { Minimized, Target } from './minimize.ts';
+export type { Target } from './minimize.ts';
 export { minimize } from './minimize.ts';
 export { statisticsOnPath } from './trace.ts';

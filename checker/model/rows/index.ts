@@ -13,7 +13,6 @@ export { RowLayout } from './row-layout.ts';
 export { RowRunner } from './row-runner.ts';
 export { RowSymmetry, fingerprintOfWord } from './row-symmetry.ts';
 export { asRow } from './row.ts';
-export type { Row } from './row.ts';
 export { Speculation } from './speculation.ts';
 export type { FormulaCode, PackedCode, StepCode } from './speculation.ts';
 export { splitKeys } from './split-keys.ts';
