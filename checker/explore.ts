@@ -15,7 +15,7 @@ import type {
   Supervision,
   TimedProgress,
 } from './search/index.ts';
-import { OutOfMemory, Search, safetyChecksOf, supervise, tellingMemory } from './search/index.ts';
+import { OutOfMemory, Search, safetyChecksOf, supervise, describingOutOfMemory } from './search/index.ts';
 
 export interface ExploreOptions {
   readonly order: 'breadth-first' | 'depth-first';
@@ -66,7 +66,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
     throw new NotSaveable(temporal.map(({ name }) => name));
   const reason = options.workers > 1 ? whyOneThread(model, options) : undefined;
   const workers = reason === undefined ? options.workers : 1;
-  const outcome = await tellingMemory(
+  const outcome = await describingOutOfMemory(
     () => 'the visited states',
     () => (workers > 1 ? searchByThreads : searchAlone)(model, options, recordGraph),
   );
@@ -76,7 +76,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   if (graph === undefined || temporal.length === 0)
     return { finding, outcome, graph, workers, notes: ownNotes };
   supplyStatistics(model, () => statisticsAfter(outcome, options.order, workers, undefined));
-  const checked = await tellingMemory(
+  const checked = await describingOutOfMemory(
     () => `the liveness check of ${graph.stateCount} states`,
     () => checkTemporal(model, temporal, graph, finding, options.spill),
   );

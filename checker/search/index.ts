@@ -21,7 +21,7 @@ export type { Supervised, Supervision, TimedProgress } from './supervise.ts';
 export type { Checkpoint, CheckpointPieces } from './checkpoint.ts';
 export { CheckpointMismatch } from './checkpoint.ts';
 export { NondeterministicModel } from './counterexample.ts';
-export { OutOfMemory, isAllocationFailure, isShortage, shortageOf, tellingMemory } from './memory.ts';
+export { OutOfMemory, isAllocationFailure, isShortage, shortageOf, describingOutOfMemory } from './memory.ts';
 export { DamagedCheckpoint, wordsOf } from './pieces.ts';
 export { allHold, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';

@@ -15,7 +15,7 @@ export function isAllocationFailure(error: unknown): boolean {
 }
 
 /** Runs an action, and turns an allocation failure into an OutOfMemory error that names `what`. */
-export async function tellingMemory<T>(what: () => string, action: () => T | Promise<T>): Promise<T> {
+export async function describingOutOfMemory<T>(what: () => string, action: () => T | Promise<T>): Promise<T> {
   try {
     return await action();
   } catch (error) {

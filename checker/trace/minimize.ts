@@ -100,7 +100,7 @@ class Minimizer {
       steps.push(step);
       const end = this.#showsViolation(before, after);
       if (end !== undefined) return { states, steps, end: end.end };
-      if (!this.#goesOn(after)) return undefined;
+      if (!this.#isInsideConstraints(after)) return undefined;
     }
     return undefined;
   }
@@ -125,7 +125,7 @@ class Minimizer {
     return this.#model.actionConstraints.every((constraint) => constraint.holds(before, after));
   }
 
-  #goesOn(state: State): boolean {
+  #isInsideConstraints(state: State): boolean {
     return this.#model.constraints.every((constraint) => constraint.holds(state));
   }
 
@@ -140,9 +140,9 @@ class Minimizer {
       case 'action':
         return found(before !== undefined && target.isBad(before, after));
       case 'deadlock':
-        return found(this.#goesOn(after) && this.#isDeadlock(after));
+        return found(this.#isInsideConstraints(after) && this.#isDeadlock(after));
       case 'failure': {
-        const end = this.#goesOn(after) ? failureBy(this.#model, after, target.step) : undefined;
+        const end = this.#isInsideConstraints(after) ? failureBy(this.#model, after, target.step) : undefined;
         return end && { end };
       }
     }
@@ -168,7 +168,7 @@ class Minimizer {
       const end = this.#showsViolation(before, move.state);
       if (end !== undefined) return pathTo(nodes, { parent, move, depth: 0 }, end.end);
       const key = this.#key(move.state);
-      if (seen.has(key) || !this.#goesOn(move.state)) return undefined;
+      if (seen.has(key) || !this.#isInsideConstraints(move.state)) return undefined;
       seen.add(key);
       nodes.push({ parent, move, depth: (nodes[parent]?.depth ?? -1) + 1 });
       return undefined;

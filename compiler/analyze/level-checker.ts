@@ -59,7 +59,7 @@ const writeBox = 'Write [][A]_v or <><<A>>_v, where v lists the variables of the
  */
 export class LevelChecker {
   /** True if this pass made a discovery that calls for another pass. */
-  hasLearnt = false;
+  needsAnotherPass = false;
   private found = new Map<string, LevelProblem>();
   private readonly bindings: Bindings;
   private readonly levels = new Map<DefinitionSymbol, Level>();
@@ -88,7 +88,7 @@ export class LevelChecker {
   }
 
   begin(): void {
-    this.hasLearnt = false;
+    this.needsAnotherPass = false;
     this.found = new Map();
   }
 
@@ -147,7 +147,7 @@ export class LevelChecker {
       const known = this.limits.get(param);
       if (limit === levelOf.temporal || (known !== undefined && known.max <= limit)) continue;
       this.limits.set(param, { max: limit, span });
-      this.hasLearnt = true;
+      this.needsAnotherPass = true;
     }
     if (level.base <= max) return;
     const message = `${what} must be ${levelWords[max]}, but ${inWords(span)} is ${levelWords[level.base]}.`;
@@ -166,7 +166,7 @@ export class LevelChecker {
         ? this.of(definition.body)
         : joined([...this.ofBounds(definition.bounds), this.of(definition.body)]);
     if (this.assumed.has(symbol) && !sameLevel(this.levels.get(symbol) ?? constantLevel, level))
-      this.hasLearnt = true;
+      this.needsAnotherPass = true;
     this.levels.set(symbol, level);
   }
 

@@ -80,9 +80,9 @@ export class AssemblyContext {
   /** Declares a PlusCal variable, and returns the placeholder for its name. */
   variableName(declared: Name, kind: DeclaredKind, owner: string): string {
     const symbol = this.symbolOf(declared);
-    const spokenOf = symbol && this.names.mentionedAfter.get(symbol);
+    const mentionedAt = symbol && this.names.mentionedAfter.get(symbol);
     const isVariable = symbol?.kind === 'variable' || symbol?.kind === 'archetypeParameter';
-    return this.declared.add(isVariable ? shownName(symbol) : declared.text, kind, owner, spokenOf);
+    return this.declared.add(isVariable ? shownName(symbol) : declared.text, kind, owner, mentionedAt);
   }
 
   frame(owner: string, self: Expression, body: readonly Statement[]): Frame {
@@ -122,12 +122,12 @@ export class AssemblyContext {
 
   /** Warns when a unit after the algorithm mentions a name that was renamed, since its meaning changes. */
   private warnOf(renamed: readonly Renamed[]): void {
-    for (const { written, kind, owner, name: text, spokenOf } of renamed) {
-      if (spokenOf === undefined) continue;
+    for (const { written, kind, owner, name: text, mentionedAt } of renamed) {
+      if (mentionedAt === undefined) continue;
       const what = kind === 'label' ? 'label' : 'variable';
       const message = `The PlusCal form renames the ${what} ${written} of ${owner} to ${text}.`;
       const hint = `Refer to both names, or rename one. In the PlusCal form, ${written} is a different ${what}.`;
-      this.diagnostics.push(warningAt('MP907', spokenOf, message, { hint }));
+      this.diagnostics.push(warningAt('MP907', mentionedAt, message, { hint }));
     }
   }
 }

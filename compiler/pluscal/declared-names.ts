@@ -18,11 +18,11 @@ interface Entry {
   /** The process or procedure it belongs to. */
   readonly owner: string;
   /** The first mention after the algorithm, if any. A mentioned name wins a clash. */
-  readonly spokenOf: Span | undefined;
+  readonly mentionedAt: Span | undefined;
 }
 
 /** A declaration whose PlusCal name differs from its MPCal name. */
-export type Renamed = Pick<Entry, 'written' | 'kind' | 'owner' | 'spokenOf'> & { readonly name: string };
+export type Renamed = Pick<Entry, 'written' | 'kind' | 'owner' | 'mentionedAt'> & { readonly name: string };
 
 /** The names that are unavailable. */
 export interface TakenNames {
@@ -45,9 +45,9 @@ export class DeclaredNames {
   }
 
   /** Returns a placeholder to use until all names are known. */
-  add(written: string, kind: DeclaredKind, owner: string, spokenOf?: Span): string {
+  add(written: string, kind: DeclaredKind, owner: string, mentionedAt?: Span): string {
     const id = this.fresh.declared(written);
-    this.entries.push({ id, written, kind, owner, spokenOf });
+    this.entries.push({ id, written, kind, owner, mentionedAt });
     return id;
   }
 
@@ -58,10 +58,10 @@ export class DeclaredNames {
     isUsed: (id: string) => boolean,
   ): ReadonlyMap<string, string> {
     const place = ({ owner }: Entry): number => owners.indexOf(owner);
-    const isVariableSpokenOf = ({ kind, spokenOf }: Entry): boolean =>
-      kind !== 'label' && spokenOf !== undefined;
+    const isMentionedVariable = ({ kind, mentionedAt }: Entry): boolean =>
+      kind !== 'label' && mentionedAt !== undefined;
     const rank = (entry: Entry): number =>
-      isVariableSpokenOf(entry) ? kinds.length : kinds.indexOf(entry.kind);
+      isMentionedVariable(entry) ? kinds.length : kinds.indexOf(entry.kind);
     const entries = this.entries
       .filter(({ id }) => isUsed(id))
       .sort((a, b) => rank(a) - rank(b) || place(a) - place(b));
@@ -69,7 +69,7 @@ export class DeclaredNames {
       entries,
       (entry, name) =>
         taken.byAll.has(name) ||
-        (entry.kind !== 'label' && !isVariableSpokenOf(entry) && taken.boundAfter.has(name)),
+        (entry.kind !== 'label' && !isMentionedVariable(entry) && taken.boundAfter.has(name)),
       ({ written }, isFree) => freeName(written, (name) => !isFree(name)),
     );
     return new Map([...names].map(([{ id }, name]) => [id, name]));

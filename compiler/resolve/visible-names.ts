@@ -45,7 +45,7 @@ export function visibleNames(algorithm: Algorithm): VisibleNames {
     ...algorithm.procedures.map(({ name, variables }) => named(variables, name.text)),
     ...algorithm.procedures.map(({ name, params }) => named(params, name.text)),
   ];
-  tellApart(
+  disambiguateNames(
     groups.flat(),
     algorithm.variables.map(({ name }) => name.text),
   );
@@ -69,7 +69,7 @@ function distinct(names: readonly Name[]): readonly Name[] {
   return [...new Map([...names].reverse().map((name) => [name.text, name])).values()].reverse();
 }
 
-function tellApart(all: readonly Entry[], taken: readonly string[]): void {
+function disambiguateNames(all: readonly Entry[], taken: readonly string[]): void {
   const uses = new Map<string, number>();
   const count = (name: string, change: number): void => {
     uses.set(name, (uses.get(name) ?? 0) + change);

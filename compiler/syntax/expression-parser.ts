@@ -352,7 +352,7 @@ export class ExpressionParser extends DefinitionRules {
       this.bullets.pop();
       return item;
     } catch (failure) {
-      if (!(failure instanceof SyntaxFailure) || !this.canGoOn(bullet, opened)) throw failure;
+      if (!(failure instanceof SyntaxFailure) || !this.skipToNextBullet(bullet, opened)) throw failure;
       this.diagnostics.push(failure.diagnostic);
       this.bullets.length = lists;
       this.brackets.length = opened;
@@ -368,7 +368,7 @@ export class ExpressionParser extends DefinitionRules {
    * Skips to the list's next bullet, unless something left of the list comes first. Gives up if the item's brackets
    * close further down, since the lines in between are then just badly indented.
    */
-  private canGoOn(bullet: Bullet, opened: number): boolean {
+  private skipToNextBullet(bullet: Bullet, opened: number): boolean {
     const unclosed = this.brackets.length - opened;
     let balance = 0;
     let next: number | undefined;

@@ -114,7 +114,7 @@ export class Acceptor {
   }
 
   /** Sends final acknowledgements to reliable senders and drops their sessions. */
-  takeLeave(): void {
+  sayGoodbye(): void {
     for (const session of [...this.sessions.values()]) session.close('local');
   }
 

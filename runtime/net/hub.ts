@@ -309,7 +309,7 @@ export class Hub {
     this.acceptor.stopAccepting();
     await this.listener?.close();
     await this.linger();
-    this.acceptor.takeLeave();
+    this.acceptor.sayGoodbye();
     for (const link of this.reliableLinks.values()) link.close();
     this.relaxedLinks.close();
     this.acceptor.close();

@@ -31,27 +31,27 @@ export class EnabledVariables {
     const replace: Replace = (node) => {
       if (node.kind !== 'primitive' || node.operator !== 'ENABLED') return undefined;
       const action = mapCore(node.args[0] as Core, replace);
-      return { ...node, args: [this.speaksOfInstance(action) ? mapCore(action, this.inAction) : action] };
+      return { ...node, args: [this.mentionsInstance(action) ? mapCore(action, this.inAction) : action] };
     };
     return mapCore(core, replace);
   }
 
   /** True if the expression mentions an instance variable that was substituted by an expression. */
-  private speaksOfInstance(core: CoreArgument): boolean {
+  private mentionsInstance(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
       const operator = definitionUsedBy(node);
       if (operator?.kind !== 'operator') return false;
-      return operator.isVariableOfInstance === true || this.definitionSpeaksOfInstance(operator);
+      return operator.isVariableOfInstance === true || this.definitionMentionsInstance(operator);
     });
   }
 
-  private definitionSpeaksOfInstance(symbol: DefinitionSymbol): boolean {
+  private definitionMentionsInstance(symbol: DefinitionSymbol): boolean {
     const known = this.known.get(symbol);
     if (known !== undefined) return known;
     // A recursive call adds nothing that the other branches do not find.
     this.known.set(symbol, false);
     const body = this.definitions.bodyOf(symbol);
-    const speaks = body !== undefined && this.speaksOfInstance(body);
+    const speaks = body !== undefined && this.mentionsInstance(body);
     this.known.set(symbol, speaks);
     return speaks;
   }
@@ -59,11 +59,11 @@ export class EnabledVariables {
   private readonly inAction: Replace = (node) => {
     if (node.kind === 'primitive') {
       const [operand] = node.args;
-      if (operand === undefined || !this.speaksOfInstance(operand)) return undefined;
+      if (operand === undefined || !this.mentionsInstance(operand)) return undefined;
       if (node.operator === "'") return this.primed(operand);
       return node.operator === 'UNCHANGED' ? this.unchanged(operand) : undefined;
     }
-    if (node.kind !== 'action' || !this.speaksOfInstance(node.subscript)) return undefined;
+    if (node.kind !== 'action' || !this.mentionsInstance(node.subscript)) return undefined;
     const { box, span } = node;
     const action = mapCore(node.action, this.inAction);
     const stays = this.unchanged(node.subscript);
@@ -79,7 +79,7 @@ export class EnabledVariables {
       const args = core.elements.map((element) => this.unchanged(element));
       return { kind: 'primitive', operator: '/\\', args, span };
     }
-    if (!this.speaksOfInstance(core)) return { kind: 'primitive', operator: 'UNCHANGED', args: [core], span };
+    if (!this.mentionsInstance(core)) return { kind: 'primitive', operator: 'UNCHANGED', args: [core], span };
     const unfolded = isVariable(core) ? undefined : this.definitions.once(core);
     if (unfolded !== undefined) return this.unchanged(unfolded);
     return { kind: 'primitive', operator: '=', args: [this.primed(core), core], span };
@@ -89,7 +89,7 @@ export class EnabledVariables {
   private primed(core: Core): Core {
     return mapCore(core, (node) => {
       if (node.kind === 'lambda') return undefined;
-      if (!this.speaksOfInstance(node))
+      if (!this.mentionsInstance(node))
         return node.kind !== 'operatorReference' && this.levels.of(node) > levelOf.constant
           ? { kind: 'primitive', operator: "'", args: [node], span: node.span }
           : node;

@@ -140,7 +140,7 @@ export class Unfolding {
       case 'operatorReference':
         return false;
       default:
-        return this.levels.of(argument) <= levelOf.state && !this.saysEnabled(argument);
+        return this.levels.of(argument) <= levelOf.state && !this.usesEnabled(argument);
     }
   }
 
@@ -173,7 +173,7 @@ export class Unfolding {
    * needed because priming a parameter or a LET name primes its expression, not its value.
    */
   actions(core: Core): Core {
-    const isEnabling = this.saysEnabled(core);
+    const isEnabling = this.usesEnabled(core);
     if (this.levels.of(core) < levelOf.action && !isEnabling) return core;
     const unfolded = mapCore(core, this.unfoldAction);
     return isEnabling ? this.enabledVariables.prepare(unfolded) : unfolded;
@@ -185,7 +185,7 @@ export class Unfolding {
       const { symbol } = operator;
       const isRecursiveAction =
         symbol.kind === 'operator' && symbol.recursive && this.levels.ofDefinition(symbol) === levelOf.action;
-      if (!isRecursiveAction && !this.definitionSaysEnabled(symbol)) return operator;
+      if (!isRecursiveAction && !this.definitionUsesEnabled(symbol)) return operator;
       const definition = mapDefinition(operator.definition, this.unfoldAction);
       return { ...operator, definition: mapDefinition(definition, this.prepareEnabled) };
     });
@@ -196,28 +196,28 @@ export class Unfolding {
       ? this.enabledVariables.prepare(node)
       : undefined;
 
-  private saysEnabled(core: CoreArgument): boolean {
+  private usesEnabled(core: CoreArgument): boolean {
     return anyCore(core, (node) => {
       if (node.kind === 'primitive') return node.operator === 'ENABLED';
       const operator = definitionUsedBy(node);
-      return operator !== undefined && this.definitionSaysEnabled(operator);
+      return operator !== undefined && this.definitionUsesEnabled(operator);
     });
   }
 
-  private definitionSaysEnabled(symbol: DefinitionSymbol): boolean {
+  private definitionUsesEnabled(symbol: DefinitionSymbol): boolean {
     const known = this.enabling.get(symbol);
     if (known !== undefined) return known;
     // A recursive call adds nothing that the other branches do not find.
     this.enabling.set(symbol, false);
     const definition = this.definitions.get(symbol);
     const says =
-      definition !== undefined && definitionChildren(definition).some((child) => this.saysEnabled(child));
+      definition !== undefined && definitionChildren(definition).some((child) => this.usesEnabled(child));
     this.enabling.set(symbol, says);
     return says;
   }
 
   private readonly unfoldAction: Replace = (node) => {
-    if (node.kind === 'let' && (this.isAbout(node, levelOf.action) || this.saysEnabled(node)))
+    if (node.kind === 'let' && (this.isAbout(node, levelOf.action) || this.usesEnabled(node)))
       return this.withinLet(node);
     if (node.kind === 'primitive' && node.operator === 'UNCHANGED')
       return mapChildren(
@@ -230,7 +230,7 @@ export class Unfolding {
     const symbol = node.operator;
     const isAction =
       this.levels.ofDefinition(symbol) >= levelOf.action ||
-      this.definitionSaysEnabled(symbol) ||
+      this.definitionUsesEnabled(symbol) ||
       node.args.some((argument) => this.isStep(argument));
     if (!isAction) return this.variableNamed(node);
     const once = this.once(node, () => true);
@@ -281,7 +281,7 @@ export class Unfolding {
   private withinLet(core: CoreLet): Core {
     const isAction = (definition: CoreDefinition): boolean =>
       definitionChildren(definition).some(
-        (child) => this.isAbout(child, levelOf.action) || this.saysEnabled(child),
+        (child) => this.isAbout(child, levelOf.action) || this.usesEnabled(child),
       ) ||
       anyCore(
         core,

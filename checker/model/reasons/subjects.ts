@@ -44,7 +44,7 @@ function collectBound(core: CoreArgument, bound: Set<object>): void {
 function collect(core: CoreArgument, inner: ReadonlySet<object>, add: (core: Core) => void): void {
   if (core.kind === 'lambda' || core.kind === 'operatorReference') return;
   const hasValueHere = !mentionsAny(core, inner);
-  if (hasValueHere && (isName(core) || isTelling(core))) {
+  if (hasValueHere && (isName(core) || isInformative(core))) {
     add(core);
     if (core.kind === 'functionApplication') for (const argument of core.args) collect(argument, inner, add);
     return;
@@ -60,7 +60,7 @@ function isName({ kind }: Core): boolean {
 const telling: ReadonlySet<string> = new Set(["'", 'DOMAIN', '\\cap', '\\intersect', '\\', 'UNION']);
 
 /** True if the value of an expression is more informative than those of its operands. */
-function isTelling(core: Core): boolean {
+function isInformative(core: Core): boolean {
   switch (core.kind) {
     case 'functionApplication':
     case 'field':

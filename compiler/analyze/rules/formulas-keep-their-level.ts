@@ -22,7 +22,7 @@ export const formulasKeepTheirLevel: Rule<ModuleAnalysis> = ({ spec }) => {
         'Move conditions on variables to an invariant or a property.',
       );
     checker.substitutions();
-  } while (checker.hasLearnt);
+  } while (checker.needsAnotherPass);
   return checker.problems.map(diagnosticOf);
 };
 

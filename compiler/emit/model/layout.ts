@@ -178,7 +178,7 @@ class LayoutBuilder {
     const sizes = this.ownVariables(bodies);
     const ownSharedSize = this.sharedSize;
     for (const symbol of this.beside) this.shared(symbol.name, symbol, true);
-    this.tellApart();
+    this.disambiguateNames();
     return {
       variables: this.variables,
       globals: algorithm.globals,
@@ -259,7 +259,7 @@ class LayoutBuilder {
     this.locals.push({ variable, local: { written: variable.name, kind, owner } });
   }
 
-  private tellApart(): void {
+  private disambiguateNames(): void {
     const local = new Set<ModelVariable>(this.locals.map(({ variable }) => variable));
     const globals = this.variables.filter((variable) => !local.has(variable));
     const names = distinctNames(

@@ -9,7 +9,7 @@ export interface LocalName extends Declared {
 }
 
 /**
- * Gives locals distinct TLA+ names, using `toldApart` and then `x_owner2` and so on. `globals` keep their names. Both
+ * Gives locals distinct TLA+ names, using `disambiguate` and then `x_owner2` and so on. `globals` keep their names. Both
  * `locals` and the result are in source order.
  */
 export function distinctNames(globals: ReadonlySet<string>, locals: readonly LocalName[]): readonly string[] {

@@ -47,7 +47,7 @@ export function assignedIn(steps: readonly Step[]): ReadonlySet<object> {
 }
 
 /** True if the steps only continue to another section. */
-export function isGoingOn(steps: readonly Step[]): boolean {
+export function onlyFallsThrough(steps: readonly Step[]): boolean {
   const [only] = steps;
   return steps.length === 1 && only?.kind === 'jump' && !only.isGoto;
 }

@@ -45,7 +45,7 @@ import {
   readValues,
   unless,
 } from './section-helpers.ts';
-import { assignedIn, evaluates, isGoingOn, isOnDemand } from './section-paths.ts';
+import { assignedIn, evaluates, onlyFallsThrough, isOnDemand } from './section-paths.ts';
 import { shortText } from './site-table.ts';
 
 /** Emits a critical section as a function of `iface` and the frame, named `name`. */
@@ -376,7 +376,7 @@ class SectionEmitter implements Caller {
     const condition = this.emitter.condition(step.condition, block);
     const inThen = new Set(assigned);
     const then = this.nested(step.then, block, inThen);
-    if (step.then.length > 0 && endsPath(step.then) && isGoingOn(step.else)) {
+    if (step.then.length > 0 && endsPath(step.then) && onlyFallsThrough(step.else)) {
       block.add(['if (', condition.doc, ') ', then]);
       this.steps(step.else, block, assigned);
       return;

@@ -6,15 +6,15 @@ import type { OutgoingChannel } from '../mail.ts';
  * the process may reconnect.
  */
 export class RoutedChannel extends LossyChannel {
-  private readonly findWay: () => OutgoingChannel | undefined;
+  private readonly findRoute: () => OutgoingChannel | undefined;
 
-  /** Messages are dropped while `findWay` returns undefined. */
-  constructor(findWay: () => OutgoingChannel | undefined) {
+  /** Messages are dropped while `findRoute` returns undefined. */
+  constructor(findRoute: () => OutgoingChannel | undefined) {
     super();
-    this.findWay = findWay;
+    this.findRoute = findRoute;
   }
 
   send(payload: Uint8Array): void {
-    this.findWay()?.send(payload);
+    this.findRoute()?.send(payload);
   }
 }

@@ -40,7 +40,7 @@ export class Routes {
       known.count += 1;
       known.mailboxes.set(mailbox, mailbox);
     }
-    this.waysFor(duplex).set(mailbox, duplex);
+    this.routesFor(duplex).set(mailbox, duplex);
     return true;
   }
 
@@ -49,22 +49,22 @@ export class Routes {
     if (known?.mailboxes.get(mailbox) === undefined) return;
     known.mailboxes.delete(mailbox);
     known.count -= 1;
-    this.forgetWay(duplex, mailbox);
+    this.forgetRoute(duplex, mailbox);
   }
 
   /** Removes the routes of a closed connection. Returns true if it had announced any. */
   forget(duplex: Duplex): boolean {
     for (const mailbox of this.announced.get(duplex)?.mailboxes.values() ?? [])
-      this.forgetWay(duplex, mailbox);
+      this.forgetRoute(duplex, mailbox);
     return this.announced.delete(duplex);
   }
 
-  private forgetWay(duplex: Duplex, mailbox: Value): void {
-    const ways = this.waysFor(duplex);
+  private forgetRoute(duplex: Duplex, mailbox: Value): void {
+    const ways = this.routesFor(duplex);
     if (ways.get(mailbox) === duplex) ways.delete(mailbox);
   }
 
-  private waysFor(duplex: Duplex): ValueMap<Duplex> {
+  private routesFor(duplex: Duplex): ValueMap<Duplex> {
     return duplex.isUrgent ? this.urgent : this.usual;
   }
 }

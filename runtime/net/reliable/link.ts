@@ -144,12 +144,12 @@ export class ReliableLink {
     this.watchdog?.cancel();
     this.watchdog = undefined;
     const { wire } = this.dialer;
-    if (wire !== undefined && this.waiting === 0) this.takeLeave(wire);
+    if (wire !== undefined && this.waiting === 0) this.sayGoodbye(wire);
     this.dialer.close(true);
   }
 
   /** Says goodbye with an empty data frame, so that the receiver can drop the session. Older receivers ignore it. */
-  private takeLeave(wire: Wire): void {
+  private sayGoodbye(wire: Wire): void {
     const { frame } = wire;
     frame.begin();
     frame.integer(frameKinds.data);

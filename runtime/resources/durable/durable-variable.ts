@@ -10,15 +10,15 @@ export abstract class DurableVariable extends LocalSharedVariable {
   /** The value on disk once the current batch is synced. */
   protected stored: Value | undefined;
   private readonly domain: DurableDomain;
-  private readonly giveFree: () => void;
+  private readonly releaseKey: () => void;
 
-  constructor(initial: Value, stored: Value | undefined, domain: DurableDomain, giveFree: () => void) {
+  constructor(initial: Value, stored: Value | undefined, domain: DurableDomain, releaseKey: () => void) {
     super(initial);
     if (stored !== undefined) this.current = this.committed = stored;
     this.stored = stored;
     this.domain = domain;
     this.dependsOnStores = storesOf(domain);
-    this.giveFree = giveFree;
+    this.releaseKey = releaseKey;
   }
 
   override get durableStorage(): Storage {
@@ -30,7 +30,7 @@ export abstract class DurableVariable extends LocalSharedVariable {
   }
 
   override close(): Promise<void> {
-    this.giveFree();
+    this.releaseKey();
     return Promise.resolve();
   }
 }

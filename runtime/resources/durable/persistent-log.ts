@@ -20,7 +20,7 @@ export class PersistentLog extends Resource implements DurableParticipant {
   private readonly commands: LogCommands;
   private readonly records: LogRecords;
   private readonly domain: DurableDomain;
-  private readonly giveFree: () => void;
+  private readonly releaseKey: () => void;
   private current: LogState;
   private committed: LogState;
 
@@ -29,7 +29,7 @@ export class PersistentLog extends Resource implements DurableParticipant {
     records: LogRecords,
     stored: LogState,
     domain: DurableDomain,
-    giveFree: () => void,
+    releaseKey: () => void,
   ) {
     super();
     this.commands = commands;
@@ -38,7 +38,7 @@ export class PersistentLog extends Resource implements DurableParticipant {
     this.committed = stored;
     this.domain = domain;
     this.dependsOnStores = storesOf(domain);
-    this.giveFree = giveFree;
+    this.releaseKey = releaseKey;
   }
 
   /** The committed log, for host programs and tests. */
@@ -100,7 +100,7 @@ export class PersistentLog extends Resource implements DurableParticipant {
   }
 
   override close(): Promise<void> {
-    this.giveFree();
+    this.releaseKey();
     return Promise.resolve();
   }
 
@@ -126,12 +126,12 @@ export async function newPersistentLog(
 ): Promise<PersistentLog> {
   checkCommands(commands);
   const prefix = `${keyPrefixes.log}${escapedName(name)}:`;
-  const giveFree = claimKey(domain.storage, prefix, `the persistent log ${name}`);
+  const releaseKey = claimKey(domain.storage, prefix, `the persistent log ${name}`);
   try {
     const { log, records } = recoverLog(prefix, await storedEntries(domain, prefix));
-    return new PersistentLog(commands, records, log, domain, giveFree);
+    return new PersistentLog(commands, records, log, domain, releaseKey);
   } catch (error) {
-    giveFree();
+    releaseKey();
     throw error;
   }
 }

@@ -20,9 +20,9 @@ export class PersistentStructure extends DurableVariable implements DurableParti
     initial: Value,
     stored: Value | undefined,
     domain: DurableDomain,
-    giveFree: () => void,
+    releaseKey: () => void,
   ) {
-    super(initial, stored, domain, giveFree);
+    super(initial, stored, domain, releaseKey);
     this.records = records;
   }
 
@@ -63,12 +63,12 @@ export async function newPersistentStructure(
   initial: Value,
 ): Promise<PersistentStructure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
-  const giveFree = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
+  const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
     const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));
-    return new PersistentStructure(records, initial, value, domain, giveFree);
+    return new PersistentStructure(records, initial, value, domain, releaseKey);
   } catch (error) {
-    giveFree();
+    releaseKey();
     throw error;
   }
 }

@@ -28,9 +28,9 @@ export class PersistentValue extends DurableVariable implements DurableParticipa
     initial: Value,
     stored: Value | undefined,
     domain: DurableDomain,
-    giveFree: () => void,
+    releaseKey: () => void,
   ) {
-    super(initial, stored, domain, giveFree);
+    super(initial, stored, domain, releaseKey);
     this.key = key;
   }
 
@@ -74,15 +74,15 @@ export async function newPersistentValue(
   initial: Value,
 ): Promise<PersistentValue> {
   const key = `${keyPrefixes.value}${escapedName(name)}:`;
-  const giveFree = claimKey(domain.storage, key, `the persistent value ${name}`);
+  const releaseKey = claimKey(domain.storage, key, `the persistent value ${name}`);
   try {
     const found = await storedEntries(domain, key);
     if (found.some(([other]) => other !== key)) throw corrupt(`there is more than one record under ${key}`);
     const record = found[0]?.[1];
     const stored = record === undefined ? undefined : openRecord(key, record);
-    return new PersistentValue(key, initial, stored, domain, giveFree);
+    return new PersistentValue(key, initial, stored, domain, releaseKey);
   } catch (error) {
-    giveFree();
+    releaseKey();
     throw error;
   }
 }

@@ -3,7 +3,7 @@ import { explore } from '../../../checker/explore.ts';
 import { IntList } from '../../../checker/liveness/int-list.ts';
 import { OutOfMemory } from '../../../checker/search/index.ts';
 import { GraphBuilder } from '../../../checker/search/graph-builder.ts';
-import { tellingMemory } from '../../../checker/search/memory.ts';
+import { describingOutOfMemory } from '../../../checker/search/memory.ts';
 import { toyRecipe } from '../parallel/toy-recipe.ts';
 import { namedToyModel } from '../toy-models.ts';
 
@@ -27,7 +27,7 @@ describe('running out of memory', () => {
   });
 
   it('other errors are not reported as OutOfMemory', async () => {
-    const failing = tellingMemory(
+    const failing = describingOutOfMemory(
       () => 'states',
       () => {
         throw new RangeError('place 3 of 2');
