@@ -1,6 +1,5 @@
 import { errorAt, fewSearches, nameHint, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
-import { byName } from '../../syntax/index.ts';
 import type { CallArgument, Parameter } from '../../syntax/index.ts';
 import { headOf } from '../analysis.ts';
 import type { Analysis, Rule } from '../analysis.ts';
@@ -9,7 +8,9 @@ import { callsIn, withPlaceholders } from '../references.ts';
 
 /** A call names a procedure and passes one argument per parameter. A `ref` parameter gets a reference of the same arity. */
 export const callsFitProcedures: Rule = (analysis) => {
-  const procedures = byName(analysis.algorithm.procedures);
+  const procedures = new Map(
+    analysis.algorithm.procedures.map((procedure) => [procedure.name.text, procedure]),
+  );
   const closest = fewSearches();
   return analysis.bodies.flatMap((body) =>
     callsIn(body).flatMap((call) => {

@@ -1,6 +1,5 @@
 import { errorAt, fewSearches, nameHint, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
-import { byName } from '../../syntax/index.ts';
 import type { CallArgument, Parameter } from '../../syntax/index.ts';
 import type { Analysis, Rule } from '../analysis.ts';
 import { argumentProblems, arityProblem } from '../arguments.ts';
@@ -10,7 +9,9 @@ import { argumentProblems, arityProblem } from '../arguments.ts';
  * parameter gets a global variable with the same arity, or an expression, which becomes a local of the process.
  */
 export const instancesFitArchetypes: Rule = (analysis) => {
-  const archetypes = byName(analysis.algorithm.archetypes);
+  const archetypes = new Map(
+    analysis.algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]),
+  );
   const closest = fewSearches();
   return analysis.algorithm.instances.flatMap((instance) => {
     const archetype = archetypes.get(instance.archetype.text);
