@@ -1,13 +1,19 @@
 import type { Argv } from 'yargs';
 
 /** An option that is off unless it is given. */
-export const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const;
+export function flag(describe: string): { type: 'boolean'; default: false; describe: string } {
+  return { type: 'boolean', default: false, describe };
+}
 
 /** An option that requires a text. */
-export const textOption = (describe: string) => ({ type: 'string', requiresArg: true, describe }) as const;
+export function textOption(describe: string): { type: 'string'; requiresArg: true; describe: string } {
+  return { type: 'string', requiresArg: true, describe };
+}
 
 /** An option that requires a number. */
-export const numberOption = (describe: string) => ({ type: 'number', requiresArg: true, describe }) as const;
+export function numberOption(describe: string): { type: 'number'; requiresArg: true; describe: string } {
+  return { type: 'number', requiresArg: true, describe };
+}
 
 /** Settings for a repeatable option that takes one value each time. */
 export const severalValues = {
