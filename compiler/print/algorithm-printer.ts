@@ -225,14 +225,7 @@ class AlgorithmPrinter {
     const last = params.at(-1)?.span.end;
     if (last !== undefined && writer.trivia?.isCommented(span.start, last) === true) {
       writer.put(indent, `${words}(`);
-      params.forEach((param, index) => {
-        writer.leading(indent + step, param.span.start);
-        const comma = index === params.length - 1 ? '' : ',';
-        writer.put(
-          indent + step,
-          this.statements.item(param.span, indent + step, parameterDoc(param), comma),
-        );
-      });
+      this.statements.items(params, indent + step, parameterDoc);
       writer.put(indent, `)${after}`);
       return;
     }
@@ -302,14 +295,7 @@ class AlgorithmPrinter {
     if (writer.trivia?.isCommented(span.start, lastArgument) === true) {
       const head = [this.processHead(instance), ` == instance ${archetype.text}(`];
       writer.put(indent, writer.layout(indent, head));
-      args.forEach((argument, index) => {
-        writer.leading(indent + step, argument.span.start);
-        const comma = index === args.length - 1 ? '' : ',';
-        writer.put(
-          indent + step,
-          this.statements.item(argument.span, indent + step, callArgumentDoc(argument), comma),
-        );
-      });
+      this.statements.items(args, indent + step, callArgumentDoc);
       writer.put(indent, mappings.length === 0 ? ');' : ')');
     } else {
       const list = fill(',', args.map(callArgumentDoc));

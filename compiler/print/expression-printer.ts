@@ -4,6 +4,7 @@ import type {
   Argument,
   Bound,
   Definition,
+  ExceptUpdate,
   Expression,
   InstanceUnit,
   LetExpression,
@@ -32,13 +33,12 @@ export function expressionDoc(expression: Expression, place: Neighbours = alone)
 }
 
 /** `a, b`, as many on a line as fit. */
+function commaList<T>(items: readonly T[], docOf: (item: T) => Doc): Doc {
+  return align(fill(',', items.map(docOf)));
+}
+
 function listDoc(expressions: readonly Expression[]): Doc {
-  return align(
-    fill(
-      ',',
-      expressions.map((item) => expressionDoc(item)),
-    ),
-  );
+  return commaList(expressions, (item) => expressionDoc(item));
 }
 
 function plainDoc(expression: Expression, place: Neighbours): Doc {
@@ -141,21 +141,7 @@ function plainDoc(expression: Expression, place: Neighbours): Doc {
         align(
           expressionDoc(expression.base),
           ' EXCEPT',
-          nest(
-            2,
-            line,
-            align(
-              fill(
-                ',',
-                expression.updates.map(({ path, value }) => [
-                  '!',
-                  pathDoc(path),
-                  ' = ',
-                  align(expressionDoc(value)),
-                ]),
-              ),
-            ),
-          ),
+          nest(2, line, commaList(expression.updates, updateDoc)),
         ),
         ']',
       );
@@ -400,7 +386,7 @@ function argumentsDoc(args: readonly Argument[]): Doc {
   // `(+)` and `(*` would be lexed as single tokens.
   const open = args[0]?.kind === 'operatorSymbol' ? '( ' : '(';
   const close = args[last]?.kind === 'operatorSymbol' ? ' )' : ')';
-  return group(open, align(fill(',', args.map(argumentDoc))), close);
+  return group(open, commaList(args, argumentDoc), close);
 }
 
 function argumentDoc(argument: Argument): Doc {
@@ -441,21 +427,15 @@ function boundDoc(patterns: readonly Pattern[], set: Expression): Doc {
 }
 
 function boundsDoc(bounds: readonly Bound[]): Doc {
-  return align(
-    fill(
-      ',',
-      bounds.map(({ patterns, set }) => boundDoc(patterns, set)),
-    ),
-  );
+  return commaList(bounds, ({ patterns, set }) => boundDoc(patterns, set));
 }
 
 function fieldsDoc(fields: readonly RecordField[], sign: string): Doc {
-  return align(
-    fill(
-      ',',
-      fields.map(({ name, value }) => [`${name.text} ${sign} `, align(expressionDoc(value))]),
-    ),
-  );
+  return commaList(fields, ({ name, value }) => [`${name.text} ${sign} `, align(expressionDoc(value))]);
+}
+
+function updateDoc({ path, value }: ExceptUpdate): Doc {
+  return ['!', pathDoc(path), ' = ', align(expressionDoc(value))];
 }
 
 /** `.a[i, j]` */
@@ -468,16 +448,17 @@ export function pathDoc(path: readonly PathStep[]): Doc {
 /** `v` in `[A]_v`: a name, or something in brackets. */
 function subscriptDoc(expression: Expression): Doc {
   const bracketed = [
-    ...[
-      'parenthesized',
-      'tuple',
-      'setEnumeration',
-      'setFilter',
-      'setMap',
-      'functionConstructor',
-      'functionSet',
-    ],
-    ...['record', 'recordSet', 'except', 'action'],
+    'parenthesized',
+    'tuple',
+    'setEnumeration',
+    'setFilter',
+    'setMap',
+    'functionConstructor',
+    'functionSet',
+    'record',
+    'recordSet',
+    'except',
+    'action',
   ].includes(expression.kind);
   const named =
     expression.kind === 'application' &&
@@ -552,10 +533,7 @@ function bodyDoc(head: Doc, body: Expression): Doc {
 /** `INSTANCE M WITH a <- b` */
 export function instanceDoc({ module, substitutions }: Pick<InstanceUnit, 'module' | 'substitutions'>): Doc {
   if (substitutions.length === 0) return `INSTANCE ${module.text}`;
-  return group(
-    `INSTANCE ${module.text} WITH`,
-    nest(4, line, align(fill(',', substitutions.map(substitutionDoc)))),
-  );
+  return group(`INSTANCE ${module.text} WITH`, nest(4, line, commaList(substitutions, substitutionDoc)));
 }
 
 function substitutionDoc({ name, value }: Substitution): Doc {

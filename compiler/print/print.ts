@@ -1,9 +1,15 @@
 import { spanText } from '../source/index.ts';
 import type { Algorithm, Expression, Module, Unit } from '../syntax/index.ts';
 import { algorithmText } from './algorithm-printer.ts';
-import { align, hardLine, layout } from '../layout/index.ts';
+import { align, layout } from '../layout/index.ts';
 import type { Doc } from '../layout/index.ts';
-import { commentedDoc, expressionDoc, instanceDoc, parameterText } from './expression-printer.ts';
+import {
+  commentAbove,
+  definitionDoc,
+  expressionDoc,
+  instanceDoc,
+  parameterText,
+} from './expression-printer.ts';
 import { pageWidth } from './writer.ts';
 
 /**
@@ -35,18 +41,11 @@ function moduleText({ name, extends: extended, units }: Module): string {
 function unitText(unit: Unit): string {
   switch (unit.kind) {
     case 'operatorDefinition':
-    case 'functionDefinition': {
-      const local = unit.local ? 'LOCAL ' : '';
-      const { comment } = unit;
-      const bare = { ...unit, comment: undefined };
-      if (comment === undefined) return docText([local, commentedDoc(bare)]);
-      const lines = comment.split('\n').map((text) => [`\\* ${text}`.trimEnd(), hardLine]);
-      return docText([...lines, local, commentedDoc(bare)]);
-    }
+    case 'functionDefinition':
     case 'instanceDefinition':
-      return docText([unit.local ? 'LOCAL ' : '', commentedDoc(unit)]);
+      return docText([commentAbove(unit), unit.local ? 'LOCAL ' : '', definitionDoc(unit)]);
     case 'recursive':
-      return docText(commentedDoc(unit));
+      return docText(definitionDoc(unit));
     case 'constants':
       return `CONSTANTS ${unit.constants.map(parameterText).join(', ')}`;
     case 'variables':

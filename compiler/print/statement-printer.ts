@@ -52,7 +52,7 @@ export class StatementPrinter {
         return;
       case 'while':
         this.head(indent, 'while', statement.condition, start, this.braces ? '{' : 'do');
-        this.statements(statement.body, indent + step, this.endOf(statement));
+        this.statements(statement.body, indent + step, statement.span.end);
         writer.put(indent, this.braces ? '};' : 'end while;');
         return;
       case 'either':
@@ -63,16 +63,12 @@ export class StatementPrinter {
         return;
       case 'block':
         writer.put(indent, '{');
-        this.statements(statement.body, indent + step, this.endOf(statement));
+        this.statements(statement.body, indent + step, statement.span.end);
         writer.put(indent, '};');
         return;
       default:
         writer.put(indent, this.simple(statement, indent, start));
     }
-  }
-
-  private endOf(statement: Statement): number {
-    return statement.span.end;
   }
 
   /** The end offset of a branch other than the last: the brace or keyword after its last statement. */
@@ -230,15 +226,23 @@ export class StatementPrinter {
       writer.put(indent, head);
     } else {
       writer.put(indent, braces ? 'with (' : 'with');
-      bindings.forEach((binding, index) => {
-        const after = index === bindings.length - 1 ? '' : ',';
-        writer.leading(indent + step, binding.span.start);
-        writer.put(indent + step, this.item(binding.span, indent + step, bindingDoc(binding, place), after));
-      });
+      this.items(bindings, indent + step, (binding) => bindingDoc(binding, place));
       writer.put(indent, braces ? ') {' : 'do');
     }
     this.statements(body, indent + step, span.end);
     writer.put(indent, braces ? '};' : 'end with;');
+  }
+
+  /** Prints items with commas between them, each below its comments. */
+  items<T extends { readonly span: Span }>(
+    items: readonly T[],
+    indent: number,
+    docOf: (item: T) => Doc,
+  ): void {
+    items.forEach((item, index) => {
+      this.writer.leading(indent, item.span.start);
+      this.writer.put(indent, this.item(item.span, indent, docOf(item), index < items.length - 1 ? ',' : ''));
+    });
   }
 
   /** Prints an item on its own lines, verbatim if it contains comments. */

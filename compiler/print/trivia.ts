@@ -1,4 +1,4 @@
-import { spanText } from '../source/index.ts';
+import { firstWhere, spanText } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import type { AlgorithmText, Comment } from '../syntax/index.ts';
 
@@ -71,46 +71,30 @@ export class Trivia {
   /** The last token that ends at or before an offset, or the one `distance` tokens earlier. */
   tokenBefore(offset: number, distance = 0): { readonly start: number; readonly text: string } | undefined {
     const { tokens } = this.text;
-    let low = 0;
-    let high = tokens.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((tokens[middle]?.end ?? Infinity) <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return tokens[low - 1 - distance];
+    const after = firstWhere(0, tokens.length, (index) => (tokens[index]?.end ?? Infinity) > offset);
+    return tokens[after - 1 - distance];
   }
 
   /** The first token at or after an offset, skipping semicolons. */
   tokenFrom(offset: number): { readonly start: number; readonly text: string } | undefined {
     const { tokens } = this.text;
-    let low = 0;
-    let high = tokens.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((tokens[middle]?.start ?? Infinity) < offset) low = middle + 1;
-      else high = middle;
-    }
+    let low = firstWhere(0, tokens.length, (index) => (tokens[index]?.start ?? Infinity) >= offset);
     while (tokens[low]?.text === ';') low += 1;
     return tokens[low];
   }
 
   /** The source text of a span, with its lines shifted so that it starts in a zero-based column. */
   moved(span: Span, column: number): string {
-    return movedTo(this.source, span, column);
+    const [first = '', ...others] = spanText(span).split(/\r\n|\r|\n/);
+    const shift = column - (this.source.positionAt(span.start).column - 1);
+    const indents = others.flatMap((text) =>
+      text.trim() === '' ? [] : [text.length - text.trimStart().length],
+    );
+    const possible = Math.max(shift, -Math.min(Infinity, ...indents));
+    const lines = others.map((text) => {
+      const trimmed = text.trimStart();
+      return trimmed === '' ? '' : ' '.repeat(text.length - trimmed.length + possible) + trimmed.trimEnd();
+    });
+    return [first.trimEnd(), ...lines].join('\n');
   }
-}
-
-function movedTo(source: Source, span: Span, column: number): string {
-  const [first = '', ...others] = spanText(span).split(/\r\n|\r|\n/);
-  const shift = column - (source.positionAt(span.start).column - 1);
-  const indents = others.flatMap((text) =>
-    text.trim() === '' ? [] : [text.length - text.trimStart().length],
-  );
-  const possible = Math.max(shift, -Math.min(Infinity, ...indents));
-  const lines = others.map((text) => {
-    const trimmed = text.trimStart();
-    return trimmed === '' ? '' : ' '.repeat(text.length - trimmed.length + possible) + trimmed.trimEnd();
-  });
-  return [first.trimEnd(), ...lines].join('\n');
 }

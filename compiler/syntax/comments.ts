@@ -1,3 +1,4 @@
+import { firstWhere } from '../source/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { readTokens } from './lexer.ts';
 import type { Comment, TokenText } from './lexer.ts';
@@ -81,12 +82,5 @@ function commentLines(comment: string, block: boolean): readonly string[] {
 }
 
 function lastBefore(comments: readonly Comment[], offset: number): number {
-  let low = 0;
-  let high = comments.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((comments[middle]?.start ?? Infinity) < offset) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstWhere(0, comments.length, (index) => (comments[index]?.start ?? Infinity) >= offset) - 1;
 }

@@ -1,9 +1,9 @@
+import { firstWhere } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tla/index.ts';
 import type { Machine, Odometer, Reference } from '../../model/internals.ts';
 import type { KnownDifference } from '../assumptions.ts';
 import type { BoundEvent, SharedAccess } from './bound-event.ts';
-import { firstWhere } from './first-where.ts';
 import { Digest, isLogged } from '../logs/log.ts';
 import type { Mismatch } from './mismatch.ts';
 
