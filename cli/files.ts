@@ -220,18 +220,3 @@ export function removeIfPossible(path: string): void {
     // If the write failed for the same reason, there is nothing to remove.
   }
 }
-
-/** Returns a module loader that finds `Name.tla` in the first folder that has it. */
-export function moduleFinder<T>(
-  folders: readonly string[],
-  makeSource: (path: string, text: string) => T,
-): (name: string) => T | undefined {
-  return (name) => {
-    for (const folder of folders) {
-      const path = join(folder, `${name}.tla`);
-      const text = readTextIfThere(path);
-      if (text !== undefined) return makeSource(path, text);
-    }
-    return undefined;
-  };
-}

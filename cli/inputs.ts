@@ -2,9 +2,10 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { renderDiagnostics } from '../compiler/diagnostics/index.ts';
 import { closest } from '../compiler/diagnostics/suggest.ts';
+import { Source } from '../compiler/index.ts';
 import type { Diagnostic } from '../compiler/index.ts';
 import { InputProblem, UsageError } from './failures.ts';
-import { isFolder, moduleFinder } from './files.ts';
+import { isFolder, readText, readTextIfThere } from './files.ts';
 import type { Terminal } from './terminal.ts';
 
 /** Resolves a path against the working directory. */
@@ -48,22 +49,32 @@ export function shownPath(path: string, { workingDirectory }: Terminal): string 
 
 /**
  * Returns a module loader. It searches the spec's folder (or the working directory), then each `--module-path`.
- * `makeSource` receives a display name and the text. Throws InputProblem if a module path is not a folder.
+ * Throws InputProblem if a module path is not a folder.
  */
-export function findModules<T>(
+export function findModules(
   specPath: string | undefined,
   modulePath: readonly string[],
   terminal: Terminal,
-  makeSource: (name: string, text: string) => T,
-): (name: string) => T | undefined {
+): (name: string) => Source | undefined {
   const own = specPath === undefined ? terminal.workingDirectory : dirname(specPath);
   const others = modulePath.map((folder) => {
     const path = pathOf(folder, terminal);
     if (!isFolder(path)) throw new InputProblem(`--module-path: there is no folder ${folder}`);
     return path;
   });
-  const folders = [own, ...others];
-  return moduleFinder(folders, (path, text) => makeSource(shownPath(path, terminal), text));
+  return (name) => {
+    for (const folder of [own, ...others]) {
+      const path = join(folder, `${name}.tla`);
+      const text = readTextIfThere(path);
+      if (text !== undefined) return new Source(shownPath(path, terminal), text);
+    }
+    return undefined;
+  };
+}
+
+/** Reads a file, named as messages show it. Throws InputProblem. */
+export function readSource(path: string, terminal: Terminal): Source {
+  return new Source(shownPath(path, terminal), readText(path));
 }
 
 /** Drops warnings unless the user wants them. */
@@ -75,4 +86,9 @@ export function wantedOf(diagnostics: readonly Diagnostic[], warnings: boolean):
 export function printDiagnostics(diagnostics: readonly Diagnostic[], terminal: Terminal): void {
   if (diagnostics.length === 0) return;
   terminal.error(renderDiagnostics(diagnostics, { color: terminal.color }));
+}
+
+/** A value as the output of `--json`. */
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
 }

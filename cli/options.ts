@@ -24,6 +24,16 @@ export const severalValues = {
   requiresArg: true,
 } as const;
 
+export const configOption = {
+  ...textOption("Configuration in TLC's format; by default <spec>.cfg, models/<spec>.cfg or models/MC.cfg"),
+  alias: 'c',
+} as const;
+
+export const workersOption = {
+  ...textOption('Number of threads, or auto for one per processor; by default 1'),
+  default: '1',
+} as const;
+
 export interface SpecArgument {
   readonly spec: string;
 }

@@ -1,5 +1,13 @@
 import type { Argv } from 'yargs';
-import { flag, severalValues, textOption, withModulePath, withSpec, withSwitchOff } from '../options.ts';
+import {
+  configOption,
+  flag,
+  severalValues,
+  textOption,
+  withModulePath,
+  withSpec,
+  withSwitchOff,
+} from '../options.ts';
 import type { ModulePathArgument, SpecArgument } from '../options.ts';
 
 /** The arguments shared by `check` and `simulate`. */
@@ -27,12 +35,7 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
 export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
   const checked = withSwitchOff(
     withModulePath(withSpec(yargs))
-      .option('config', {
-        alias: 'c',
-        type: 'string',
-        requiresArg: true,
-        describe: "Configuration in TLC's format; by default <spec>.cfg, models/<spec>.cfg or models/MC.cfg",
-      })
+      .option('config', configOption)
       .option('inv', {
         ...severalValues,
         describe: 'Also check this invariant, a name or an expression; can be repeated',

@@ -3,7 +3,7 @@ import type { CheckReport, PreparedModel, SpecTexts } from '../../checker/index.
 import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
 import { setOutputHook } from '../../runtime/tla/index.ts';
-import { printDiagnostics, wantedOf } from '../inputs.ts';
+import { jsonText, printDiagnostics, wantedOf } from '../inputs.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress.ts';
@@ -40,16 +40,12 @@ export async function reportingProblems(
   }
 }
 
-/** Compiles the spec. Prints its errors and returns undefined if it is invalid. */
-export function prepare(request: ModelRequest, terminal: Terminal): PreparedModel | undefined {
-  return prepareTexts(textsOf(request, terminal), request, terminal);
-}
-
 export function textsOf(request: ModelRequest, terminal: Terminal): SpecTexts {
   refuseTraceFiles(request, terminal);
   return readSpec(request, terminal);
 }
 
+/** Compiles the spec. Prints its errors and returns undefined if it is invalid. */
 export function prepareTexts(
   texts: SpecTexts,
   request: ModelRequest,
@@ -73,7 +69,7 @@ export function prepareTexts(
 /** Prints diagnostics as text, or as the single JSON object of a failed run. */
 export function printProblems(diagnostics: readonly Diagnostic[], json: boolean, terminal: Terminal): void {
   if (json) {
-    terminal.out(`${JSON.stringify({ diagnostics: diagnosticsToJson(diagnostics) }, undefined, 2)}\n`);
+    terminal.out(jsonText({ diagnostics: diagnosticsToJson(diagnostics) }));
   } else printDiagnostics(diagnostics, terminal);
 }
 
@@ -121,7 +117,7 @@ export function printReport(
   request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,
   terminal: Terminal,
 ): void {
-  if (request.json) terminal.out(`${JSON.stringify(reportToJson(report), undefined, 2)}\n`);
+  if (request.json) terminal.out(jsonText(reportToJson(report)));
   else {
     const { coverage, statistics } = request;
     terminal.out(reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));

@@ -4,8 +4,7 @@ import { hasOwnConfig } from '../../checker/internals.ts';
 import type { SpecTexts } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import { InputProblem } from '../failures.ts';
-import { readText } from '../files.ts';
-import { findModules, missing, pathOf, shownPath } from '../inputs.ts';
+import { findModules, missing, pathOf, readSource, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 import { moduleFolders } from './class-path.ts';
 
@@ -28,15 +27,14 @@ export interface SpecArguments {
 
 /** Reads the files the user named. Throws InputProblem. */
 export function readSpec(args: SpecArguments, terminal: Terminal): SpecTexts {
-  const read = (path: string): Source => new Source(shownPath(path, terminal), readText(path));
   const specPath = pathOf(args.spec, terminal);
-  const source = read(specPath);
+  const source = readSource(specPath, terminal);
   const configPath = configOf(source, specPath, args.config, terminal);
   const folders = [...args.modulePath, ...(args.engine === 'tlc' ? moduleFolders(terminal) : [])];
   return {
     source,
-    findModule: findModules(specPath, folders, terminal, (name, text) => new Source(name, text)),
-    config: configPath === undefined ? undefined : read(configPath),
+    findModule: findModules(specPath, folders, terminal),
+    config: configPath === undefined ? undefined : readSource(configPath, terminal),
     invariants: args.inv,
     properties: args.prop,
     constants: args.const,

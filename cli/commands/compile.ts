@@ -4,12 +4,19 @@ import type { Argv, ArgumentsCamelCase } from 'yargs';
 import { compile } from '../../compiler/compile.ts';
 import { diagnosticsToJson } from '../../compiler/diagnostics/index.ts';
 import { generatedMarker } from '../../compiler/emit/program/module.ts';
-import type { Diagnostic, Source as SourceText } from '../../compiler/index.ts';
-import { Source } from '../../compiler/source/index.ts';
+import type { Diagnostic } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { InputProblem, UsageError } from '../failures.ts';
-import { isFolder, readText, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
-import { findModules, pathOf, printDiagnostics, shownPath, wantedOf } from '../inputs.ts';
+import { isFolder, isStream, readTextIfThere, writeAtomically, writing } from '../files.ts';
+import {
+  findModules,
+  jsonText,
+  pathOf,
+  printDiagnostics,
+  readSource,
+  shownPath,
+  wantedOf,
+} from '../inputs.ts';
 import { flag, withExamples, withModulePath, withSpec, withSwitchOff, withWarnings } from '../options.ts';
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
@@ -51,18 +58,16 @@ export const compileCommand: Command<CompileArguments> = {
 };
 
 function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): ExitCode {
-  // The compiler is slow to load, so import it on demand, and only the parts that compiling needs.
   const specPath = pathOf(args.spec, terminal);
   const output = outputOf(args.output, specPath, terminal);
-  const makeSource = (name: string, text: string): SourceText => new Source(name, text);
-  const source = makeSource(shownPath(specPath, terminal), readText(specPath));
+  const source = readSource(specPath, terminal);
   const { value, diagnostics } = compile(source, {
     // The user's build parses the file anyway, and loading a parser would double the time.
     checksSyntax: false,
     fileName: basename(output),
     pathFromMap: (name) => urlPath(relative(dirname(output), pathOf(name, terminal))),
     multipleWrites: args.multipleWrites,
-    findModule: findModules(specPath, args.modulePath, terminal, makeSource),
+    findModule: findModules(specPath, args.modulePath, terminal),
   });
   const wanted = wantedOf(diagnostics, args.warnings);
   if (value !== undefined) {
@@ -127,9 +132,7 @@ function report(
 ): void {
   if (json) {
     const problems = diagnosticsToJson(diagnostics);
-    terminal.out(
-      `${JSON.stringify({ output: output?.file ?? null, diagnostics: problems }, undefined, 2)}\n`,
-    );
+    terminal.out(jsonText({ output: output?.file ?? null, diagnostics: problems }));
     return;
   }
   printDiagnostics(diagnostics, terminal);

@@ -4,6 +4,7 @@ import type { Command } from '../command.ts';
 import { outcomeToJson, renderOutcome } from '../evaluating/outcomes.ts';
 import { openSession, sessionOptions } from '../evaluating/session-options.ts';
 import type { SessionArguments } from '../evaluating/session-options.ts';
+import { jsonText } from '../inputs.ts';
 import { flag, withExamples } from '../options.ts';
 import { withoutProtection } from '../protected-arguments.ts';
 import { exitCode } from '../terminal.ts';
@@ -43,7 +44,7 @@ async function run(args: ArgumentsCamelCase<EvalArguments>, terminal: Terminal):
   const { session, problems } = openSession(args, terminal);
   const outcome =
     problems ?? session.evaluate(session.source('expression', await textOf(args.expression, terminal)));
-  if (args.json) terminal.out(`${JSON.stringify(outcomeToJson(outcome), undefined, 2)}\n`);
+  if (args.json) terminal.out(jsonText(outcomeToJson(outcome)));
   else renderOutcome(outcome, terminal);
   return outcome.kind === 'value' ? exitCode.ok : exitCode.inputProblem;
 }

@@ -4,6 +4,7 @@ import { diagnosticTitles, explanations } from '../../compiler/index.ts';
 import type { DiagnosticCode, Explanation } from '../../compiler/index.ts';
 import type { Command } from '../command.ts';
 import { UsageError } from '../failures.ts';
+import { jsonText } from '../inputs.ts';
 import { flag, withExamples } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
@@ -41,7 +42,7 @@ function run(args: ArgumentsCamelCase<ExplainArguments>, terminal: Terminal): Ex
   if (args.code === undefined) {
     terminal.out(
       args.json
-        ? json(codes.map(shown))
+        ? jsonText(codes.map(shown))
         : `${codes.map((code) => `${code}  ${diagnosticTitles[code]}`).join('\n')}\n`,
     );
     return exitCode.ok;
@@ -51,12 +52,10 @@ function run(args: ArgumentsCamelCase<ExplainArguments>, terminal: Terminal): Ex
   if (code === undefined) {
     throw new UsageError(`there is no code ${args.code}; mpcal-ts explain lists all codes`);
   }
-  terminal.out(args.json ? json(shown(code)) : explained(code, diagnosticTitles[code], explanations[code]));
+  terminal.out(
+    args.json ? jsonText(shown(code)) : explained(code, diagnosticTitles[code], explanations[code]),
+  );
   return exitCode.ok;
-}
-
-function json(value: unknown): string {
-  return `${JSON.stringify(value, undefined, 2)}\n`;
 }
 
 function explained(code: DiagnosticCode, title: string, { meaning, examples }: Explanation): string {

@@ -9,7 +9,7 @@ import {
 } from '../../compiler/internals.ts';
 import type { Command } from '../command.ts';
 import { readText } from '../files.ts';
-import { pathOf, printDiagnostics, shownPath } from '../inputs.ts';
+import { jsonText, pathOf, printDiagnostics, shownPath } from '../inputs.ts';
 import { flag, withExamples, withSpec } from '../options.ts';
 import type { SpecArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
@@ -44,9 +44,7 @@ function run(args: ArgumentsCamelCase<ParseArguments>, terminal: Terminal): Exit
   if (args.json) {
     const module = depth === undefined ? treeToJson(value) : null;
     const problems = diagnosticsToJson(diagnostics);
-    terminal.out(
-      `${JSON.stringify({ schema: 1, spec: shown, module, diagnostics: problems }, undefined, 2)}\n`,
-    );
+    terminal.out(jsonText({ schema: 1, spec: shown, module, diagnostics: problems }));
   } else {
     printDiagnostics(diagnostics, terminal);
     if (!hasErrors(diagnostics)) {

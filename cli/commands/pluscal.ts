@@ -35,7 +35,7 @@ function run(args: ArgumentsCamelCase<PlusCalArguments>, terminal: Terminal): Ex
   const shown = shownPath(path, terminal);
   const spec = readForRewriting(path);
   const { value, diagnostics } = pluscalOf(new Source(shown, spec.text), {
-    findModule: findModules(path, args.modulePath, terminal, (name, text) => new Source(name, text)),
+    findModule: findModules(path, args.modulePath, terminal),
   });
   printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
   if (value === undefined) return exitCode.inputProblem;

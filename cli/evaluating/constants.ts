@@ -1,10 +1,8 @@
 import { parseConfig } from '../../checker/config/index.ts';
-import { Source } from '../../compiler/internals.ts';
 import type { Diagnostic, GivenConstants } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { UsageError } from '../failures.ts';
-import { readText } from '../files.ts';
-import { pathOf, shownPath } from '../inputs.ts';
+import { pathOf, readSource } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
 /**
@@ -18,8 +16,7 @@ export function readConstants(
 ): { readonly constants: GivenConstants<Value>; readonly diagnostics: readonly Diagnostic[] } {
   if (config === undefined) return { constants: { values: [], replacements: [] }, diagnostics: [] };
   if (spec === undefined) throw new UsageError('a configuration needs a spec: name one with -s');
-  const path = pathOf(config, terminal);
-  const source = new Source(shownPath(path, terminal), readText(path));
+  const source = readSource(pathOf(config, terminal), terminal);
   const { value: constants, diagnostics } = parseConfig(source);
   return { constants, diagnostics: diagnostics.filter(({ severity }) => severity === 'error') };
 }

@@ -18,8 +18,7 @@ import type {
 } from '../../compiler/internals.ts';
 import * as runtime from '../../runtime/tla/index.ts';
 import type { Site, TlaEvaluationError, Value } from '../../runtime/tla/index.ts';
-import { readText } from '../files.ts';
-import { findModules, pathOf, shownPath } from '../inputs.ts';
+import { findModules, pathOf, readSource } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
 
 /** The scope in which expressions are evaluated. */
@@ -74,10 +73,13 @@ export class ExpressionSession {
     this.terminal = terminal;
     runtime.setSurroundings(processSurroundings());
     runtime.setHeapLimit(getHeapStatistics().heap_size_limit);
-    const make = (name: string, text: string): Source => this.remember(new Source(name, text));
     const specPath = options.spec === undefined ? undefined : pathOf(options.spec, terminal);
-    this.findModule = findModules(specPath, options.modulePath, terminal, make);
-    this.spec = specPath === undefined ? undefined : make(shownPath(specPath, terminal), readText(specPath));
+    const find = findModules(specPath, options.modulePath, terminal);
+    this.findModule = (name) => {
+      const source = find(name);
+      return source && this.remember(source);
+    };
+    this.spec = specPath === undefined ? undefined : this.remember(readSource(specPath, terminal));
   }
 
   /** Returns the spec's errors. Any error prevents evaluation. */

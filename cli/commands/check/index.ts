@@ -5,7 +5,7 @@ import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
-import { flag, numberOption, textOption, withExamples, withSwitchOff } from '../../options.ts';
+import { flag, numberOption, textOption, withExamples, withSwitchOff, workersOption } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { runCheck } from './run-check.ts';
 import type { TlcArguments } from './tlc/options.ts';
@@ -37,12 +37,7 @@ export const checkCommand: Command<CheckArguments> = {
         'optimize',
         'Use no packed code and no caches, for a slower second opinion',
       )
-        .option('workers', {
-          type: 'string',
-          default: '1',
-          requiresArg: true,
-          describe: 'Number of threads, or auto for one per processor; by default 1',
-        })
+        .option('workers', workersOption)
         .option('depth', numberOption('Limit behaviours to this many states'))
         .option('depth-first', flag('Search depth-first; traces may not be the shortest'))
         .option(

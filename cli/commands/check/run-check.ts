@@ -40,7 +40,7 @@ import type { ProgressLine } from '../../checking/progress.ts';
 import { newConfigPath, readSpec } from '../../checking/spec-files.ts';
 import { InputProblem } from '../../failures.ts';
 import { isStream, readText, refuseOutput, writeAtomically } from '../../files.ts';
-import { pathOf, shownPath } from '../../inputs.ts';
+import { jsonText, pathOf, shownPath } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readCheckpoint, refuseCheckpointFile, writeCheckpoint } from './checkpoint-file.ts';
@@ -264,7 +264,7 @@ function followTrace(
       return exitCodeOf(report.report);
     }
     const refuted = { result: 'incomplete', reproduced: false, message: report.message };
-    if (request.json) terminal.out(`${JSON.stringify(refuted, undefined, 2)}\n`);
+    if (request.json) terminal.out(jsonText(refuted));
     else terminal.out(`${report.message}\n`);
     return exitCode.ok;
   } catch (error) {

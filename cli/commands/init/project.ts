@@ -2,6 +2,7 @@ import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import { causeOf, InputProblem } from '../../failures.ts';
 import { removeIfPossible } from '../../files.ts';
+import { jsonText } from '../../inputs.ts';
 import { packageManifest, packageRoot } from '../../own-package.ts';
 import { packSelf } from './pack-self.ts';
 
@@ -46,7 +47,7 @@ function manifestText(tarball: string): string {
       ['@types/node', 'typescript'].map((name) => [name, devDependencies[name]]),
     ),
   };
-  return `${JSON.stringify(manifest, undefined, 2)}\n`;
+  return jsonText(manifest);
 }
 
 function refuseExisting(folder: string, names: readonly string[]): void {

@@ -40,7 +40,6 @@ async function run(args: ArgumentsCamelCase<ReplArguments>, terminal: Terminal):
     renderOutcome(problems, terminal);
     return exitCode.inputProblem;
   }
-  // Imported on demand, because it loads the compiler.
   const repl = new Repl(
     session,
     terminal,

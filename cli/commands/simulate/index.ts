@@ -4,7 +4,7 @@ import { countOf, seedOf, workersOf } from '../../checking/amounts.ts';
 import type { ModelArguments } from '../../checking/model-options.ts';
 import { withModelOptions } from '../../checking/model-options.ts';
 import type { Command } from '../../command.ts';
-import { numberOption, withExamples } from '../../options.ts';
+import { numberOption, withExamples, workersOption } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { runSimulate } from './run-simulate.ts';
 
@@ -38,12 +38,7 @@ export const simulateCommand: Command<SimulateArguments> = {
           'seed',
           numberOption('Seed for reproducible walks; by default a random one, which is printed'),
         )
-        .option('workers', {
-          type: 'string',
-          default: '1',
-          requiresArg: true,
-          describe: 'Number of threads, or auto for one per processor; by default 1',
-        })
+        .option('workers', workersOption)
         .group(['num', 'depth', 'seed', 'workers'], 'How to search:')
         .epilogue(
           'Walks that find no violation prove nothing: the result is then "incomplete", with exit code 0. The other exit codes are those of check.',

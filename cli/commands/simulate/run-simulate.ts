@@ -1,7 +1,13 @@
 import { simulateModel } from '../../../checker/index.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
-import { prepare, printReport, reportingProblems, whileInterruptible } from '../../checking/model-run.ts';
+import {
+  prepareTexts,
+  printReport,
+  reportingProblems,
+  textsOf,
+  whileInterruptible,
+} from '../../checking/model-run.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 
@@ -19,7 +25,7 @@ export async function runSimulate(request: SimulateRequest, terminal: Terminal):
 
 async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Promise<ExitCode> {
   const seed = request.seed ?? Math.floor(Math.random() * 2 ** 32);
-  const prepared = prepare({ ...request, seed }, terminal);
+  const prepared = prepareTexts(textsOf({ ...request, seed }, terminal), request, terminal);
   if (prepared === undefined) return exitCode.inputProblem;
   const { checked: report, wasInterrupted } = await whileInterruptible(
     request,

@@ -1,51 +1,45 @@
 import type { Argv, InferredOptionTypes } from 'yargs';
-import { severalValues, withExamples, withModulePath } from '../../options.ts';
+import {
+  configOption,
+  numberOption,
+  severalValues,
+  textOption,
+  withExamples,
+  withModulePath,
+} from '../../options.ts';
 import type { ModulePathArgument } from '../../options.ts';
 
-const text = { type: 'string', requiresArg: true } as const;
-const number = { type: 'number', requiresArg: true } as const;
-
 const validateOptions = {
-  config: {
-    ...text,
-    alias: 'c',
-    describe: "Configuration in TLC's format; by default <spec>.cfg, models/<spec>.cfg or models/MC.cfg",
-  },
+  config: configOption,
   const: { ...severalValues, describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated" },
   input: {
     ...severalValues,
     describe: 'Accept any value read from this variable, such as AClient.requests; can be repeated',
   },
-  assumptions: { ...text, describe: 'JSON file with known differences, inputs and rules for restarts' },
+  assumptions: textOption('JSON file with known differences, inputs and rules for restarts'),
   unlogged: {
     ...severalValues,
     describe: "Step logs: this label may happen without a line; '*' for all; can be repeated",
   },
-  'max-unlogged': {
-    ...number,
-    describe: 'Step logs: maximum number of unlogged steps before each line; 4 by default',
-  },
-  'max-attempts': { ...number, describe: 'Give up after trying this many steps' },
+  'max-unlogged': numberOption('Step logs: maximum number of unlogged steps before each line; 4 by default'),
+  'max-attempts': numberOption('Give up after trying this many steps'),
   coverage: { type: 'boolean', describe: 'Print the number of events of each label' },
   json: { type: 'boolean', describe: 'Print the result as one JSON object' },
 } as const;
 
 const readingOptions = {
-  html: { ...text, describe: 'Write the run to this file as a page' },
-  'max-megabytes': {
-    ...number,
-    describe: 'Read only this much of the logs; by default as much as fits into memory',
-  },
+  html: textOption('Write the run to this file as a page'),
+  'max-megabytes': numberOption('Read only this much of the logs; by default as much as fits into memory'),
 } as const;
 
 const writingOptions = {
-  output: { ...text, alias: 'o', describe: 'The page (trace.html) or the folder for runs (harvest)' },
+  output: { ...textOption('The page (trace.html) or the folder for runs (harvest)'), alias: 'o' },
 } as const;
 
 const harvestOptions = {
-  runs: { ...number, describe: 'Number of runs; 10 by default' },
-  seed: { ...number, describe: 'Seed of the first run; 1 by default' },
-  timeout: { ...number, describe: 'Stop each run after this many seconds; 60 by default' },
+  runs: numberOption('Number of runs; 10 by default'),
+  seed: numberOption('Seed of the first run; 1 by default'),
+  timeout: numberOption('Stop each run after this many seconds; 60 by default'),
 } as const;
 
 const allOptions = { ...validateOptions, ...readingOptions, ...writingOptions, ...harvestOptions };

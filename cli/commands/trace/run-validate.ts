@@ -10,7 +10,7 @@ import { refusePageFile, writePage } from '../../checking/page-file.ts';
 import { painterFor } from '../../checking/painter.ts';
 import { readSpec } from '../../checking/spec-files.ts';
 import { readText } from '../../files.ts';
-import { findSpec, pathOf } from '../../inputs.ts';
+import { findSpec, jsonText, pathOf } from '../../inputs.ts';
 import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { readNamedLogs } from './log-files.ts';
@@ -41,9 +41,7 @@ export function runValidate(request: ValidateRequest, terminal: Terminal): ExitC
   const logs = readNamedLogs(request.logs, request.maxMegabytes, terminal);
   const report = validateRun(texts, logs, withAssumptions(request, listed));
   const painter = painterFor(terminal.outColor === true);
-  terminal.out(
-    json ? `${JSON.stringify(report, undefined, 2)}\n` : conformanceText(report, { coverage, painter }),
-  );
+  terminal.out(json ? jsonText(report) : conformanceText(report, { coverage, painter }));
   if (html !== undefined) writePage(html, diagramOfLogs(report.spec, logs, report), terminal);
   if (report.result === 'conforms') return exitCode.ok;
   return report.result === 'differs' ? exitCode.safety : exitCode.inputProblem;
