@@ -47,7 +47,7 @@ export const exitCode = {
 export type ExitCode = (typeof exitCode)[keyof typeof exitCode];
 
 /** Lets the program finish normally under `| head`, or after its terminal has closed. Other stream errors are thrown. */
-export function bearClosing(stream: Writable): void {
+export function ignoreClosedOutput(stream: Writable): void {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && !(error.code === 'EIO' && 'isTTY' in stream)) throw error;
   });
@@ -56,8 +56,8 @@ export function bearClosing(stream: Writable): void {
 /** The process's own terminal. NO_COLOR and dumb terminals get no colours. */
 export function processTerminal(): Terminal & { processCode(code: ExitCode): number } {
   const { stdout, stderr, env } = process;
-  bearClosing(stdout);
-  bearClosing(stderr);
+  ignoreClosedOutput(stdout);
+  ignoreClosedOutput(stderr);
   const isColorful = env['NO_COLOR'] === undefined && env['TERM'] !== 'dumb';
   let lastSignal: NodeJS.Signals = 'SIGINT';
   return {

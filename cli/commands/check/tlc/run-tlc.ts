@@ -25,7 +25,7 @@ export async function checkByTlc(
   terminal: Terminal,
 ): Promise<{ readonly report: CheckReport; readonly wasInterrupted: boolean }> {
   const jars = classPath(terminal).join(delimiter);
-  refuseWhatTlcCannot(request);
+  refuseUnsupportedOptions(request);
   if (request.distributed !== undefined) refuseWhatDistributedTlcSkips(prepared);
   const folder = writing(`in ${tmpdir()}`, () => mkdtempSync(join(tmpdir(), 'mpcal-ts-tlc-')));
   const javas = new Javas(folder, jars);
@@ -48,7 +48,7 @@ export async function checkByTlc(
     const { out, errors, end } = wasInterrupted
       ? { out: '', errors: '', end: '' }
       : await runTlc(javas, join(folder, module), prepared, request, terminal);
-    const output = inWordsOfSpec(readTlcOutput(out, errors), folder);
+    const output = withSourceExpressions(readTlcOutput(out, errors), folder);
     if (output.printed.trim() !== '') (request.json ? terminal.error : terminal.out)(output.printed);
     if (output.result === undefined && !wasInterrupted)
       throw new InputProblem(withoutVerdict(output, end, folder, module));
@@ -66,7 +66,7 @@ export async function checkByTlc(
 }
 
 /** Replaces positions in the translation with the expressions they point to, because that file is temporary. */
-function inWordsOfSpec(output: TlcOutput, folder: string): TlcOutput {
+function withSourceExpressions(output: TlcOutput, folder: string): TlcOutput {
   const message = output.message?.replace(
     /(?:at )?line (\d+), col (\d+) to line (\d+), col (\d+) of module (\w+)/g,
     (place, line: string, first: string, lastLine: string, last: string, module: string) => {
@@ -129,7 +129,7 @@ async function runTlc(
 }
 
 /** Rejects options that TLC would silently ignore. */
-function refuseWhatTlcCannot(request: CheckRequest): void {
+function refuseUnsupportedOptions(request: CheckRequest): void {
   const asked: readonly (readonly [option: string, isAsked: boolean])[] = [
     ['--dump', request.dump !== undefined],
     ['--checkpoint', request.checkpoint !== undefined],

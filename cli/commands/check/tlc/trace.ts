@@ -14,7 +14,7 @@ export function agreementsWith(
   variables: readonly string[],
 ): readonly (Agreement | undefined)[] {
   const told = [...(trace.states[0]?.values.keys() ?? [])];
-  const sure = sureNames(variables, told);
+  const sure = unambiguousNames(variables, told);
   const unsure = (names: readonly string[]): readonly string[] =>
     names.filter((name) => !sure.includes(name) && name !== 'pc' && name !== 'stack');
   const [own, others] = [unsure(variables), unsure(told)];
@@ -35,12 +35,12 @@ export function agreementsWith(
 }
 
 /** Returns the unambiguous names that occur on both sides. */
-function sureNames(variables: readonly string[], told: readonly string[]): readonly string[] {
+function unambiguousNames(variables: readonly string[], told: readonly string[]): readonly string[] {
   const all = [...new Set([...variables, ...told])];
-  const isToldApart = (name: string): boolean =>
+  const isDisambiguated = (name: string): boolean =>
     all.some((other) => other.startsWith(`${name}_`) || name.startsWith(`${other}_`));
   return variables.filter(
-    (name) => told.includes(name) && name !== 'pc' && name !== 'stack' && !isToldApart(name),
+    (name) => told.includes(name) && name !== 'pc' && name !== 'stack' && !isDisambiguated(name),
   );
 }
 
