@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { renderDiagnostics } from '../compiler/diagnostics/index.ts';
 import { closest } from '../compiler/diagnostics/suggest.ts';
-import { Source } from '../compiler/index.ts';
+import { Source } from '../compiler/source/index.ts';
 import type { Diagnostic } from '../compiler/index.ts';
 import { InputProblem, UsageError } from './failures.ts';
 import { isFolder, readText, readTextIfThere } from './files.ts';
