@@ -18,8 +18,3 @@ export function makeLogger({ debug, forPeople }: LogOptions): Logger {
   const colorize = process.stdout.hasColors?.() ?? false;
   return pino(options, pretty({ colorize, translateTime: 'SYS:HH:MM:ss.l', hideObject: true, sync: true }));
 }
-
-/** Discards all entries, for programs that embed a server. */
-export function silentLogger(): Logger {
-  return pino({ level: 'silent' });
-}

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pino } from 'pino';
 import type { TestContext } from 'vitest';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
@@ -11,7 +12,6 @@ import type { Interpose } from '../../../systems/raftkvs/protocol/bind-server.ts
 import { startServer } from '../../../systems/raftkvs/server/bootstrap.ts';
 import type { RunningServer, ServerOptions } from '../../../systems/raftkvs/server/bootstrap.ts';
 import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
-import { silentLogger } from '../../../systems/shared/log.ts';
 import type { Logger } from '../../../systems/shared/log.ts';
 
 export interface TestClusterOptions {
@@ -218,4 +218,8 @@ export async function until(what: string, condition: () => boolean | Promise<boo
     if (performance.now() > end) throw new Error(`${what} timed out`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
+}
+
+export function silentLogger(): Logger {
+  return pino({ level: 'silent' });
 }

@@ -2,8 +2,7 @@ import { cpSync, renameSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import { openLevelStorage } from '../../../runtime/index.ts';
-import { silentLogger } from '../../../systems/shared/log.ts';
-import { TestCluster, until } from './cluster.ts';
+import { silentLogger, TestCluster, until } from './cluster.ts';
 
 /** Servers 1 and 2 acknowledge a write. Then server 2 loses it and server 1 stays away, while server 3 returns. */
 async function afterLoss(context: TestContext, isRestored: boolean): Promise<TestCluster> {

@@ -3,9 +3,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
-import { silentLogger } from '../../../systems/shared/log.ts';
 import { unpack } from '../../archive.ts';
-import { quickSettings, TestCluster, until } from './cluster.ts';
+import { quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
 import { secondVersion } from './second-version.ts';
 
