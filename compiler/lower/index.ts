@@ -18,7 +18,14 @@ export {
   patternSymbols,
 } from './core.ts';
 export { endsPath } from './ends-path.ts';
-export { Levels, ownDependency, ownLevel, stateDependencies, stateDependency } from './levels.ts';
+export {
+  Levels,
+  ownDependency,
+  ownLevel,
+  propagateReasons,
+  stateDependencies,
+  stateDependency,
+} from './levels.ts';
 export type * from './lowered-spec.ts';
 export {
   anyCore,

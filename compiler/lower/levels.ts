@@ -148,13 +148,21 @@ function describe(core: CoreArgument): string {
 export function stateDependencies(
   definitions: readonly CoreDefinition[],
 ): ReadonlyMap<DefinitionSymbol, string> {
-  const known = new Map<DefinitionSymbol, string>();
+  return propagateReasons(definitions, new Map(), stateDependency);
+}
+
+/** Extends `known` with every definition in which `reasonIn` finds a reason, until it finds no more. */
+export function propagateReasons(
+  definitions: readonly CoreDefinition[],
+  known: Map<DefinitionSymbol, string>,
+  reasonIn: (core: CoreArgument, known: ReadonlyMap<DefinitionSymbol, string>) => string | undefined,
+): ReadonlyMap<DefinitionSymbol, string> {
   for (let before = -1; before !== known.size;) {
     before = known.size;
     for (const definition of definitions) {
       if (known.has(definition.symbol)) continue;
       for (const child of definitionChildren(definition)) {
-        const because = stateDependency(child, known);
+        const because = reasonIn(child, known);
         if (because === undefined) continue;
         known.set(definition.symbol, because);
         break;

@@ -9,7 +9,7 @@ import type {
   StateVariable,
   Statement,
 } from '../syntax/algorithms.ts';
-import { fairnessOf } from '../syntax/index.ts';
+import { fairnessOf, mappingAt } from '../syntax/index.ts';
 import type { AlgorithmFairness } from '../syntax/index.ts';
 import type { Core } from './core.ts';
 import { brokenTree, ExpressionLowering } from './expressions.ts';
@@ -200,18 +200,7 @@ class AlgorithmLowering {
       id: lowerExpression(instance.id, this.bindings),
       archetype: instance.archetype.text,
       args,
-      mappings: this.mappings(instance),
+      mappings: instance.args.map((_, position) => mappingAt(instance, position)?.macro.text),
     };
-  }
-
-  private mappings(instance: InstanceDeclaration): readonly (string | undefined)[] {
-    return instance.args.map((argument, position) => {
-      const clause = instance.mappings.find(({ target }) =>
-        target.kind === 'byPosition'
-          ? target.position === position + 1
-          : argument.kind === 'refArgument' && argument.name.text === target.name.text,
-      );
-      return clause?.macro.text;
-    });
   }
 }

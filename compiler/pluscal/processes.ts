@@ -1,4 +1,4 @@
-import { byName } from '../syntax/index.ts';
+import { byName, mappingAt } from '../syntax/index.ts';
 import type {
   ArchetypeDefinition,
   Expression,
@@ -112,12 +112,7 @@ export class ProcessAssembly {
   }
 
   private mappingOf(instance: InstanceDeclaration, position: number): MappingMacroDefinition | undefined {
-    const argument = instance.args[position];
-    const clause = instance.mappings.find(({ target }) =>
-      target.kind === 'byPosition'
-        ? target.position === position + 1
-        : argument?.kind === 'refArgument' && argument.name.text === target.name.text,
-    );
+    const clause = mappingAt(instance, position);
     return clause && this.mappingMacros.get(clause.macro.text);
   }
 

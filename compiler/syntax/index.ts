@@ -19,7 +19,7 @@ export {
   mapInnerStatements,
 } from './inner-statements.ts';
 export { numberLiteral } from './literals.ts';
-export { byName, plainDefinition } from './named.ts';
+export { byName, mappingAt, plainDefinition } from './named.ts';
 export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 export { statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';

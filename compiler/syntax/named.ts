@@ -1,4 +1,5 @@
 import type { Span } from '../source/index.ts';
+import type { InstanceDeclaration, MappingClause } from './algorithms.ts';
 import type { Expression, Name } from './expressions.ts';
 import type { OperatorDefinition } from './modules.ts';
 
@@ -25,4 +26,17 @@ export function plainDefinition(name: Name, body: Expression, span: Span): Opera
     comment: undefined,
     span,
   };
+}
+
+/** The mapping clause that applies to the argument at a position, counted from 0. */
+export function mappingAt(
+  { args, mappings }: InstanceDeclaration,
+  position: number,
+): MappingClause | undefined {
+  const argument = args[position];
+  return mappings.find(({ target }) =>
+    target.kind === 'byPosition'
+      ? target.position === position + 1
+      : argument?.kind === 'refArgument' && argument.name.text === target.name.text,
+  );
 }

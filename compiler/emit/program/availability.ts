@@ -10,10 +10,10 @@ import type {
 } from '../../lower/index.ts';
 import {
   coreChildren,
-  definitionChildren,
   definitionUsedBy,
   findInCore,
   ownDependency,
+  propagateReasons,
   stateDependency,
 } from '../../lower/index.ts';
 import { bodyExpressions } from '../definitions.ts';
@@ -27,19 +27,8 @@ export type Unavailable = ReadonlyMap<DefinitionSymbol, string>;
 export function unavailableOperators(operators: readonly LoweredOperator[]): Unavailable {
   const found = new Map<DefinitionSymbol, string>();
   for (const { symbol, dependsOn } of operators) if (dependsOn !== undefined) found.set(symbol, dependsOn);
-  for (let before = -1; before !== found.size;) {
-    before = found.size;
-    for (const { symbol, definition } of operators) {
-      if (found.has(symbol)) continue;
-      for (const child of definitionChildren(definition)) {
-        const obstacle = firstObstacle(child, found);
-        if (obstacle === undefined) continue;
-        found.set(symbol, obstacle.what);
-        break;
-      }
-    }
-  }
-  return found;
+  const definitions = operators.map(({ definition }) => definition);
+  return propagateReasons(definitions, found, (core) => firstObstacle(core, found)?.what);
 }
 
 interface Obstacle {
