@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { hasOwnConfig } from '../../checker/internals.ts';
 import type { SpecTexts } from '../../checker/index.ts';
-import { Source } from '../../compiler/index.ts';
+import type { Source } from '../../compiler/index.ts';
 import { InputProblem } from '../failures.ts';
 import { findModules, missing, pathOf, readSource, shownPath } from '../inputs.ts';
 import type { Terminal } from '../terminal.ts';
