@@ -224,6 +224,12 @@ Inv == /\ n \in {n} \cup {x \in No : TRUE}
        /\ {} \subseteq {x \in No : TRUE}
        /\ {} \in SUBSET {x \in No : TRUE}
        /\ <<>> \in Seq({x \in No : TRUE})`),
+  'an infinite operand of a membership test may stand inside a set of records': counter(
+    tla`Above == {i \in Nat : i > n}
+Inv == /\ [f |-> <<n + 1>>] \in [f : [1..1 -> Above]]
+       /\ {[f |-> {n + 1}]} \subseteq [f : SUBSET (Nat \ {n})]
+       /\ [f |-> <<n>>] \notin [f : Seq(Above)]`,
+  ),
   'a constant filter is not built for a membership test': holds(
     tla`ASSUME 0 \in {0} \cup {x \in TRUE : TRUE}`,
   ),

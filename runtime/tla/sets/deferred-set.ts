@@ -13,6 +13,8 @@ export interface Deferred {
   /** Enumerates the elements. Throws if there are too many. */
   list(): EnumeratedSet;
   describe(): string;
+  /** For a set that may be infinite. By default, the elements are listed and counted. */
+  size?(): number;
   /** For a union, the sets that it joins. */
   readonly members?: readonly TlaSet[];
 }
@@ -42,7 +44,7 @@ export class DeferredSet extends TlaSet {
   }
 
   override get size(): number {
-    return this.evaluated().size;
+    return this.#deferred.size?.() ?? this.evaluated().size;
   }
 
   override get listed(): readonly Value[] | null {

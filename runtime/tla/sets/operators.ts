@@ -65,6 +65,7 @@ export function setOnDemand(evaluate: () => Value, at?: Site): TlaSet {
     has: (x, place) => set().has(x, place),
     list: () => enumerated(set(), at),
     describe: () => set().toString(),
+    size: () => set().size,
   });
 }
 
