@@ -30,8 +30,7 @@ export type {
 export type { NotedChoice } from './program/section-context.ts';
 export { stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';
-export { hasEffects, impureDefinitions } from './impurity.ts';
+export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
 export { readyToEmit } from './on-demand.ts';
-export { impureUses } from './impurity.ts';

@@ -299,3 +299,7 @@ export function argumentFor(symbol: OperatorParameterSymbol, { span }: Core): Co
     ? { kind: 'name', symbol, span }
     : { kind: 'operatorReference', operator: symbol, span };
 }
+
+export function conjunctsOf(core: Core): readonly Core[] {
+  return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
+}

@@ -8,6 +8,7 @@ export { lower, lowerExpression } from './lower.ts';
 export type * from './core.ts';
 export {
   boundSymbols,
+  conjunctsOf,
   definitionChildren,
   definitionUsedBy,
   isExpression,

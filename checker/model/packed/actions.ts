@@ -7,7 +7,7 @@
  *     /\ x' > y /\ UNCHANGED y
  */
 import type { Core, CoreArgument, DefinitionSymbol, ModelVariable } from '../../../compiler/internals.ts';
-import { anyCore, patternSymbols } from '../../../compiler/internals.ts';
+import { anyCore, conjunctsOf, patternSymbols } from '../../../compiler/internals.ts';
 import { LIST } from '../words/word.ts';
 import { cached } from './caching.ts';
 import { enterLet } from './calls.ts';
@@ -277,10 +277,6 @@ function isComplete(scope: Scope): boolean {
 function isBranching(core: Core): boolean {
   if (core.kind === 'quantifier') return core.quantifier === '\\E';
   return core.kind === 'action' ? core.box : core.kind === 'primitive' && core.operator === '\\/';
-}
-
-function conjunctsOf(core: Core): readonly Core[] {
-  return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
 }
 
 function mentions(core: Core, ranges: readonly Pick<Range, 'pattern'>[]): boolean {

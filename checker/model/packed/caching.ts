@@ -2,7 +2,7 @@
 import type { CoreArgument } from '../../../compiler/internals.ts';
 import { CachePolicy } from '../rows/index.ts';
 import { ABSENT, LOW, MEMO } from '../words/word.ts';
-import { TripleCache } from '../words/triple-cache.ts';
+import { ResultCache } from '../words/result-cache.ts';
 import type { Inputs } from './inputs.ts';
 import { inputsOf, numberOf } from './inputs.ts';
 import { fromWord, isLiteral, pushAll, toScalar, wordText } from './operands.ts';
@@ -57,7 +57,7 @@ function outlined(scope: Scope, compile: () => Operand): Scalar {
 
 function newCaches({ words, cost }: Inputs, { subject }: Scope): Caches {
   const { heap } = subject.rows;
-  const recent = words.length <= 3 && cost >= 2 * RECENT_COST ? new TripleCache(RECENT_BITS) : undefined;
+  const recent = words.length <= 3 && cost >= 2 * RECENT_COST ? new ResultCache(RECENT_BITS) : undefined;
   if (recent !== undefined) heap.markers.push(() => recent.clear());
   const lookup = LOOKUP_COST + COST_PER_INPUT * words.length;
   if (cost < 2 * lookup) return { recent, all: undefined };

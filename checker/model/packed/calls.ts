@@ -7,7 +7,7 @@ import type {
   CoreOperatorDefinition,
   DefinitionSymbol,
 } from '../../../compiler/internals.ts';
-import { anyCore } from '../../../compiler/internals.ts';
+import { anyCore, isExpression } from '../../../compiler/internals.ts';
 import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
 import { LOOP_COST, RECURSION_COST, inputsOf } from './inputs.ts';
@@ -92,7 +92,7 @@ export function application({ operator, args }: Application, scope: Scope): Oper
       constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)),
     );
   const bindings = args.map((argument, position) => {
-    if (isOperator(argument)) return closureOf(argument, scope);
+    if (!isExpression(argument)) return closureOf(argument, scope);
     const isEager =
       operator.kind === 'operator' &&
       (subject.analysis.strictness.isStrict(operator, position) ||
@@ -119,10 +119,6 @@ function isFoldable(core: CoreArgument, scope: Scope): boolean {
   if (operator.kind !== 'operator' || operator.recursive || args.length > 0) return false;
   const body = scope.subject.analysis.definitions.get(operator)?.body;
   return body !== undefined && isFoldable(body, scope);
-}
-
-export function isOperator(argument: CoreArgument): argument is Exclude<CoreArgument, Core> {
-  return argument.kind === 'lambda' || argument.kind === 'operatorReference';
 }
 
 export function closureOf(argument: Exclude<CoreArgument, Core>, scope: Scope): Closure {

@@ -1,11 +1,12 @@
 /** Operators of the standard modules. Those without a fast path here call the runtime, so a new one needs no change. */
 import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import { isExpression } from '../../../compiler/internals.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import type { RuntimeOperator } from '../words/lazy.ts';
 import { packLazily } from '../words/lazy.ts';
 import { BASE, SEQUENCE, STRING } from '../words/word.ts';
 import { cached } from './caching.ts';
-import { closureOf, invoke, isOperator } from './calls.ts';
+import { closureOf, invoke } from './calls.ts';
 import { elementOf } from './functions.ts';
 import { forEach, forMatching, iterable } from './loops.ts';
 import {
@@ -142,7 +143,7 @@ export function standardApplication(core: Application, scope: Scope): Operand {
   const name = standard.function as keyof typeof tla;
   if (standard.isValue) return pinned(packLazily(scope.subject.rows.heap, tla[name] as tla.Value), scope);
   const fastPath = fastPaths[name];
-  const isHigherOrder = core.args.some(isOperator);
+  const isHigherOrder = !core.args.every(isExpression);
   const compile = (): Operand => {
     if (fastPath !== undefined) return fastPath(core.args as Parameters<FastPath>[0], scope);
     if (isHigherOrder) return callWithOperators(tla[name], core.args, scope);
@@ -169,7 +170,7 @@ export function callRuntime(call: RuntimeOperator['call'], args: readonly Core[]
 function callWithOperators(call: unknown, args: readonly CoreArgument[], scope: Scope): Scalar {
   const { code } = scope;
   const values = args.map((argument) => {
-    if (!isOperator(argument)) return `unpack(heap, ${lazyOf(argument, scope)})`;
+    if (isExpression(argument)) return `unpack(heap, ${lazyOf(argument, scope)})`;
     const name = code.name();
     const params = Array.from({ length: scope.subject.analysis.arityOf(argument) }, () => code.name());
     code.block(

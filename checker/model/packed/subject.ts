@@ -2,13 +2,13 @@ import type { Core, ModelAnalysis, ModelLayout, ModelVariable } from '../../../c
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
 import type { CachePolicy, RowLayout } from '../rows/index.ts';
-import type { TripleCache } from '../words/triple-cache.ts';
+import type { ResultCache } from '../words/result-cache.ts';
 import type { Storage } from './storage.ts';
 
 /** The caches of one expression. Each is absent if it is unlikely to pay. */
 export interface Caches {
   /** A small table that stays in the CPU's cache. */
-  readonly recent: TripleCache | undefined;
+  readonly recent: ResultCache | undefined;
   /** MEMO objects, which last until the next garbage collection. */
   readonly all: { readonly computation: number; readonly policy?: CachePolicy } | undefined;
 }

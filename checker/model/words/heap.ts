@@ -1,8 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { Arena } from './arena.ts';
-import { PairCache } from './pair-cache.ts';
-import { TripleCache } from './triple-cache.ts';
+import { ResultCache } from './result-cache.ts';
 import type { Word } from './word.ts';
 import {
   ABSENT,
@@ -62,11 +61,11 @@ export class Heap extends Arena {
   readonly words = new Map<Value, Word>();
   /** The BOXED objects, by hash. */
   readonly boxes = new Map<number, readonly Word[]>();
-  readonly orders = new PairCache();
+  readonly orders = new ResultCache(12);
   /** For sets that are not packed. */
-  readonly memberships = new PairCache();
+  readonly memberships = new ResultCache(12);
   /** Results of EXCEPT, by function, key and value. */
-  readonly updates = new TripleCache(12);
+  readonly updates = new ResultCache(12);
   /** Called before each garbage collection, to mark or drop the words that a cache holds. */
   readonly markers: (() => void)[] = [];
   /** The pinned sets `1..n`, by n. */

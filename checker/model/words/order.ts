@@ -3,7 +3,7 @@ import { TlaEvaluationError, compare, equals } from '../../../runtime/tla/index.
 import type { Heap } from './heap.ts';
 import { unpack } from './packing.ts';
 import type { Word } from './word.ts';
-import { BASE, BOXED, FUNCTION, ITEMS, MODEL_VALUE, SEQUENCE, STRING } from './word.ts';
+import { ABSENT, BASE, BOXED, FUNCTION, ITEMS, MODEL_VALUE, SEQUENCE, STRING } from './word.ts';
 
 export function equal(heap: Heap, a: Word, b: Word): boolean {
   if (a === b) return true;
@@ -20,7 +20,8 @@ function requireComparable(heap: Heap, a: Word, b: Word): void {
 /** Negative, zero or positive, as the runtime's `compare`. */
 export function order(heap: Heap, a: Word, b: Word): number {
   if (a === b || (a < BASE && b < BASE)) return a - b;
-  return heap.orders.get(a, b) || heap.orders.set(a, b, structuralOrder(heap, a, b));
+  const known = heap.orders.get(a, b, 0);
+  return known !== ABSENT ? known : heap.orders.set(a, b, 0, structuralOrder(heap, a, b));
 }
 
 /** The words differ. */
@@ -42,8 +43,7 @@ function structuralOrder(heap: Heap, a: Word, b: Word): number {
   const right = cells[b + at] as Word;
   // Fields of different types are no error if another field tells the records apart. The runtime decides that.
   if (kind === FUNCTION) {
-    if (areOfTwoTypes(heap.kindOf(left), heap.kindOf(right)))
-      return heap.orders.get(a, b) || heap.orders.set(a, b, orderOfValues(heap, a, b));
+    if (areOfTwoTypes(heap.kindOf(left), heap.kindOf(right))) return orderOfValues(heap, a, b);
     try {
       return order(heap, left, right);
     } catch (error) {

@@ -7,7 +7,7 @@ import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator
 import { indexIn, isAtHint, order, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
-import { BASE, FALSE, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
+import { ABSENT, BASE, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
 
 const runtime = {
   has: runtimeOperator((set, element) => tla.memberOf(element, set)),
@@ -45,11 +45,14 @@ function sortStack(heap: Heap, start: number): void {
 }
 
 export function has(heap: Heap, set: Word, element: Word): boolean {
-  if (heap.kindOf(set) !== SET)
+  if (heap.kindOf(set) !== SET) {
+    const known = heap.memberships.get(set, element, 0);
     return (
-      (heap.memberships.get(set, element) ||
-        heap.memberships.set(set, element, boxHas(heap, set, element) ? TRUE : FALSE)) === TRUE
+      (known !== ABSENT
+        ? known
+        : heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element)))) === 1
     );
+  }
   if (isAtHint(heap, set, element)) return true;
   const size = heap.sizeOf(set);
   const kind = heap.kindOf(element);

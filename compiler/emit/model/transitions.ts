@@ -10,7 +10,7 @@ import type {
   CorePrimitive,
   CoreQuantifier,
 } from '../../lower/index.ts';
-import { anyCore, isPatternTuple, patternSymbols } from '../../lower/index.ts';
+import { conjunctsOf, anyCore, isPatternTuple, patternSymbols } from '../../lower/index.ts';
 import type { Span } from '../../source/index.ts';
 import { Block } from '../expressions/block.ts';
 import { CallEmitter } from '../expressions/calls.ts';
@@ -507,10 +507,6 @@ function undoTo(block: Block): string {
 
 function rangesOf({ bounds }: CoreQuantifier): readonly TransitionRange[] {
   return bounds.flatMap(({ patterns, set }) => patterns.map((pattern) => ({ pattern, set })));
-}
-
-function conjunctsOf(core: Core): readonly Core[] {
-  return core.kind === 'primitive' && core.operator === '/\\' ? core.args.flatMap(conjunctsOf) : [core];
 }
 
 function isBranching(core: Core): core is CoreQuantifier | CorePrimitive {

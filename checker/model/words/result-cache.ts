@@ -1,8 +1,8 @@
 import type { Word } from './word.ts';
 import { ABSENT } from './word.ts';
 
-/** Recent results of one operation on three words. A newer entry replaces an older one. */
-export class TripleCache {
+/** Recent results of one operation on up to three words. A newer entry replaces an older one. */
+export class ResultCache {
   private readonly entries: Int32Array;
   private readonly shift: number;
 
