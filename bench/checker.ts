@@ -68,7 +68,8 @@ for (const search of (values.large ? hugeSearches : values.long ? longSearches :
   ({ config }) => config.includes(values.only),
 )) {
   const { config, depth, tlc } = search;
-  const start = runCheck({ ...search, depth: 1 }, 1).seconds;
+  // The first run of a command line writes the code cache.
+  const start = Math.min(...[1, 2].map(() => runCheck({ ...search, depth: 1 }, 1).seconds));
   const runs = Array.from({ length: rounds }, () => workerCounts.map((workers) => measure(search, workers)));
   const seconds = workerCounts.map((_, column) =>
     median(runs.map((round) => (round[column] as Run).seconds)),

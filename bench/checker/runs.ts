@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { JsonReport } from '../../checker/index.ts';
 import type { Search } from './searches.ts';
 
@@ -12,7 +13,7 @@ export interface Run {
   readonly megabytes: number;
 }
 
-const reportMemory = `data:text/javascript,process.on('exit', () => console.error('kilobytes', process.resourceUsage().maxRSS))`;
+const reportMemory = fileURLToPath(new URL('report-memory.cjs', import.meta.url));
 
 /** Runs the built `mpcal-ts check`. Throws if its count of states is not TLC's. */
 export function runCheck(
@@ -35,7 +36,7 @@ export function runCheck(
   const begin = performance.now();
   const { stdout, stderr } = spawnSync(
     process.execPath,
-    ['--import', reportMemory, ...nodeArguments, ...command],
+    ['--require', reportMemory, ...nodeArguments, ...command],
     { encoding: 'utf8' },
   );
   const seconds = (performance.now() - begin) / 1000;
