@@ -16,24 +16,25 @@ export interface Ratio {
   readonly p50: number;
 }
 
-export function ratiosOf(rows: readonly Row[], ours: string, theirs: string): readonly Ratio[] {
+/** Each row of our store, with the other store's row for the same load. */
+function pairsOf(rows: readonly Row[], ours: string, theirs: string): readonly (readonly [Row, Row])[] {
   return rows
     .filter((row) => row.store === ours)
     .flatMap((mine) => {
       const other = rows.find(
         (row) => row.store === theirs && row.workload === mine.workload && row.clients === mine.clients,
       );
-      if (other === undefined) return [];
-      const rate = mine.perSecond / other.perSecond;
-      return [
-        {
-          workload: mine.workload,
-          clients: mine.clients,
-          rate,
-          p50: mine.p50Milliseconds / other.p50Milliseconds,
-        },
-      ];
+      return other === undefined ? [] : [[mine, other] as const];
     });
+}
+
+export function ratiosOf(rows: readonly Row[], ours: string, theirs: string): readonly Ratio[] {
+  return pairsOf(rows, ours, theirs).map(([mine, other]) => ({
+    workload: mine.workload,
+    clients: mine.clients,
+    rate: mine.perSecond / other.perSecond,
+    p50: mine.p50Milliseconds / other.p50Milliseconds,
+  }));
 }
 
 export function rowTable(rows: readonly Row[]): string {
@@ -75,14 +76,12 @@ export function comparisonLines(rows: readonly Row[], etcdVersion: string): read
     'median latency, ratio',
     'CPU, ratio',
   ];
-  const lines = rows.flatMap((ours, index) => {
-    const etcd = rows[index + 1];
-    if (ours.store !== 'raftkvs' || etcd === undefined) return [];
+  const lines = pairsOf(rows, 'raftkvs', 'etcd').map(([ours, etcd]) => {
     const rates = [ours, etcd].map(({ perSecond }) => Math.round(perSecond).toLocaleString('en'));
     const ratios = (['perSecond', 'p50Milliseconds', 'cpuMicrosecondsPerOperation'] as const).map((name) =>
       (ours[name] / etcd[name]).toFixed(2),
     );
-    return [tableRow([ours.workload, String(ours.clients), ...rates, ...ratios])];
+    return tableRow([ours.workload, String(ours.clients), ...rates, ...ratios]);
   });
   return [...tableHead(heads), ...lines, '', `The peer is ${etcdVersion.replace(' Version:', '')}.`];
 }

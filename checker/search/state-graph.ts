@@ -36,7 +36,6 @@ export interface StateGraph {
    * Present only if the model uses TLCGet.
    */
   readonly figures?: ReadonlyMap<string, Uint32Array> | undefined;
-  /** The caller must not modify the result. */
-  /** May unpack the state into `into`. */
+  /** May unpack the state into `into`. The caller must not modify the result. */
   stateAt(id: number, into?: State[number][]): State;
 }

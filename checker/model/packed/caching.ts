@@ -21,7 +21,7 @@ const LOOKUPS_PER_MISS = 3;
 const FIRST_MISSES = 2000;
 
 /**
- * Compiles an expression with `compile`, behind a cache if that is likely to pay. A constant is evaluated once. `use`
+ * Compiles an expression with `inline`, behind a cache if that is likely to pay. A constant is evaluated once. `use`
  * tells apart the ways to compile one expression.
  */
 export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, use = 'value'): Operand {

@@ -3,7 +3,7 @@ import { armsOf, firstArm } from './logic.ts';
 import { bindKey, domainOf, forEach } from './loops.ts';
 import { bail, toWord, word, wordOf } from './operands.ts';
 import type { Scope, Spread } from './scope.ts';
-import { elementAt } from './variables.ts';
+import { elementAt, requireDomain } from './variables.ts';
 
 /**
  * Evaluates `[i \in S |-> e]` or an IF for a split variable into a row of its own, so that the function is never built.
@@ -35,7 +35,7 @@ export function elementwise(variable: ModelVariable, core: Core, scope: Scope): 
       if (f.type === 'spread' && f.storage === storage)
         return fill((index) => elementAt(f, index, scope).text);
       const text = toWord(f, scope);
-      code.bailIf(`!isPackedFunction(heap, ${text}) || domain(heap, ${text}) !== ${storage.domain}`);
+      requireDomain(text, storage, scope);
       fill((index) => `heap.itemOf(${text}, ${index})`);
     }
   };

@@ -58,13 +58,18 @@ export function numberOf(object: object): number {
   return numbers.get(object) as number;
 }
 
+interface Visit {
+  cost: number;
+  readonly start: number;
+}
+
 class InputFinder {
   readonly words: string[] = [];
   readonly wiring: (string | number)[] = [];
   isShareable = true;
   isKnown = true;
   /** The definitions visited so far, by the state that they read, with their costs and their starts in the wiring. */
-  private readonly visited = new Map<Scope['state'], Map<object, { cost: number; readonly start: number }>>();
+  private readonly visited = new Map<Scope['state'], Map<object, Visit>>();
 
   /** Returns the cost. */
   visit(core: CoreArgument, scope: Scope): number {
@@ -162,7 +167,7 @@ class InputFinder {
   }
 
   private body(key: object, parts: readonly CoreArgument[], scope: Scope): number {
-    const visited = this.visited.get(scope.state) ?? new Map();
+    const visited = this.visited.get(scope.state) ?? new Map<object, Visit>();
     this.visited.set(scope.state, visited);
     const known = visited.get(key);
     const entry = known ?? { cost: RECURSION_COST, start: this.wiring.length };

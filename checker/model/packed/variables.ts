@@ -84,11 +84,14 @@ export function write(variable: ModelVariable, value: Operand, scope: Scope): vo
 export function assignable(variable: ModelVariable, value: Operand, scope: Scope): Operand {
   const storage = scope.subject.storages[variable.index];
   const result = value.type === 'lazy' || value.type === 'interval' ? word(toWord(value, scope)) : value;
-  if (storage?.slots !== undefined && !(value.type === 'spread' && value.storage === storage)) {
-    const text = toWord(result, scope);
-    scope.code.bailIf(`!isPackedFunction(heap, ${text}) || domain(heap, ${text}) !== ${storage.domain}`);
-  }
+  if (storage?.slots !== undefined && !(value.type === 'spread' && value.storage === storage))
+    requireDomain(toWord(result, scope), storage, scope);
   return result;
+}
+
+/** Bails out unless the word is a function on exactly the keys of the storage. */
+export function requireDomain(f: string, { domain }: Spread['storage'], { code }: Scope): void {
+  code.bailIf(`!isPackedFunction(heap, ${f}) || domain(heap, ${f}) !== ${domain}`);
 }
 
 /** The code of the parts that hold a spread function. */

@@ -101,7 +101,8 @@ export function indexIn(heap: Heap, set: Word, element: Word): number {
   return isAtHint(heap, set, element) ? hintOf(set, element) : scan(heap, set, element);
 }
 
-function scan(heap: Heap, set: Word, element: Word): number {
+/** `indexIn` for a caller that has already tried the hint. */
+export function scan(heap: Heap, set: Word, element: Word): number {
   const { cells } = heap;
   const first = set + ITEMS;
   for (let at = first, end = first + heap.sizeOf(set); at < end; at += 1)

@@ -4,7 +4,7 @@ import { unionOfMembers } from '../../../runtime/tla/sets/operators.ts';
 import { domain, isPackedFunction, pushMerged } from './functions.ts';
 import type { Heap } from './heap.ts';
 import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator } from './lazy.ts';
-import { indexIn, isAtHint, order, search, searchIn } from './order.ts';
+import { indexIn, isAtHint, order, scan, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
 import { ABSENT, BASE, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
@@ -46,12 +46,9 @@ function sortStack(heap: Heap, start: number): void {
 
 export function has(heap: Heap, set: Word, element: Word): boolean {
   if (heap.kindOf(set) !== SET) {
-    const known = heap.memberships.get(set, element, 0);
-    return (
-      (known !== ABSENT
-        ? known
-        : heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element)))) === 1
-    );
+    let known = heap.memberships.get(set, element, 0);
+    if (known === ABSENT) known = heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element)));
+    return known === 1;
   }
   if (isAtHint(heap, set, element)) return true;
   const size = heap.sizeOf(set);
@@ -60,7 +57,7 @@ export function has(heap: Heap, set: Word, element: Word): boolean {
     size === 0 ||
     kind === MODEL_VALUE ||
     (kind <= STRING && kind === heap.kindOf(heap.itemOf(set, size - 1)));
-  return (isComparable ? indexIn(heap, set, element) : searchIn(heap, set, element)) >= 0;
+  return (isComparable ? scan(heap, set, element) : searchIn(heap, set, element)) >= 0;
 }
 
 function boxHas(heap: Heap, set: Word, element: Word): boolean {
