@@ -12,7 +12,7 @@ import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { nodeEnvironment } from '../runtime/kernel/node-environment.ts';
 import type { Attempt, CommitScope, Resource } from '../runtime/kernel/resource.ts';
-import type { Waiter } from '../runtime/kernel/waiter.ts';
+import type { Waiter } from '../runtime/kernel/index.ts';
 import { startHub } from '../runtime/net/index.ts';
 import type { Hub, Inbox, MessageOrigin, OutgoingChannel } from '../runtime/net/index.ts';
 import { newFailureDetector } from '../runtime/resources/mailboxes/failure-detector.ts';

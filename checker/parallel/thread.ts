@@ -38,9 +38,8 @@ function builtEntry(name: string): string {
   try {
     return createRequire(import.meta.url).resolve(`#checker/${name}`);
   } catch (cause) {
-    const message =
-      'Threads need the installed package. In a bundle, use one worker, or mark mpcal-ts as external.';
-    throw new Error(message, { cause });
+    const remedy = 'In a bundle, use one worker, or mark mpcal-ts as external.';
+    throw new CheckerError('NEEDS_NODE', `Threads need the installed package. ${remedy}`, { cause });
   }
 }
 

@@ -16,12 +16,10 @@ import { KeptValues } from './kept-values.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { PendingEffects } from './pending-effects.ts';
-import type { Outlet } from './outlet.ts';
-import type { Attempt, CommitScope, DurableParticipant, Resource } from './resource.ts';
+import type { Attempt, CommitScope, DurableParticipant, Outlet, Resource, Waiter } from './resource.ts';
 import { Run } from './run.ts';
 import { Scheduler } from './scheduler.ts';
 import type { Runnable } from './scheduler.ts';
-import type { Waiter } from './waiter.ts';
 
 /** Thrown when a read inside a closure blocks. A symbol has no stack trace to capture. It never leaves the kernel. */
 const blockedSignal = Symbol('blocked');

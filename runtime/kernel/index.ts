@@ -34,7 +34,6 @@ export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
 export type { MPCalContext } from './context.ts';
 export { DurabilityError, DurableStore } from './durable-store.ts';
 export { ArchetypeError, ContextConfigError, DeadlockError } from './errors.ts';
-export type { Outlet } from './outlet.ts';
 export { VariableResource } from './variable-resource.ts';
 export { nodeEnvironment } from './node-environment.ts';
 export { Resource, UnsupportedOperation } from './resource.ts';
@@ -42,4 +41,4 @@ export type { Attempt, Carrier, CommitScope, DurableParticipant, Verdict, WriteB
 export { Scheduler } from './scheduler.ts';
 export type { Runnable, SchedulerOptions } from './scheduler.ts';
 export type { Clock, Environment, Storage, StorageOperation, Timer } from './environment.ts';
-export type { Waiter } from './waiter.ts';
+export type { Outlet, Waiter } from './resource.ts';

@@ -1,6 +1,6 @@
 import type { DurableStore } from './durable-store.ts';
 import { errorOf } from './errors.ts';
-import type { Outlet } from './outlet.ts';
+import type { Outlet } from './resource.ts';
 
 /**
  * The work that must finish before a context's `run()` resolves: syncs that its effects wait for, and outlets that are

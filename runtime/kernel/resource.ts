@@ -1,8 +1,12 @@
 import type { Value } from '../tla/index.ts';
 import type { DurableStore } from './durable-store.ts';
-import type { Outlet } from './outlet.ts';
 import type { Storage } from './environment.ts';
-import type { Waiter } from './waiter.ts';
+
+/** A blocked section, parked on resources. */
+export interface Waiter {
+  /** Makes the waiter ready to run and unparks it from every resource. */
+  wake(): void;
+}
 
 /**
  * One run of a critical section's body, as resources see it. A resource must not keep it afterwards, except as `owner`
@@ -29,6 +33,20 @@ export interface CommitScope {
   follow?(outlet: Outlet): void;
   /** The databases that the section's changes wait for. See `Resource.dependsOnStores`. */
   readonly dependsOnStores?: readonly DurableStore[] | undefined;
+}
+
+/**
+ * Work that outlives the section that started it, such as the host's consumer of an output channel. The context's
+ * `run()` waits for this work, and rejects if it fails.
+ */
+export interface Outlet {
+  /**
+   * Calls `listener` once on permanent failure, or immediately if it has already happened. Returns a function that
+   * unsubscribes.
+   */
+  onFailure(listener: (error: Error) => void): () => void;
+  /** Resolves when everything committed so far has been processed. Rejects on failure. */
+  whenIdle(): Promise<void>;
 }
 
 /** Something that several resources may share, such as a hub or a store. */

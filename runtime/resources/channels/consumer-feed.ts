@@ -1,5 +1,5 @@
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { Outlet } from '../../kernel/outlet.ts';
+import type { Outlet } from '../../kernel/resource.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';

@@ -1,5 +1,5 @@
 import { FailureSignal } from '../../kernel/failure-signal.ts';
-import type { Outlet } from '../../kernel/outlet.ts';
+import type { Outlet } from '../../kernel/resource.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
 import { LONE_SURROGATE } from '../../tla/codec/format.ts';
