@@ -64,9 +64,11 @@ const arrows = {
   ],
   'runtime/tla': ['catalogue'],
   'runtime/tracing': ['runtime/tla'],
-  'runtime/kernel': ['runtime/tracing', 'runtime/tla'],
+  'runtime/schema': ['runtime/tla'],
+  'runtime/kernel': ['runtime/schema', 'runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
-  'runtime/resources': ['runtime/kernel', 'runtime/net', 'runtime/tracing', 'runtime/tla'],
+  'runtime/resources': ['runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tracing', 'runtime/tla'],
+  'runtime/node': ['runtime/resources', 'runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tla'],
   'runtime/testing': ['runtime/kernel', 'runtime/tla'],
 };
 

@@ -32,6 +32,7 @@ export type { ConstantOperator, MPCalContextConfig } from './config.ts';
 export { newMPCalContext } from './new-context.ts';
 export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
 export type { MPCalContext } from './context.ts';
+export type { Indexed, Readable, Writable } from './directions.ts';
 export { DurabilityError, DurableStore } from './durable-store.ts';
 export { ArchetypeError, ContextConfigError, DeadlockError } from './errors.ts';
 export { VariableResource } from './variable-resource.ts';

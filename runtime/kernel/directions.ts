@@ -1,0 +1,20 @@
+/**
+ * Types that say how a spec uses a parameter. They exist only for the compiler: no resource has these properties at run
+ * time. A resource that declares none of them fits every parameter.
+ */
+import type { Resource } from './resource.ts';
+
+/** A parameter that the spec reads. `T` is the plain form of the values that it expects. */
+export interface Readable<T = unknown> extends Resource {
+  readonly '~read'?: () => T;
+}
+
+/** A parameter that the spec writes. `T` is the plain form of the values that it supplies. */
+export interface Writable<T = never> extends Resource {
+  readonly '~write'?: (value: T) => void;
+}
+
+/** A parameter such as `net[_]`. The spec supplies indices of type `K`, and uses the elements as `Element` says. */
+export interface Indexed<K = never, Element extends Resource = Resource> extends Resource {
+  readonly '~index'?: (index: K) => Element;
+}
