@@ -6,8 +6,8 @@
  * logs/formats/ and to `LineParser`, a kind of mismatch to search/mismatch.ts and report/reasons.ts, and a caveat to
  * report/notes.ts.
  */
-export { parseAssumptions } from './assumptions.ts';
-export type { Assumptions, KnownDifference, RestartRules } from './assumptions.ts';
+export { parseAssumptions } from '../config/assumptions.ts';
+export type { Assumptions, KnownDifference, RestartRules } from '../config/assumptions.ts';
 export { compileSpec } from './logged-spec.ts';
 export type { LoggedSpec } from './logged-spec.ts';
 export { historiesOf } from './logs/histories.ts';

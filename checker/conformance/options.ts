@@ -1,4 +1,4 @@
-import type { Assumptions } from './assumptions.ts';
+import type { Assumptions } from '../config/assumptions.ts';
 import { LogProblem } from './logs/log.ts';
 
 export interface ValidationOptions extends Assumptions {

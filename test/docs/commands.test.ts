@@ -6,7 +6,7 @@ import { execSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { parseAssumptions } from '../../checker/conformance/assumptions.ts';
+import { parseAssumptions } from '../../checker/config/assumptions.ts';
 import * as runtime from '../../runtime/index.ts';
 import * as raftkvs from '../../systems/raftkvs/archetypes.ts';
 import { logsOf } from '../checker/conformance/log-lines.ts';

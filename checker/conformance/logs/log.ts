@@ -1,7 +1,10 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
-import { CheckerError } from '../../errors.ts';
+import type { LogPlace } from '../../config/json-fields.ts';
+
+export { LogProblem, placeText } from '../../config/json-fields.ts';
+export type { LogPlace };
 
 /** The checksum that a log has in place of a long value. */
 export class Digest {
@@ -32,16 +35,6 @@ export function accessName({ variable, indices }: Pick<LoggedAccess, 'variable' 
 export function splitName(qualified: string): readonly [owner: string, name: string] {
   const dot = qualified.lastIndexOf('.');
   return [qualified.slice(0, Math.max(dot, 0)), qualified.slice(dot + 1)];
-}
-
-/** A line of a log, from 1. */
-export interface LogPlace {
-  readonly file: string;
-  readonly line: number;
-}
-
-export function placeText({ file, line }: LogPlace): string {
-  return `${file}:${line}`;
 }
 
 /** A read or a write of one variable or resource. */
@@ -131,15 +124,4 @@ export interface Log {
   torn: LogPlace | undefined;
   /** The first line that did not fit into memory. */
   unread: LogPlace | undefined;
-}
-
-/** Logs or assumptions that cannot be used. The message gives the place, the cause and the remedy. */
-export class LogProblem extends CheckerError {
-  /** A line, or the name of a file or an option. */
-  readonly place: LogPlace | string;
-
-  constructor(place: LogPlace | string, message: string) {
-    super('LOG_INVALID', `${typeof place === 'string' ? place : placeText(place)}: ${message}`);
-    this.place = place;
-  }
 }

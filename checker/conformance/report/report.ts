@@ -1,7 +1,7 @@
 import type { ModelStep } from '../../model/index.ts';
 import { placeOf } from '../../trace/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
-import type { KnownDifference } from '../assumptions.ts';
+import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LogPlace } from '../logs/log.ts';
 import { placeText } from '../logs/log.ts';
 

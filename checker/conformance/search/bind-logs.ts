@@ -1,7 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
-import type { Assumptions } from '../assumptions.ts';
+import type { Assumptions } from '../../config/assumptions.ts';
 import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import { Exemptions } from './exemptions.ts';

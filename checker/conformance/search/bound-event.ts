@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { KnownDifference } from '../assumptions.ts';
+import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LoggedAccess, LoggedValue } from '../logs/log.ts';
 import type { TimelineEvent } from '../logs/timeline.ts';
 

@@ -1,6 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { Assumptions, KnownDifference } from '../assumptions.ts';
-import { suggestion } from '../assumptions.ts';
+import type { Assumptions, KnownDifference } from '../../config/assumptions.ts';
+import { suggestion } from '../../config/assumptions.ts';
 import { valueIn } from '../logs/formats/fields.ts';
 import { LogProblem } from '../logs/log.ts';
 

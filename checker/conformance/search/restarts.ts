@@ -1,8 +1,8 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { isFunctionLike } from '../../../runtime/tla/index.ts';
 import { ExpressionProblem } from '../../model/index.ts';
-import type { RestartRules } from '../assumptions.ts';
-import { suggestion } from '../assumptions.ts';
+import type { RestartRules } from '../../config/assumptions.ts';
+import { suggestion } from '../../config/assumptions.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
 import type { LoggedSpec } from '../logged-spec.ts';

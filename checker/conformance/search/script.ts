@@ -2,7 +2,7 @@ import { firstWhere } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import { compare, elementAt, elementCount, sameValue } from '../../../runtime/tla/index.ts';
 import type { Machine, Odometer, Reference } from '../../model/internals.ts';
-import type { KnownDifference } from '../assumptions.ts';
+import type { KnownDifference } from '../../config/assumptions.ts';
 import type { BoundEvent, SharedAccess } from './bound-event.ts';
 import { Digest, isLogged } from '../logs/log.ts';
 import type { Mismatch } from './mismatch.ts';

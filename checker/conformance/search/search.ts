@@ -1,6 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
-import type { KnownDifference } from '../assumptions.ts';
+import type { KnownDifference } from '../../config/assumptions.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
 import type { StuckPrefix, FurthestPrefixes } from './furthest-prefixes.ts';
 import { DeadEnds } from './dead-ends.ts';

@@ -1,8 +1,8 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import type { Model, ModelProcess, State } from '../../model/index.ts';
-import type { KnownDifference } from '../assumptions.ts';
-import { suggestion } from '../assumptions.ts';
+import type { KnownDifference } from '../../config/assumptions.ts';
+import { suggestion } from '../../config/assumptions.ts';
 import { Exemptions } from '../search/exemptions.ts';
 import { valueIn } from '../logs/formats/fields.ts';
 import { elementOf } from '../search/locals.ts';

@@ -1,41 +1,11 @@
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { TlaEvaluationError, toTlaString } from '../../../../runtime/tla/index.ts';
-import { TlaParseError, parseTlaValue } from '../../../../runtime/tla/parse.ts';
+import { toTlaString } from '../../../../runtime/tla/index.ts';
+import { textIn, valueIn } from '../../../config/json-fields.ts';
 import type { LogPlace, LoggedContext } from '../log.ts';
 import { LogProblem } from '../log.ts';
 
-export type Fields = Readonly<Record<string, unknown>>;
-
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-export function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-export function badField(field: string, expected: string, place: LogPlace | string): LogProblem {
-  return new LogProblem(place, `"${field}" must be ${expected}.`);
-}
-
-export function listIn(value: unknown, field: string, place: LogPlace | string): readonly unknown[] {
-  if (!Array.isArray(value)) throw badField(field, 'a list', place);
-  return value;
-}
-
-export function textIn(value: unknown, field: string, place: LogPlace | string): string {
-  if (typeof value !== 'string') throw badField(field, 'a string', place);
-  return value;
-}
-
-export function valueIn(text: unknown, field: string, place: LogPlace | string): Value {
-  try {
-    return parseTlaValue(textIn(text, field, place));
-  } catch (error) {
-    if (!(error instanceof TlaParseError || error instanceof TlaEvaluationError)) throw error;
-    throw new LogProblem(place, `"${field}" is not a value in TLA+ notation: ${error.message}`);
-  }
-}
+export { badField, isCount, isFields, listIn, textIn, valueIn } from '../../../config/json-fields.ts';
+export type { Fields } from '../../../config/json-fields.ts';
 
 const mostCachedValues = 100_000;
 

@@ -1,7 +1,6 @@
 import { closest } from '../../compiler/internals.ts';
-import type { Fields } from './logs/formats/fields.ts';
-import { badField, isFields, listIn, textIn, valueIn } from './logs/formats/fields.ts';
-import { LogProblem } from './logs/log.ts';
+import type { Fields } from './json-fields.ts';
+import { LogProblem, badField, isFields, listIn, textIn, valueIn } from './json-fields.ts';
 
 /** A value that the program is known to get wrong. Validation accepts it and counts it. */
 export interface KnownDifference {
