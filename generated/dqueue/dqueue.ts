@@ -150,9 +150,9 @@ function AConsumer_consumerLoop(iface: ArchetypeInterface, frame: AConsumerFrame
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AProducer.producerLoop', fairness: 'none', body: AProducer_producerLoop },
-  { name: 'AProducer.produce', fairness: 'none', body: AProducer_produce },
-  { name: 'AConsumer.consumerLoop', fairness: 'none', body: AConsumer_consumerLoop },
+  { name: 'AProducer.producerLoop', fairness: 'none', body: AProducer_producerLoop, place: 'dqueue.tla:62' },
+  { name: 'AProducer.produce', fairness: 'none', body: AProducer_produce, place: 'dqueue.tla:66' },
+  { name: 'AConsumer.consumerLoop', fairness: 'none', body: AConsumer_consumerLoop, place: 'dqueue.tla:76' },
 ];
 
 export const procTable: MPCalProcTable = [];

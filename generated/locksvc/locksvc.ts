@@ -172,10 +172,10 @@ function AClient_leaveCriticalSection(iface: ArchetypeInterface, frame: AClientF
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop },
-  { name: 'AClient.enterCriticalSection', fairness: 'none', body: AClient_enterCriticalSection },
-  { name: 'AClient.leaveCriticalSection', fairness: 'none', body: AClient_leaveCriticalSection },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'locksvc.tla:41' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'locksvc.tla:63' },
+  { name: 'AClient.enterCriticalSection', fairness: 'none', body: AClient_enterCriticalSection, place: 'locksvc.tla:67' },
+  { name: 'AClient.leaveCriticalSection', fairness: 'none', body: AClient_leaveCriticalSection, place: 'locksvc.tla:73' },
 ];
 
 export const procTable: MPCalProcTable = [];

@@ -65,6 +65,8 @@ export interface MPCalCriticalSection {
   /** `AServer.serverLoop` */
   readonly name: string;
   readonly fairness: LabelFairness;
+  /** `locksvc.tla:41`. Modules compiled by earlier versions lack it. */
+  readonly place?: string;
   /**
    * Returns the jump table index of the next label, BLOCKED or DONE. `frame` belongs to the section's archetype or
    * procedure.
@@ -79,6 +81,8 @@ export interface MPCalProc {
   readonly refParams: readonly string[];
   readonly valParams: readonly string[];
   readonly locals: readonly string[];
+  /** Maps spec names to frame fields, where the two differ. */
+  readonly fieldNames?: Readonly<Record<string, string>>;
   readonly newFrame: () => Frame;
   /** Initialises the procedure's variables, in order. */
   readonly preAmble: (iface: ArchetypeInterface, frame: never) => void;

@@ -210,11 +210,11 @@ function delete__function(iface: ArchetypeInterface$, frame: delete_Frame): numb
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'ArchetypeInterface.import', fairness: 'none', body: ArchetypeInterface_import },
-  { name: 'ArchetypeInterface.export', fairness: 'none', body: ArchetypeInterface_export },
-  { name: 'ArchetypeInterface.async', fairness: 'none', body: ArchetypeInterface_async },
-  { name: 'Frame_.frame', fairness: 'none', body: Frame__frame },
-  { name: 'delete.function', fairness: 'none', body: delete__function },
+  { name: 'ArchetypeInterface.import', fairness: 'none', body: ArchetypeInterface_import, place: 'Names.tla:28' },
+  { name: 'ArchetypeInterface.export', fairness: 'none', body: ArchetypeInterface_export, place: 'Names.tla:33' },
+  { name: 'ArchetypeInterface.async', fairness: 'none', body: ArchetypeInterface_async, place: 'Names.tla:34' },
+  { name: 'Frame_.frame', fairness: 'none', body: Frame__frame, place: 'Names.tla:39' },
+  { name: 'delete.function', fairness: 'none', body: delete__function, place: 'Names.tla:21' },
 ];
 
 export const procTable: MPCalProcTable = [
@@ -223,6 +223,10 @@ export const procTable: MPCalProcTable = [
     entry: label$delete__function,
     refParams: ['null'],
     valParams: ['await_', 'caller'],
+    fieldNames: {
+      ['caller']: 'caller$',
+      ['returnLabel']: 'returnLabel$',
+    },
     locals: ['returnLabel'],
     newFrame: () => new delete_Frame(),
     preAmble: delete__preAmble,

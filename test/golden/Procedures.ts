@@ -186,16 +186,16 @@ function Twice_done(iface: ArchetypeInterface, _frame: TwiceFrame): number {
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'Bank.first', fairness: 'none', body: Bank_first },
-  { name: 'Bank.second', fairness: 'none', body: Bank_second },
-  { name: 'Bank.third', fairness: 'none', body: Bank_third },
-  { name: 'Transfer.check', fairness: 'none', body: Transfer_check },
-  { name: 'Transfer.move', fairness: 'none', body: Transfer_move },
-  { name: 'Countdown.down', fairness: 'none', body: Countdown_down },
-  { name: 'Countdown.up', fairness: 'none', body: Countdown_up },
-  { name: 'Twice.once', fairness: 'none', body: Twice_once },
-  { name: 'Twice.again', fairness: 'none', body: Twice_again },
-  { name: 'Twice.done', fairness: 'none', body: Twice_done },
+  { name: 'Bank.first', fairness: 'none', body: Bank_first, place: 'Procedures.tla:38' },
+  { name: 'Bank.second', fairness: 'none', body: Bank_second, place: 'Procedures.tla:40' },
+  { name: 'Bank.third', fairness: 'none', body: Bank_third, place: 'Procedures.tla:41' },
+  { name: 'Transfer.check', fairness: 'none', body: Transfer_check, place: 'Procedures.tla:9' },
+  { name: 'Transfer.move', fairness: 'none', body: Transfer_move, place: 'Procedures.tla:10' },
+  { name: 'Countdown.down', fairness: 'none', body: Countdown_down, place: 'Procedures.tla:19' },
+  { name: 'Countdown.up', fairness: 'none', body: Countdown_up, place: 'Procedures.tla:24' },
+  { name: 'Twice.once', fairness: 'none', body: Twice_once, place: 'Procedures.tla:29' },
+  { name: 'Twice.again', fairness: 'none', body: Twice_again, place: 'Procedures.tla:31' },
+  { name: 'Twice.done', fairness: 'none', body: Twice_done, place: 'Procedures.tla:32' },
 ];
 
 export const procTable: MPCalProcTable = [

@@ -346,20 +346,20 @@ function Guards_guarded(iface: ArchetypeInterface, frame: GuardsFrame): number {
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'Assignments.whole', fairness: 'none', body: Assignments_whole },
-  { name: 'Assignments.element', fairness: 'none', body: Assignments_element },
-  { name: 'Assignments.swap', fairness: 'none', body: Assignments_swap },
-  { name: 'Branches.choose', fairness: 'none', body: Branches_choose },
-  { name: 'Branches.jump', fairness: 'none', body: Branches_jump },
-  { name: 'Branches.inner', fairness: 'none', body: Branches_inner },
-  { name: 'Branches.decide', fairness: 'none', body: Branches_decide },
-  { name: 'Branches.rest', fairness: 'none', body: Branches_rest },
-  { name: 'Loops.loop', fairness: 'none', body: Loops_loop },
-  { name: 'Loops.get', fairness: 'none', body: Loops_get },
-  { name: 'Loops.after', fairness: 'none', body: Loops_after },
-  { name: 'Checks.check', fairness: 'strong', body: Checks_check },
-  { name: 'Checks.wait', fairness: 'unfair', body: Checks_wait },
-  { name: 'Guards.guarded', fairness: 'none', body: Guards_guarded },
+  { name: 'Assignments.whole', fairness: 'none', body: Assignments_whole, place: 'Statements.tla:15' },
+  { name: 'Assignments.element', fairness: 'none', body: Assignments_element, place: 'Statements.tla:17' },
+  { name: 'Assignments.swap', fairness: 'none', body: Assignments_swap, place: 'Statements.tla:21' },
+  { name: 'Branches.choose', fairness: 'none', body: Branches_choose, place: 'Statements.tla:27' },
+  { name: 'Branches.jump', fairness: 'none', body: Branches_jump, place: 'Statements.tla:35' },
+  { name: 'Branches.inner', fairness: 'none', body: Branches_inner, place: 'Statements.tla:38' },
+  { name: 'Branches.decide', fairness: 'none', body: Branches_decide, place: 'Statements.tla:40' },
+  { name: 'Branches.rest', fairness: 'none', body: Branches_rest, place: 'Statements.tla:43' },
+  { name: 'Loops.loop', fairness: 'none', body: Loops_loop, place: 'Statements.tla:49' },
+  { name: 'Loops.get', fairness: 'none', body: Loops_get, place: 'Statements.tla:51' },
+  { name: 'Loops.after', fairness: 'none', body: Loops_after, place: 'Statements.tla:53' },
+  { name: 'Checks.check', fairness: 'strong', body: Checks_check, place: 'Statements.tla:68' },
+  { name: 'Checks.wait', fairness: 'unfair', body: Checks_wait, place: 'Statements.tla:71' },
+  { name: 'Guards.guarded', fairness: 'none', body: Guards_guarded, place: 'Statements.tla:79' },
 ];
 
 export const procTable: MPCalProcTable = [];

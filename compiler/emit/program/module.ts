@@ -20,7 +20,7 @@ import { reachableOperators } from '../reachable-operators.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
-import { placeComment } from './section-helpers.ts';
+import { placeComment, placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
@@ -390,7 +390,7 @@ class ModuleEmitter {
     const sections = this.bodies.flatMap(({ body, sectionNames }) =>
       body.sections.map(
         (section, position): Doc =>
-          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''} }`,
+          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${quote(placeOf(section.span))} }`,
       ),
     );
     const procedures = this.bodies
@@ -422,7 +422,6 @@ class ModuleEmitter {
       stringList(
         body.params.filter((parameter) => parameter.ref === ref).map(({ name }) => `${body.name}.${name}`),
       );
-    const fieldNames = this.fieldNames(body);
     const first = body.sections[0]?.label ?? '';
     return [
       `export const ${this.archetypeName(body)}: ${module.useType('MPCalArchetype')} = `,
@@ -434,7 +433,6 @@ class ModuleEmitter {
         ['module', 'mpcalModule'],
         ['jumpTable', 'jumpTable'],
         ['procTable', 'procTable'],
-        ...(fieldNames === undefined ? [] : [['fieldNames', fieldNames] as const]),
         ...this.frameProperties(names),
       ]),
       ';',
@@ -442,7 +440,9 @@ class ModuleEmitter {
   }
 
   private frameProperties({ body, frameClass, preAmble }: BodyNames): readonly (readonly [string, Doc])[] {
+    const fieldNames = this.fieldNames(body);
     return [
+      ...(fieldNames === undefined ? [] : [['fieldNames', fieldNames] as const]),
       ['locals', stringList(body.variables.map(({ symbol }) => symbol.name))],
       ['newFrame', `() => new ${frameClass}()`],
       ['preAmble', preAmble ?? '() => undefined'],
@@ -450,7 +450,7 @@ class ModuleEmitter {
   }
 
   /** Lists the fields whose names differ from the spec's. */
-  private fieldNames(body: LoweredArchetype): Doc | undefined {
+  private fieldNames(body: BodyNames['body']): Doc | undefined {
     const names = [...body.params, ...body.variables.map(({ symbol }) => symbol)].map(({ name }) => name);
     const different = names.filter((name) => fieldNameFor(name) !== name);
     if (different.length === 0) return undefined;

@@ -65,9 +65,13 @@ export function merge(into: Set<StateSymbol>, ...others: readonly ReadonlySet<St
   for (const other of others) for (const symbol of other) into.add(symbol);
 }
 
-/** `// raftkvs.tla:210` */
+/** `raftkvs.tla:210` */
+export function placeOf(span: Span): string {
+  return `${fileNameOf(span.source)}:${span.source.positionAt(span.start).line}`;
+}
+
 export function placeComment(span: Span): string {
-  return `// ${fileNameOf(span.source)}:${span.source.positionAt(span.start).line}`;
+  return `// ${placeOf(span)}`;
 }
 
 /** `if (!condition) statement` */

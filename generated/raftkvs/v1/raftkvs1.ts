@@ -3013,21 +3013,21 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop },
-  { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop },
-  { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop },
-  { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop },
-  { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop },
-  { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop },
-  { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop },
-  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop },
-  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest },
-  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs1.tla:447' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs1.tla:640' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs1.tla:652' },
+  { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop, place: 'raftkvs1.tla:701' },
+  { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop, place: 'raftkvs1.tla:722' },
+  { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop, place: 'raftkvs1.tla:750' },
+  { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: 'raftkvs1.tla:763' },
+  { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs1.tla:816' },
+  { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs1.tla:833' },
+  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: 'raftkvs1.tla:876' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs1.tla:895' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs1.tla:897' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs1.tla:908' },
+  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs1.tla:913' },
+  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs1.tla:924' },
 ];
 
 export const procTable: MPCalProcTable = [];
