@@ -3,7 +3,11 @@
  * constructors trust their arguments. Modules compiled earlier must still run, so never remove or change an export.
  */
 export * from './tla/operators.ts';
-export type { Value } from './tla/index.ts';
+export { fromValue, toValue } from './tla/index.ts';
+export type { Plain, Value } from './tla/index.ts';
+export * as schema from './schema/builders.ts';
+export type { Schema } from './schema/index.ts';
+export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 export { BLOCKED, DONE, Frame, newMPCalContext } from './kernel/index.ts';
 export { defineConstantOperator, defineConstantValue } from './kernel/index.ts';
 export { ensureArchetypeRefParam, ensureArchetypeValueParam } from './kernel/index.ts';

@@ -3,6 +3,12 @@
  * generated.ts instead.
  */
 
+// Plain data, and the types that a spec gives it.
+export { fromValue, toValue } from './tla/index.ts';
+export type { Plain } from './tla/index.ts';
+export type { Schema } from './schema/index.ts';
+export type { Indexed, Readable, Writable } from './kernel/directions.ts';
+
 // Building values. Unlike those of generated code, these functions check their arguments.
 export { makeRecordFromObject, makeSet, makeTuple, makeTupleFrom } from './tla/host/constructors.ts';
 export { interval, makeFunction, makeFunctionFromEntries } from './tla/host/constructors.ts';

@@ -22,6 +22,9 @@ export { TlaAssertionError, TlaEvaluationError, asEvaluationError } from './erro
 // ---- values from host programs
 export { TlaValueError } from './host/refusal.ts';
 export { requireValue } from './host/require-value.ts';
+export { fromValue } from './host/from-value.ts';
+export { toValue } from './host/to-value.ts';
+export type { Plain } from './host/plain.ts';
 export {
   makeFunctionFromEntries,
   makeRecordFromObject,

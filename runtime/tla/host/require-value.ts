@@ -9,8 +9,9 @@ import type { TlaObject, Value } from '../value.ts';
 import { TlaValueError, admit, isValue, problemWith, stepTo } from './refusal.ts';
 
 /** Leaves room for the messages and stored records that will enclose the value. */
-const MAX_HOST_DEPTH = MAX_DEPTH - 16;
-const SHOWN_STEPS = 8;
+export const MAX_HOST_DEPTH = MAX_DEPTH - 16;
+export const TOO_DEEP = `leads more than ${MAX_HOST_DEPTH} levels deep. Flatten it, for example into a sequence.`;
+export const SHOWN_STEPS = 8;
 
 /** The heights of large values that have passed. Without them, a value with shared parts could take exponential time. */
 const heights = new WeakMap<TlaObject, number>();
@@ -20,18 +21,20 @@ class Inspection {
   readonly #place: string;
   /** The arguments that lead to the current part. The elements of a set are numbered from 1. */
   readonly #keys: Value[] = [];
+  readonly #enclosingLevels: number;
   #visitedParts = 0;
 
-  constructor(place: string) {
+  constructor(place: string, enclosingLevels: number) {
     this.#place = place;
+    this.#enclosingLevels = enclosingLevels;
   }
 
   /** Checks an object, and returns its levels of nesting. */
   heightOf(value: TlaObject): number {
     const known = heights.get(value);
-    if (this.#keys.length + (known ?? 1) > MAX_HOST_DEPTH) {
+    if (this.#enclosingLevels + this.#keys.length + (known ?? 1) > MAX_HOST_DEPTH) {
       this.#keys.splice(SHOWN_STEPS);
-      this.#refuse(`leads more than ${MAX_HOST_DEPTH} levels deep. Flatten it, for example into a sequence.`);
+      this.#refuse(TOO_DEEP);
     }
     if (known !== undefined) return known;
     const before = this.#visitedParts;
@@ -92,8 +95,14 @@ class Inspection {
  */
 export function requireValue(given: unknown, place = 'requireValue'): Value {
   const value = admit(given, place);
-  if (typeof value === 'object' && !isFlatRecord(value)) new Inspection(place).heightOf(value);
+  if (typeof value === 'object') inspectParts(value, place, 0);
   return value;
+}
+
+/** The check of `requireValue`, for an object that will lie `enclosingLevels` deep inside another value. */
+export function inspectParts(value: TlaObject, place: string, enclosingLevels: number): void {
+  if (enclosingLevels >= MAX_HOST_DEPTH || !isFlatRecord(value))
+    new Inspection(place, enclosingLevels).heightOf(value);
 }
 
 /** Most requests are records of booleans, integers and strings. They need no paths or heights. */

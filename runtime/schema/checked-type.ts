@@ -1,0 +1,86 @@
+import { Mismatch } from '../tla/host/mismatch.ts';
+import { inspected } from '../tla/host/to-value.ts';
+import type { Converter } from '../tla/host/to-value.ts';
+import { TlaObject } from '../tla/index.ts';
+import type { TlaValueError, Value } from '../tla/index.ts';
+import type { Schema, Validation } from './schema.ts';
+import { described } from './wording.ts';
+
+/** Implements `Schema` on three steps that each kind of set supplies: `check`, `convertPlain` and `plainOf`. */
+export abstract class CheckedType<T = unknown> implements Schema<T> {
+  readonly '~standard': Schema<T>['~standard'] = {
+    version: 1,
+    vendor: 'mpcal-ts',
+    validate: (input) => this.#validate(input),
+  };
+
+  readonly #strict: Converter = (part, depth) => this.convert(part, depth, false);
+  readonly #lenient: Converter = (part, depth) => this.convert(part, depth, true);
+
+  /** Completes "must be ...". */
+  abstract get expected(): string;
+  /** Returns undefined for an element. */
+  abstract check(value: Value): Mismatch | undefined;
+  /** Converts a value that has passed `check`. */
+  abstract plainOf(value: Value): T;
+  /** Like `convert`, for input that is not one of our objects. */
+  protected abstract convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch;
+
+  /** All elements, if they are few and known. A union dispatches on a field that has them. */
+  get literals(): readonly Value[] | undefined {
+    return undefined;
+  }
+
+  /**
+   * Checks and converts input that lies `depth` levels inside the whole.
+   * @param allowsJson Whether an array may stand for a Set or a Map.
+   */
+  convert(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
+    if (!(input instanceof TlaObject)) return this.convertPlain(input, depth, allowsJson);
+    const value = inspected(input, depth);
+    return value instanceof Mismatch ? value : (this.check(value) ?? value);
+  }
+
+  converter(allowsJson: boolean): Converter {
+    return allowsJson ? this.#lenient : this.#strict;
+  }
+
+  mismatch(found: unknown): Mismatch {
+    return new Mismatch(() => `is ${described(found)}, but must be ${this.expected}.`);
+  }
+
+  missing(): Mismatch {
+    return new Mismatch(() => `is missing. It must be ${this.expected}.`);
+  }
+
+  parse(input: unknown): T {
+    return this.plainOf(this.toValue(input as T, 'parse'));
+  }
+
+  toValue(input: T, place = 'toValue'): Value {
+    const value = this.convert(input, 0, true);
+    if (value instanceof Mismatch) throw value.toError(place);
+    return value;
+  }
+
+  fromValue(value: Value, place = 'fromValue'): T {
+    const mismatch = this.check(value);
+    if (mismatch !== undefined) throw mismatch.toError(place);
+    return this.plainOf(value);
+  }
+
+  accepts(value: Value): boolean {
+    return this.check(value) === undefined;
+  }
+
+  problemWith(value: Value, place: string): TlaValueError | undefined {
+    return this.check(value)?.toError(place);
+  }
+
+  #validate(input: unknown): Validation<T> {
+    const value = this.convert(input, 0, true);
+    if (!(value instanceof Mismatch)) return { value: this.plainOf(value) };
+    const subject = value.path === '' ? 'The value' : `The value at ${value.path}`;
+    return { issues: [{ message: `${subject} ${value.problem()}`, path: value.keys }] };
+  }
+}
