@@ -5,7 +5,7 @@ import { makeSet } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import type { LoadedProgram, MachineSpec, Population, ProcessPlace, Program } from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
-import { withNarrowedReads, withRangeMacros } from './search/yielded-choices.ts';
+import { withNarrowedReads, withRangeMacros, withValidateOperators } from './search/yielded-choices.ts';
 
 /** The algorithm that recorded logs come from, compiled to the sections that the checker runs. */
 export interface LoggedSpec extends MachineSpec {
@@ -62,7 +62,7 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
       detailed: () => {
         const { value } = compiled.program({ notesChoices: true, notesRefusals: true });
         if (value === undefined) throw new Error('conformance: the detailed program does not compile');
-        return value;
+        return { ...value, program: withValidateOperators(value.program) };
       },
     },
     diagnostics: [...diagnostics, ...ofIds],

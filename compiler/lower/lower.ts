@@ -1,4 +1,10 @@
-import type { ArchetypeParameterSymbol, Bindings, ResolvedSpec, VariableSymbol } from '../resolve/index.ts';
+import type {
+  ArchetypeParameterSymbol,
+  Bindings,
+  OperatorDefinitionSymbol,
+  ResolvedSpec,
+  VariableSymbol,
+} from '../resolve/index.ts';
 import type {
   Algorithm,
   ArchetypeDefinition,
@@ -64,6 +70,15 @@ function lowerOperators(spec: ResolvedSpec): readonly LoweredOperator[] {
     comment: definition.symbol.definition.comment,
     dependsOn: dependencies.get(definition.symbol),
   }));
+}
+
+/** `yield Op($variable)` or `yield Op($variable, $value)`. */
+function yieldOf(operator: OperatorDefinitionSymbol | undefined): readonly Step[] | undefined {
+  if (operator === undefined) return undefined;
+  const { span } = operator.definition.name;
+  const specials = (['variable', 'value'] as const).slice(0, operator.params.length);
+  const args = specials.map((name): Core => ({ kind: 'special', name, span }));
+  return [{ kind: 'yield', value: { kind: 'apply', operator, args, span }, span }];
 }
 
 class AlgorithmLowering {
@@ -175,11 +190,15 @@ class AlgorithmLowering {
   private mappingMacro(macro: MappingMacroDefinition): LoweredMappingMacro {
     const steps = (body: readonly Statement[]): readonly Step[] =>
       lowerUnlabelled(body, this.settings({ kind: 'done' }));
+    const operators = this.bindings.macroOperators.get(macro.name);
     return {
       name: macro.name.text,
       span: macro.span,
       read: steps(macro.read),
       write: steps(macro.write),
+      commit: yieldOf(operators?.commit),
+      restart: yieldOf(operators?.restart),
+      validate: yieldOf(operators?.validate),
     };
   }
 

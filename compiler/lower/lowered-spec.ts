@@ -162,6 +162,10 @@ export interface LoweredMappingMacro {
   readonly span: Span;
   readonly read: readonly Step[];
   readonly write: readonly Step[];
+  /** The macro's operators, if it has them. Each body yields the operator applied to `$variable` and `$value`. */
+  readonly commit: readonly Step[] | undefined;
+  readonly restart: readonly Step[] | undefined;
+  readonly validate: readonly Step[] | undefined;
 }
 export type LoweredInstanceArgument =
   | { readonly kind: 'value'; readonly value: Core; readonly span: Span }

@@ -82,7 +82,15 @@ class SpecMapper {
   }
 
   private mappingMacro(macro: LoweredMappingMacro): LoweredMappingMacro {
-    return { ...macro, read: this.steps(macro.read), write: this.steps(macro.write) };
+    const { read, write, commit, restart, validate } = macro;
+    return {
+      ...macro,
+      read: this.steps(read),
+      write: this.steps(write),
+      commit: commit && this.steps(commit),
+      restart: restart && this.steps(restart),
+      validate: validate && this.steps(validate),
+    };
   }
 
   private instance(instance: LoweredInstance): LoweredInstance {

@@ -15,7 +15,7 @@ import type {
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroDefinitions } from './macros.ts';
 import { givenFor, isPlusCalProcedure, modularNames, shownName } from './modular-names.ts';
-import type { ResolveDefine } from './modules.ts';
+import type { OfferedMacros, ResolveDefine } from './modules.ts';
 import { declare } from './naming.ts';
 import type { Findings } from './naming.ts';
 import { Scope } from './scope.ts';
@@ -34,8 +34,9 @@ export function resolveAlgorithm(
   define: ResolveDefine,
   expressions: ExpressionResolver,
   findings: Findings,
+  offered: OfferedMacros,
 ): { readonly algorithm: Algorithm; readonly after: Scope } {
-  return new AlgorithmResolver(algorithm, scope, expressions, findings).resolve(define);
+  return new AlgorithmResolver(algorithm, scope, expressions, findings).resolve(define, offered);
 }
 
 class AlgorithmResolver {
@@ -69,7 +70,10 @@ class AlgorithmResolver {
     this.statements = new StatementResolver(expressions, findings, macros, this.modular);
   }
 
-  resolve(define: ResolveDefine): { readonly algorithm: Algorithm; readonly after: Scope } {
+  resolve(
+    define: ResolveDefine,
+    offered: OfferedMacros,
+  ): { readonly algorithm: Algorithm; readonly after: Scope } {
     const { algorithm } = this;
     this.reportDuplicates();
     this.findings.report(...checkMacroDefinitions(algorithm.macros, !this.modular));
@@ -94,7 +98,10 @@ class AlgorithmResolver {
           : procedureBase(procedure),
       ),
     );
-    const mappingMacros = algorithm.mappingMacros.map((macro) => this.mappingMacro(macro));
+    const mappingMacros = [
+      ...algorithm.mappingMacros.map((macro) => this.mappingMacro(macro, this.withoutGlobals)),
+      ...this.usedMacros(offered),
+    ];
     const others = this.modular ? processBase : foreignBase;
     const processes = algorithm.processes.map((process) => this.process(process, others));
     const instances = algorithm.instances.map((instance) => this.instance(instance));
@@ -340,8 +347,18 @@ class AlgorithmResolver {
     this.findings.declarations.set(param.name, symbol);
   }
 
-  private mappingMacro(macro: MappingMacroDefinition): MappingMacroDefinition {
-    const read = this.withSelf(this.withoutGlobals);
+  /** Resolves the offered macros that a clause names and that the algorithm does not define itself. */
+  private usedMacros(offered: OfferedMacros): readonly MappingMacroDefinition[] {
+    const { instances, mappingMacros } = this.algorithm;
+    const used = new Set(instances.flatMap(({ mappings }) => mappings.map(({ macro }) => macro.text)));
+    for (const { name } of mappingMacros) used.delete(name.text);
+    return [...offered].flatMap(([name, { macro, scope }]) =>
+      used.has(name) ? [this.mappingMacro(macro, scope)] : [],
+    );
+  }
+
+  private mappingMacro(macro: MappingMacroDefinition, base: Scope): MappingMacroDefinition {
+    const read = this.withSelf(base);
     read.define('$variable', { kind: 'special', name: '$variable', span: undefined });
     const write = new Scope(read);
     write.define('$value', { kind: 'special', name: '$value', span: undefined });

@@ -9,6 +9,7 @@ import type { Algorithm, Allowance, Expression, Module, Name } from '../syntax/i
 import { errorAt } from '../diagnostics/index.ts';
 import { resolveAlgorithm } from './algorithms.ts';
 import { DefinitionResolver } from './definitions.ts';
+import { bindMacroOperators } from './macro-operators.ts';
 import { missingModules } from './missing-modules.ts';
 import { ModuleElaborator } from './modules.ts';
 import type { FindModule } from './module-loader.ts';
@@ -22,7 +23,7 @@ export type * from './symbols.ts';
 export type { Outline, Redefinition } from './outline.ts';
 export type { FindModule } from './module-loader.ts';
 export { patternNames, boundNames } from './binders.ts';
-export { standardModules, yieldsToFile } from './standard-modules.ts';
+export { libraryModuleWith, standardModules, yieldsToFile } from './standard-modules.ts';
 export type { StandardModule } from './standard-modules.ts';
 export { assignedByJump } from './assigned-by-jumps.ts';
 export { modulesNeededBy } from './missing-modules.ts';
@@ -51,7 +52,7 @@ export function resolveSpec(
   const findings = new Findings();
   const definitions = new DefinitionResolver(findings);
   let resolved: Algorithm | undefined;
-  const elaborator = new ModuleElaborator(
+  const elaborator: ModuleElaborator = new ModuleElaborator(
     findings,
     definitions,
     options.findModule,
@@ -65,13 +66,28 @@ export function resolveSpec(
         );
         return new Scope(scope);
       }
-      const result = resolveAlgorithm(algorithm, scope, define, definitions.expressions, findings);
+      const result = resolveAlgorithm(
+        algorithm,
+        scope,
+        define,
+        definitions.expressions,
+        findings,
+        elaborator.offeredMacros,
+      );
       resolved = result.algorithm;
       findings.report(...missingModules(resolved, scope));
       return result.after;
     },
   );
   elaborator.root(root, options.implicitModules ?? []);
+  const { offeredMacros, outline } = elaborator;
+  for (const { name } of resolved?.mappingMacros ?? []) {
+    const offered = offeredMacros.get(name.text);
+    // A module that extends the algorithm's may supply the operators of the spec's own macros.
+    if (offered?.macro.name === name)
+      bindMacroOperators(name, (text) => offered.scope.find(text)?.entry, findings);
+    else bindMacroOperators(name, (text) => outline.visible.get(text), findings);
+  }
   return {
     value: {
       moduleName: root.name.text,
@@ -81,7 +97,8 @@ export function resolveSpec(
       assumptions: elaborator.assumptions,
       bindings: findings.bindings(),
       algorithm: resolved,
-      outline: elaborator.outline,
+      outline,
+      offeredMacros: [...offeredMacros.keys()],
     },
     allowances: findings.allowances,
     diagnostics: inSourceOrder(findings.diagnostics),

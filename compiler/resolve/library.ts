@@ -3,6 +3,7 @@
  * operators and the extended modules that catalogue/index.ts lists for the same module.
  */
 import { html, svg } from './library-drawing.ts';
+import { resources } from './library-resources.ts';
 
 const tla = String.raw;
 
@@ -155,4 +156,5 @@ IsStronglyConnected(G) == Cardinality(ConnectedComponents(G)) = 1
 `,
   SVG: svg,
   HTML: html,
+  Resources: resources,
 };

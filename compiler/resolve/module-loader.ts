@@ -1,7 +1,7 @@
 import { closest, errorAt, hasErrors } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseTranslated } from '../syntax/index.ts';
-import type { Module, Name, Unit } from '../syntax/index.ts';
+import type { MappingMacroDefinition, Module, Name, Unit } from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
@@ -16,6 +16,8 @@ export interface BuiltInPart {
   readonly isBuiltIn: boolean;
   /** The standard operators that the module has besides its units. */
   readonly operators: readonly string[];
+  /** The mapping macros that it offers to the spec's algorithm. */
+  readonly mappingMacros: readonly MappingMacroDefinition[];
 }
 
 /** Modules load recursively, so the length of a dependency chain is limited. */
@@ -171,7 +173,7 @@ export class ModuleLoader {
       return unit.kind !== 'operatorDefinition' || isKept(unit) ? [unit] : [];
     });
     const rest = { ...module, units };
-    this.parts.set(rest, { isBuiltIn: false, operators });
+    this.parts.set(rest, { isBuiltIn: false, operators, mappingMacros: [] });
     return rest;
   }
 
@@ -186,6 +188,7 @@ export class ModuleLoader {
         ? undefined
         : parseModule(new Source(`${text}.tla`, `---- MODULE ${text} ----${definitions}====\n`));
     this.findings.report(...(written?.diagnostics ?? []));
+    const units = written?.value.units ?? [];
     const module: Module = {
       kind: 'module',
       name,
@@ -193,13 +196,19 @@ export class ModuleLoader {
         ...(standard?.extends ?? []).map((extended): Name => ({ kind: 'name', text: extended, span })),
         ...(written?.value.extends ?? []),
       ],
-      units: written?.value.units ?? [],
+      units: units.filter(({ kind }) => kind !== 'algorithmUnit'),
       span,
       translation: undefined,
       pluscalTranslation: undefined,
     };
     this.builtIns.set(text, module);
-    this.parts.set(module, { isBuiltIn: true, operators: Object.keys(standard?.operators ?? {}) });
+    this.parts.set(module, {
+      isBuiltIn: true,
+      operators: Object.keys(standard?.operators ?? {}),
+      mappingMacros: units.flatMap((unit) =>
+        unit.kind === 'algorithmUnit' ? unit.algorithm.mappingMacros : [],
+      ),
+    });
     return module;
   }
 

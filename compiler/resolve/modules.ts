@@ -22,6 +22,7 @@ import type {
   Expression,
   InstanceDefinition,
   InstanceUnit,
+  MappingMacroDefinition,
   Module,
   Name,
   OperatorDefinition,
@@ -55,6 +56,9 @@ export type ResolveAlgorithm = (algorithm: Algorithm, scope: Scope, define: Reso
 
 /** Resolves the definitions of a `define` section into a scope. */
 export type ResolveDefine = (definitions: readonly Definition[], scope: Scope) => void;
+
+/** The mapping macros of the extended built-in modules, by name. Each comes with the scope of its module. */
+export type OfferedMacros = Map<string, { readonly macro: MappingMacroDefinition; readonly scope: Scope }>;
 
 /** The names that a module provides when it is extended or instantiated. */
 type Exports = Map<string, Slot>;
@@ -110,6 +114,7 @@ export class ModuleElaborator {
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
   readonly outline = new OutlineBuilder();
+  readonly offeredMacros: OfferedMacros = new Map();
   readonly definitions: DefinitionResolver;
   private readonly findings: Findings;
   private readonly resolveAlgorithm: ResolveAlgorithm;
@@ -230,6 +235,8 @@ export class ModuleElaborator {
       });
       if (!isLibrary) return;
       markOrigin(elaboration, 'library');
+      if (instance === undefined)
+        for (const macro of part.mappingMacros) this.offeredMacros.set(macro.name.text, { macro, scope });
       for (const symbol of this.operators.slice(before)) this.libraries.set(symbol, module.name.text);
     });
     this.current = around;

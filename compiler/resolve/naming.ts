@@ -3,11 +3,12 @@ import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Allowance, InstanceDefinition, Name } from '../syntax/index.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
-import { catalogueRow, modulesThatDefine, standardModule } from './standard-modules.ts';
+import { catalogueRow, libraryModuleWith, modulesThatDefine, standardModule } from './standard-modules.ts';
 import type {
   Bindings,
   DefinitionSymbol,
   InstanceSubstitution,
+  MacroOperators,
   OperatorDefinitionSymbol,
   Symbol,
 } from './symbols.ts';
@@ -19,6 +20,7 @@ export class Findings {
   readonly letInstances = new Map<InstanceDefinition, readonly DefinitionSymbol[]>();
   readonly derived = new Map<DefinitionSymbol['definition'], OperatorDefinitionSymbol[]>();
   readonly substitutions: InstanceSubstitution[] = [];
+  readonly macroOperators = new Map<Name, MacroOperators>();
   readonly diagnostics: Diagnostic[] = [];
   /** Those of the loaded modules, without the root's. */
   readonly allowances: Allowance[] = [];
@@ -26,8 +28,8 @@ export class Findings {
   readonly closest = fewSearches();
 
   bindings(): Bindings {
-    const { references, declarations, letInstances, derived, substitutions } = this;
-    return { references, declarations, letInstances, derived, substitutions };
+    const { references, declarations, letInstances, derived, substitutions, macroOperators } = this;
+    return { references, declarations, letInstances, derived, substitutions, macroOperators };
   }
 
   report(...diagnostics: readonly Diagnostic[]): void {
@@ -89,6 +91,11 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
     return errorAt('MP201', span, `${what} is not defined.`, { hint: `Add ${choice} to EXTENDS.` });
   }
   const near = findings.closest(text, () => scope.names());
+  const library = libraryModuleWith(text);
+  if (near === undefined && library !== undefined)
+    return errorAt('MP201', span, `${what} is not defined.`, {
+      hint: `Define it, or add ${library} to EXTENDS.`,
+    });
   const otherwise =
     text === 'Done'
       ? 'Write "Done" in quotes. Labels are strings.'

@@ -109,6 +109,13 @@ export function modulesThatDefine(operator: string): readonly string[] {
     .map(([name]) => name);
 }
 
+/** The module of library.ts that has a definition with this beginning, such as `mapping macro Clock` or `NewClock`. */
+export function libraryModuleWith(head: string): string | undefined {
+  if (!/^[\w ]+$/.test(head)) return undefined;
+  const pattern = new RegExp(`^${head}(\\(.*\\))? ==|^ +${head} \\{`, 'm');
+  return Object.keys(libraryModules).find((name) => pattern.test(libraryModules[name] ?? ''));
+}
+
 /** The built-in prefix and postfix operators. */
 export const unaryLanguageOperators: ReadonlySet<string> = new Set([
   ...['~', 'SUBSET', 'UNION', 'DOMAIN', "'", 'UNCHANGED', 'ENABLED', '[]', '<>'],

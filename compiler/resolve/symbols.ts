@@ -108,6 +108,11 @@ export interface InstanceSubstitution {
   readonly instanceParams: number;
 }
 
+/** The operators that complete a mapping macro. docs/models.md explains them. */
+export type MacroOperators = Readonly<
+  Record<'commit' | 'restart' | 'validate', OperatorDefinitionSymbol | undefined>
+>;
+
 /** The resolver's bindings, keyed by syntax node. */
 export interface Bindings {
   /**
@@ -130,6 +135,8 @@ export interface Bindings {
    */
   readonly derived: ReadonlyMap<DefinitionSymbol['definition'], readonly OperatorDefinitionSymbol[]>;
   readonly substitutions: readonly InstanceSubstitution[];
+  /** Keyed by the name in the definition of each mapping macro. */
+  readonly macroOperators: ReadonlyMap<Name, MacroOperators>;
 }
 
 /** A resolved spec: macros expanded, every name bound, units of all extended and instantiated user modules included. */
@@ -146,6 +153,8 @@ export interface ResolvedSpec {
   readonly assumptions: readonly Expression[];
   readonly bindings: Bindings;
   readonly outline: Outline;
+  /** The names of the mapping macros that built-in modules offer. The algorithm has those that it uses. */
+  readonly offeredMacros: readonly string[];
   /**
    * The algorithm with every macro call expanded (it has become a `block` that carries the call's label, and arguments are wrapped in
    * `MacroArgument`); undefined for a module without an algorithm.

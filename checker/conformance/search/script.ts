@@ -83,6 +83,11 @@ export class Script {
     return this.run.progress;
   }
 
+  /** The logged access whose mapping macro is running. */
+  get running(): SharedAccess | undefined {
+    return this.mapped;
+  }
+
   get isComplete(): boolean {
     return this.run.progress === this.accesses.length;
   }

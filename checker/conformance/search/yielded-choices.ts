@@ -1,13 +1,16 @@
 import type { ModelLayout } from '../../../compiler/internals.ts';
 import { stepsWithin } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { MappingBodies, Program } from '../../model/internals.ts';
+import { elements, makeRecordFromObject } from '../../../runtime/tla/index.ts';
+import type { Machine, MappingBodies, Program } from '../../model/internals.ts';
+import { Digest } from '../logs/log.ts';
 import type { ScriptedMachine } from './scripted-machine.ts';
 
 // Many mapping macros read as `with (m \in S) { ...; yield m }`. The log names m, so the other elements need no run.
 // Without this shortcut every read would try every message that a network has lost so far.
 
 type MappingMacro = ModelLayout['mappingMacros'][number];
+type Target = Parameters<MappingBodies[0]>[1];
 
 /** For a macro of that form, a macro that yields S. */
 function rangeMacro(macro: MappingMacro): MappingMacro | undefined {
@@ -31,19 +34,52 @@ export function withRangeMacros(layout: ModelLayout): ModelLayout {
   };
 }
 
-/** Makes the reads of a program choose only the logged element. The program was compiled from `withRangeMacros(layout)`. */
+/**
+ * Makes the macros of a program follow the log. A read chooses only the logged element, and the operator `M_Validate`
+ * runs before each access. The program was compiled from `withRangeMacros(layout)`.
+ */
 export function withNarrowedReads(program: Program, { mappingMacros }: ModelLayout): Program {
   const ranges = program.mappings.slice(mappingMacros.length);
   const mappings = mappingMacros.map((macro, number): MappingBodies => {
-    const [read, write] = program.mappings[number] as MappingBodies;
-    if (rangeMacro(macro) === undefined) return [read, write];
+    const [read, ...others] = program.mappings[number] as MappingBodies;
+    if (rangeMacro(macro) === undefined) return [read, ...others];
     const [range] = ranges.shift() as MappingBodies;
     return [
       (machine, target) =>
         (machine as ScriptedMachine).script.narrow(range(machine, target) as Value)
           ? read(machine, target)
           : undefined,
-      write,
+      ...others,
+    ];
+  });
+  return withValidateOperators({ ...program, mappings });
+}
+
+/** Before a logged access, sets the variable to a value that `M_Validate` gives. If it gives none, the value stays. */
+export function withValidateOperators(program: Program): Program {
+  const mappings = program.mappings.map((bodies): MappingBodies => {
+    const [read, write, commit, restart, validate] = bodies;
+    if (validate === undefined) return bodies;
+    const prepare = (machine: Machine, target: Target, written?: Value): void => {
+      const { script, choices } = machine as ScriptedMachine;
+      const access = script.running;
+      const value = written ?? access?.value;
+      if (access === undefined || value === undefined || value instanceof Digest) return;
+      const values = elements(validate(machine, target, makeRecordFromObject({ kind: access.kind, value })));
+      if (values.length > 0) target.set(machine, values[choices.choose(values.length)] as Value);
+    };
+    return [
+      (machine, target) => {
+        prepare(machine, target);
+        return read(machine, target);
+      },
+      (machine, target, value) => {
+        prepare(machine, target, value);
+        return write(machine, target, value);
+      },
+      commit,
+      restart,
+      validate,
     ];
   });
   return { ...program, mappings };

@@ -82,6 +82,8 @@ export class Machine {
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */
   onBlocked: ((variable: NamedValue) => void) | undefined;
+  /** The commit operators of the mapped variables and elements that the current run of a section has accessed. */
+  readonly commits = new Map<string, () => void>();
   /** Values of constant definitions. Machines that run the same program may share it. */
   memo: (Value | undefined)[] = [];
   /** The identities of all processes. */

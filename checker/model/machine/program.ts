@@ -12,10 +12,16 @@ export type SectionBody = (machine: Machine) => number;
 /** Code that puts initial values into `machine.next`. */
 export type Initialisation = (machine: Machine) => void;
 
-/** The read and the write body of a mapping macro. */
+/** An operator of a mapping macro, applied to the target's value and to `argument`. */
+type MacroOperator = (machine: Machine, target: Pick<Target, 'get'>, argument?: Value) => Value;
+
+/** The read and the write body of a mapping macro, and its operators. */
 export type MappingBodies = readonly [
   read: (machine: Machine, target: Target) => Value | undefined,
   write: (machine: Machine, target: Target, value: Value) => boolean,
+  commit: MacroOperator | undefined,
+  restart: MacroOperator | undefined,
+  validate: MacroOperator | undefined,
 ];
 
 /** The object that the source of a `ModelProgram` returns. */

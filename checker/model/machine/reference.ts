@@ -116,13 +116,13 @@ export class MappedReference implements Reference {
   }
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
-    const value = this.bodies[0](machine, this.part(indices));
+    const value = this.bodies[0](machine, this.part(machine, indices));
     if (value === undefined) this.noteBlocked(machine, indices);
     return value;
   }
 
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
-    const isWritten = this.bodies[1](machine, this.part(indices, site), value);
+    const isWritten = this.bodies[1](machine, this.part(machine, indices, site), value);
     if (!isWritten) this.noteBlocked(machine, indices);
     return isWritten;
   }
@@ -130,12 +130,22 @@ export class MappedReference implements Reference {
   /** Reports `$variable` to the listener, if any, when the macro blocks. */
   private noteBlocked(machine: Machine, indices: readonly Value[]): void {
     if (machine.onBlocked === undefined) return;
-    const index = indices.map((value) => `[${toTlaString(value)}]`).join('');
-    machine.onBlocked({ name: this.name + index, value: this.target.getAt(machine, indices) });
+    machine.onBlocked({ name: this.nameAt(indices), value: this.target.getAt(machine, indices) });
   }
 
-  private part(indices: readonly Value[], site?: Site): Target {
-    return indices.length === 0 ? this.target : new PartTarget(this.target, indices, site);
+  /** The accessed part. If the macro has a commit operator, the step will end by applying it to that part, once. */
+  private part(machine: Machine, indices: readonly Value[], site?: Site): Target {
+    const part = indices.length === 0 ? this.target : new PartTarget(this.target, indices, site);
+    const commit = this.bodies[2];
+    if (commit !== undefined)
+      machine.commits.set(this.nameAt(indices), () => {
+        part.set(machine, commit(machine, part));
+      });
+    return part;
+  }
+
+  private nameAt(indices: readonly Value[]): string {
+    return this.name + indices.map((value) => `[${toTlaString(value)}]`).join('');
   }
 }
 

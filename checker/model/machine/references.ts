@@ -1,7 +1,15 @@
 import type { ModelLayout } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import type { ProcessPlace } from './machine.ts';
+import {
+  TlaEvaluationError,
+  elements,
+  makeRecordFromObject,
+  makeTupleFrom,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
+import { siteOf } from '../sites.ts';
+import type { Machine, ProcessPlace } from './machine.ts';
 import type { Program } from './program.ts';
 import type { Reference } from './reference.ts';
 import { MappedReference, PlainReference, SlotTarget } from './reference.ts';
@@ -43,4 +51,46 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
     return reference;
   });
   return { references, referencesByName: byName };
+}
+
+/** The processes that crash together, and all others, as sets of ids. `durable` is about the archetype at hand. */
+export interface Crash {
+  readonly ids: Value;
+  readonly others: Value;
+  readonly durable: boolean;
+}
+
+/** A variable that a process maps through a macro with a restart operator. */
+export interface MappedRestart {
+  readonly slot: number;
+  /** The number of indices that select one element. */
+  readonly arity: number;
+  readonly macro: string;
+  /** The values that one element may have after the restart. There is at least one. Throws TlaEvaluationError. */
+  after(machine: Machine, value: Value, indices: readonly Value[], crash: Crash): readonly Value[];
+}
+
+export function restartsOf(
+  place: ProcessPlace,
+  layout: ModelLayout,
+  program: Program,
+): readonly MappedRestart[] {
+  const { body, instance } = layout.declarations[place.declaration] ?? {};
+  return (body?.params ?? []).flatMap((parameter, position) => {
+    const argument = instance?.args[position];
+    const number = layout.mappingMacros.findIndex(({ name }) => name === instance?.mappings[position]);
+    const macro = layout.mappingMacros[number];
+    const restart = program.mappings[number]?.[3];
+    const variable = layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter);
+    if (macro === undefined || restart === undefined || variable === undefined) return [];
+    const site = siteOf(macro.restart?.[0]?.span ?? macro.span);
+    const after: MappedRestart['after'] = (machine, value, indices, crash) => {
+      const record = makeRecordFromObject({ ...crash, index: makeTupleFrom([...indices]) });
+      const values = elements(restart(machine, { get: () => value }, record), site);
+      if (values.length > 0) return values;
+      const message = `${macro.name}_Restart gives the empty set for ${toTlaString(value)}. It needs at least one value.`;
+      throw new TlaEvaluationError('no-such-element', message, [value], site);
+    };
+    return [{ slot: slotOf(variable, place.base), arity: parameter.arity, macro: macro.name, after }];
+  });
 }

@@ -227,8 +227,11 @@ export class SectionRunner implements Stepping {
   /** Like `run`, but the machine's states are already set, and written values stay lazy. */
   protected runBody(process: RunnerProcess, step: RunnerStep): boolean {
     const { machine } = this;
+    const { commits } = machine;
+    if (commits.size > 0) commits.clear();
     const result = step.body(machine);
     if (result === BLOCKED) return false;
+    if (commits.size > 0) for (const commit of commits.values()) commit();
     if (result !== MOVED)
       machine.next[process.pcSlot] = result === DONE ? 'Done' : (this.labels[result] as string);
     return true;

@@ -1,5 +1,6 @@
 import { errorAt, fewSearches, nameHint } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
+import { libraryModuleWith } from '../../resolve/index.ts';
 import type { ArchetypeDefinition, InstanceDeclaration, MappingClause } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 import { countOfIndices } from '../arguments.ts';
@@ -9,9 +10,9 @@ import { withPlaceholders } from '../references.ts';
  * A mapping clause names an existing mapping macro and a reference argument, by name or position, with a matching
  * number of `[_]`. No argument is mapped twice.
  */
-export const mappingsApplyToReferences: Rule = ({ algorithm }) => {
+export const mappingsApplyToReferences: Rule = ({ algorithm, spec }) => {
   const archetypes = new Map(algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]));
-  const macros = new Set(algorithm.mappingMacros.map((macro) => macro.name.text));
+  const macros = new Set([...algorithm.mappingMacros.map((macro) => macro.name.text), ...spec.offeredMacros]);
   const closest = fewSearches();
   return algorithm.instances.flatMap((instance) => [
     ...instance.mappings.flatMap((mapping) => unknownMacro(mapping, macros, closest)),
@@ -25,10 +26,15 @@ function unknownMacro(
   closest: ReturnType<typeof fewSearches>,
 ): readonly Diagnostic[] {
   if (macros.has(mapping.macro.text)) return [];
-  const near = closest(mapping.macro.text, () => macros);
+  const library = libraryModuleWith(`mapping macro ${mapping.macro.text}`);
+  const near = library === undefined ? closest(mapping.macro.text, () => macros) : undefined;
+  const remedy =
+    library === undefined
+      ? `Define it: mapping macro ${mapping.macro.text} { read { ... } write { ... } }.`
+      : `Add ${library} to EXTENDS. A file ${library}.tla of your own hides that module.`;
   return [
     errorAt('MP702', mapping.macro.span, `There is no mapping macro ${mapping.macro.text}.`, {
-      ...nameHint(near, `Define it: mapping macro ${mapping.macro.text} { read { ... } write { ... } }.`),
+      ...nameHint(near, remedy),
     }),
   ];
 }

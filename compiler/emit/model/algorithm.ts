@@ -109,6 +109,9 @@ export class AlgorithmEmitter {
         [
           emitMappingBody(macro.read, 'read', context, this.emitter),
           emitMappingBody(macro.write, 'write', context, this.emitter),
+          ...[macro.commit, macro.restart, macro.validate].map((steps) =>
+            steps === undefined ? 'undefined' : emitMappingBody(steps, 'read', context, this.emitter),
+          ),
         ],
         ']',
       );

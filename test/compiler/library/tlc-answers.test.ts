@@ -77,7 +77,8 @@ describe("TLC's recorded answers", () => {
     const native = Object.values(builtInModules).flatMap(({ operators }) =>
       operators.map(({ name }) => name),
     );
-    const written = Object.values(libraryModules).flatMap(
+    // Resources is our own module, so TLC has no answers for it.
+    const written = Object.values({ ...libraryModules, Resources: '' }).flatMap(
       (text) => text.match(/^\w+(?=(\(.*?\))? ==)/gm) ?? [],
     );
     const without = [...native, ...written].filter((name) => /^\w+$/.test(name) && !words.has(name));

@@ -1,0 +1,301 @@
+/**
+ * The module Resources, for library.ts: a mapping macro for each resource of the runtime. docs/models.md explains them.
+ *
+ * The PlusCal form copies the macros, their `_Commit` operators and the definitions above the first comment into the
+ * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
+ */
+const tla = String.raw;
+
+/** Takes the oldest message of any sender. Empty queues are removed, so that equal mailboxes are equal values. */
+const receive = tla`read {
+      with (sender \in {one.from : one \in $variable.unread}) {
+        with (sent = (CHOOSE one \in $variable.unread : one.from = sender).messages) {
+          $variable.unread := {one \in $variable.unread : one.from # sender}
+            \cup (IF Len(sent) = 1 THEN {} ELSE {[from |-> sender, messages |-> Tail(sent)]});
+          yield Head(sent);
+        }
+      }
+    }`;
+const sent = tla`IF \E one \in $variable.unread : one.from = self
+                   THEN (CHOOSE one \in $variable.unread : one.from = self).messages ELSE <<>>`;
+const hasRoom = tla`"capacity" \in DOMAIN $variable => Len(sent) < $variable.capacity`;
+const withMessage = tla`[$variable EXCEPT !.unread =
+          {one \in @ : one.from # self} \cup {[from |-> self, messages |-> Append(sent, $value)]}]`;
+
+/** A field `held` exists only during a step. It makes later reads of that step agree with the first. */
+const timer = tla`read {
+      if ("held" \notin DOMAIN $variable) {
+        with (expired \in {$variable.expired, TRUE}) { $variable := [expired |-> expired, held |-> TRUE]; }
+      };
+      yield $variable.expired;
+    }
+    write { yield [expired |-> FALSE, held |-> TRUE]; }`;
+
+const takeOldest = tla`await $variable.values # <<>>;
+      with (oldest = Head($variable.values)) { $variable.values := Tail($variable.values); yield oldest; }`;
+
+const unreadable = 'read { assert FALSE; }';
+const unwritable = 'write { assert FALSE; }';
+const plain = 'read { yield $variable; } write { yield $value; }';
+
+export const resources = tla`
+EXTENDS Integers, Sequences, TLC
+
+NewMailboxes(ids) == [id \in ids |-> [unread |-> {}]]
+NewBoundedMailboxes(ids, capacity) == [id \in ids |-> [unread |-> {}, capacity |-> capacity]]
+Unread(mailbox) == UNION {{queue.messages[i] : i \in DOMAIN queue.messages} : queue \in mailbox.unread}
+UnreadCount(mailbox) ==
+  LET RECURSIVE Sum(_)
+      Sum(queues) ==
+        IF queues = {} THEN 0
+        ELSE LET queue == CHOOSE one \in queues : TRUE IN Len(queue.messages) + Sum(queues \ {queue})
+  IN  Sum(mailbox.unread)
+NewFailureDetector(ids) == [id \in ids |-> FALSE]
+
+NewEndpoint(requests, most) == [requests |-> requests, left |-> most, next |-> 1, calls |-> <<>>]
+CallsSoFar(endpoint) == {[id |-> id, request |-> endpoint.calls[id].request] : id \in DOMAIN endpoint.calls}
+OpenCalls(endpoint) ==
+  {[id |-> id, request |-> endpoint.calls[id].request] :
+     id \in {one \in DOMAIN endpoint.calls : endpoint.calls[one].status = "open"}}
+AnsweredCalls(endpoint) ==
+  {[id |-> id, request |-> endpoint.calls[id].request, reply |-> endpoint.calls[id].reply] :
+     id \in {one \in DOMAIN endpoint.calls : endpoint.calls[one].status = "answered"}}
+Calls(requests) == [id : Int, request : requests]
+Replies(replies) == [id : Int, reply : replies]
+
+NewTask(results) == [results |-> results, status |-> "idle"]
+Ok(value) == [ok |-> TRUE, value |-> value]
+Failed(error) == [ok |-> FALSE, error |-> error]
+IsIdle(task) == task.status = "idle"
+Results(values) == [ok : {TRUE}, value : values] \cup [ok : {FALSE}, error : STRING]
+
+NewClock(last) == [now |-> 0, end |-> last]
+TimeIsUp(clock) == clock.now = clock.end
+NewTimer == [expired |-> FALSE]
+
+NewChannel(capacity) == [values |-> <<>>, capacity |-> capacity]
+NewIntervalChannel(capacity, default) == [values |-> <<>>, capacity |-> capacity, default |-> default]
+NewInputChannel(inputs, most) == [inputs |-> inputs, left |-> most, taken |-> <<>>]
+
+NewLog(commands) == [entries |-> <<>>, dropped |-> 0, commands |-> commands]
+NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]
+
+\* Compares values of any kind. For example, a mailbox may be named by a tuple and its reader by a number.
+LOCAL Same(a, b) == ToString(a) = ToString(b)
+\* An element belongs to the process that its first index names. If it names none, both of these are false.
+LOCAL IsCrashed(crash) == crash.index = <<>> \/ \E id \in crash.ids : Same(id, crash.index[1])
+LOCAL IsSpared(crash) == crash.index # <<>> /\ \E id \in crash.others : Same(id, crash.index[1])
+LOCAL Becomes(before, after, crash) ==
+  IF IsCrashed(crash) THEN {after} ELSE IF IsSpared(crash) THEN {before} ELSE {before, after}
+
+\* The messages first..last of a queue, as a set of at most one queue.
+LOCAL Part(queue, first, last) ==
+  IF first > last THEN {} ELSE {[queue EXCEPT !.messages = SubSeq(@, first, last)]}
+\* A receiver loses the messages that have arrived, and a sender those that have not left.
+LOCAL Remnants(queue, crash) ==
+  LET count == Len(queue.messages)
+      isFromCrashed == \E id \in crash.ids : Same(id, queue.from)
+  IN  IF isFromCrashed /\ IsCrashed(crash) THEN {{}}
+      ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash) THEN {1} ELSE 1..(count + 1)),
+                                       last \in (IF isFromCrashed THEN 0..count ELSE {count})}
+LOCAL TcpMailbox_Restart(mailbox, crash) ==
+  LET RECURSIVE Combined(_)
+      Combined(queues) ==
+        IF queues = {} THEN {{}}
+        ELSE LET queue == CHOOSE one \in queues : TRUE
+             IN  {own \cup rest : own \in Remnants(queue, crash), rest \in Combined(queues \ {queue})}
+  IN  {[mailbox EXCEPT !.unread = unread] : unread \in Combined(mailbox.unread)}
+LOCAL TcpMailbox_Validate(mailbox, access) == {[unread |-> mailbox.unread]}
+
+LOCAL RelaxedMailbox_Restart(mailbox, crash) == TcpMailbox_Restart(mailbox, crash)
+\* A log shows a loss only when a later message is read. Guessing it at the write would double the search each time.
+LOCAL RelaxedMailbox_Validate(mailbox, access) ==
+  LET IsAt(queue, i) == Same(queue.messages[i], access.value)
+      Skipped(queue) == Part(queue, CHOOSE i \in DOMAIN queue.messages : IsAt(queue, i), Len(queue.messages))
+  IN  IF access.kind = "write" THEN {[unread |-> mailbox.unread, lossless |-> TRUE]}
+      ELSE {[mailbox EXCEPT !.unread = (@ \ {queue}) \cup Skipped(queue)] :
+              queue \in {one \in mailbox.unread : \E i \in DOMAIN one.messages : IsAt(one, i)}}
+
+LOCAL Endpoint_Restart(endpoint, crash) ==
+  LET Lost(one) == IF one.status = "open" THEN [one EXCEPT !.status = "lost"] ELSE one
+  IN  Becomes(endpoint, [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
+                         calls |-> [id \in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]], crash)
+\* The first id after each start may be any new one. The field "counting" says that it has been read.
+LOCAL Endpoint_Validate(endpoint, access) ==
+  LET isFree == "counting" \notin DOMAIN endpoint /\ access.value.id \notin DOMAIN endpoint.calls
+  IN  IF access.kind = "write" THEN {endpoint}
+      ELSE {[requests |-> {access.value.request}, left |-> 1, calls |-> endpoint.calls, counting |-> TRUE,
+             next |-> IF isFree THEN access.value.id ELSE endpoint.next]}
+
+LOCAL Task_Commit(task) == IF task.status = "starting" THEN [task EXCEPT !.status = "running"] ELSE task
+LOCAL Task_Restart(task, crash) ==
+  LET after == IF crash.durable /\ ~IsIdle(task) THEN [task EXCEPT !.status = "interrupted"] ELSE NewTask(task.results)
+  IN  Becomes(task, after, crash)
+LOCAL Task_Validate(task, access) ==
+  LET result == IF access.value.ok THEN Ok(access.value.value) ELSE Failed(access.value.error)
+  IN  IF access.kind = "write" THEN {task} ELSE {[task EXCEPT !.results = {result}]}
+
+LOCAL Clock_Commit(clock) == [now |-> clock.now, end |-> clock.end]
+LOCAL Clock_Restart(clock, crash) == {clock}
+LOCAL Clock_Validate(clock, access) ==
+  LET time == IF "held" \in DOMAIN clock \/ access.value < clock.now THEN clock.now ELSE access.value
+  IN  {[clock EXCEPT !.now = time, !.end = time]}
+
+LOCAL Timer_Commit(timer) == [expired |-> timer.expired]
+LOCAL Timer_Restart(timer, crash) == Becomes(timer, NewTimer, crash)
+LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
+
+LOCAL Channel_Restart(channel, crash) == Becomes(channel, [channel EXCEPT !.values = <<>>], crash)
+LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
+LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
+LOCAL InputChannel_Restart(channel, crash) == {channel}
+LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
+LOCAL OutputChannel_Restart(outputs, crash) == {outputs}
+LOCAL SingleOutputChannel_Restart(outputs, crash) == Becomes(outputs, <<>>, crash)
+
+LOCAL Persistent_Restart(value, crash) == {value}
+LOCAL PersistentLog_Restart(log, crash) == {log}
+LOCAL FileSystem_Restart(file, crash) == {file}
+
+(* --mpcal Resources {
+  mapping macro TcpMailbox {
+    ${receive}
+    write {
+      with (sent = ${sent}) {
+        await ${hasRoom};
+        yield ${withMessage};
+      }
+    }
+  }
+  mapping macro RelaxedMailbox {
+    ${receive}
+    write {
+      with (sent = ${sent}) {
+        with (lost \in IF "lossless" \in DOMAIN $variable THEN {FALSE}
+                       ELSE IF ${hasRoom} THEN BOOLEAN ELSE {TRUE}) {
+          yield IF lost THEN $variable ELSE ${withMessage};
+        }
+      }
+    }
+  }
+  mapping macro MailboxLength {
+    read {
+      with (arrived \in 0..(LET RECURSIVE Sum(_)
+                                Sum(queues) ==
+                                  IF queues = {} THEN 0
+                                  ELSE LET queue == CHOOSE one \in queues : TRUE
+                                       IN  Len(queue.messages) + Sum(queues \ {queue})
+                            IN  Sum($variable.unread))) { yield arrived; }
+    }
+    ${unwritable}
+  }
+  mapping macro FailureDetector {
+    read { with (suspected \in BOOLEAN) { yield suspected; } }
+    ${unwritable}
+  }
+
+  mapping macro Endpoint {
+    read {
+      await $variable.left > 0;
+      with (request \in $variable.requests, id = $variable.next) {
+        $variable := [$variable EXCEPT !.left = @ - 1, !.next = id + 1,
+                                       !.calls = @ @@ (id :> [request |-> request, status |-> "open"])];
+        yield [id |-> id, request |-> request];
+      }
+    }
+    write {
+      yield IF $value.id \in DOMAIN $variable.calls /\ $variable.calls[$value.id].status = "open"
+            THEN [$variable EXCEPT !.calls[$value.id] =
+                    [request |-> @.request, status |-> "answered", reply |-> $value.reply]]
+            ELSE $variable;
+    }
+  }
+  mapping macro Task {
+    read {
+      await $variable.status \in {"running", "interrupted"};
+      with (result \in IF $variable.status = "running" THEN $variable.results
+                       ELSE {[ok |-> FALSE, error |-> "interrupted"]}) {
+        $variable := [results |-> $variable.results, status |-> "idle"];
+        yield result;
+      }
+    }
+    write {
+      await $variable.status = "idle";
+      yield [results |-> $variable.results, status |-> "starting", input |-> $value];
+    }
+  }
+
+  mapping macro Clock {
+    read {
+      if ("held" \notin DOMAIN $variable) {
+        with (time \in $variable.now..$variable.end) {
+          $variable := [now |-> time, end |-> $variable.end, held |-> TRUE];
+        }
+      };
+      yield $variable.now;
+    }
+    ${unwritable}
+  }
+  mapping macro Timer {
+    ${timer}
+  }
+  mapping macro ElectionTimer {
+    ${timer}
+  }
+
+  mapping macro Channel {
+    read {
+      ${takeOldest}
+    }
+    write {
+      await Len($variable.values) < $variable.capacity;
+      yield [$variable EXCEPT !.values = Append(@, $value)];
+    }
+  }
+  mapping macro IntervalChannel {
+    read {
+      either {
+      ${takeOldest}
+      } or { yield $variable.default; }
+    }
+    ${unwritable}
+  }
+  mapping macro InputChannel {
+    read {
+      await $variable.left > 0;
+      with (input \in $variable.inputs) {
+        $variable := [$variable EXCEPT !.left = @ - 1, !.taken = Append(@, input)];
+        yield input;
+      }
+    }
+    ${unwritable}
+  }
+  mapping macro OutputChannel { ${unreadable} write { yield Append($variable, $value); } }
+  mapping macro SingleOutputChannel { ${unreadable} write { assert $variable = <<>>; yield <<$value>>; } }
+
+  mapping macro SharedVariable { ${plain} }
+  mapping macro Immutable { read { yield $variable; } ${unwritable} }
+  mapping macro Dummy { read { yield $variable; } write { yield $variable; } }
+  mapping macro Placeholder { ${unreadable} ${unwritable} }
+
+  mapping macro Persistent { ${plain} }
+  mapping macro PersistentLog {
+    read { yield $variable.entries; }
+    write {
+      with (named = {name \in DOMAIN $variable.commands : $variable.commands[name] = $value.cmd}) {
+        assert named # {};
+        yield CASE named = {"concat"} -> [$variable EXCEPT !.entries = @ \o $value.entries]
+                [] named = {"pop"} -> [$variable EXCEPT !.entries = SubSeq(@, 1, Len(@) - $value.cnt)]
+                [] named = {"drop"} ->
+                     LET kept == SubSeq($variable.entries, $value.cnt + 1, Len($variable.entries))
+                     IN  [$variable EXCEPT !.entries = kept, !.dropped = @ + Len($variable.entries) - Len(kept)]
+                [] named = {"reset"} -> [$variable EXCEPT !.entries = <<>>, !.dropped = $value.dropped];
+      }
+    }
+  }
+  mapping macro FileSystem {
+    read { assert $variable.exists; yield $variable.content; }
+    write { yield [exists |-> TRUE, content |-> $value]; }
+  }
+} *)
+`;
