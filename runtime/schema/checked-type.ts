@@ -1,4 +1,5 @@
 import { Mismatch } from '../tla/host/mismatch.ts';
+import { complaintOf } from '../tla/host/refusal.ts';
 import { inspected } from '../tla/host/to-value.ts';
 import type { Converter } from '../tla/host/to-value.ts';
 import { TlaObject } from '../tla/index.ts';
@@ -80,7 +81,7 @@ export abstract class CheckedType<T = unknown> implements Schema<T> {
   #validate(input: unknown): Validation<T> {
     const value = this.convert(input, 0, true);
     if (!(value instanceof Mismatch)) return { value: this.plainOf(value) };
-    const subject = value.path === '' ? 'The value' : `The value at ${value.path}`;
-    return { issues: [{ message: `${subject} ${value.problem()}`, path: value.keys }] };
+    const message = complaintOf({ path: value.path, problem: value.problem() });
+    return { issues: [{ message, path: value.keys }] };
   }
 }

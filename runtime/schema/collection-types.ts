@@ -1,11 +1,12 @@
 /** Sequences, tuples, subsets and functions. */
 import { abbreviate } from '../tla/errors.ts';
-import { isListable, mapFrom, objectFrom } from '../tla/host/from-value.ts';
+import { mapFrom, objectFrom } from '../tla/host/from-value.ts';
 import { Mismatch } from '../tla/host/mismatch.ts';
 import { isPlainMap, isPlainObject, isPlainSet } from '../tla/host/plain.ts';
 import { convertEntries, convertSequence, convertSet } from '../tla/host/to-value.ts';
 import { TlaFunctionLike, TlaSet, TlaTuple, compare } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { isListable } from '../tla/value.ts';
 import { CheckedType } from './checked-type.ts';
 import { atFirstUse } from './simple-types.ts';
 import type { LateSet } from './simple-types.ts';

@@ -1,17 +1,12 @@
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
-import { toTlaString } from './value.ts';
+import { textOf } from './value.ts';
 
 const MAX_SHOWN_LENGTH = 400;
 
 /** Formats a value for a message in TLC's notation, truncating long ones. */
 export function abbreviate(v: Value): string {
-  let text: string;
-  try {
-    text = toTlaString(v);
-  } catch {
-    return 'a value that cannot be enumerated';
-  }
+  const text = textOf(v);
   if (text.length <= MAX_SHOWN_LENGTH) return text;
   return `${text.slice(0, MAX_SHOWN_LENGTH)}... (${text.length} characters)`;
 }

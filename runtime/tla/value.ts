@@ -47,6 +47,52 @@ export abstract class TlaObject {
   abstract hash(lane: Lane): number;
   /** TLC's notation. */
   abstract toString(): string;
+
+  /** Model values, and sets and functions that cannot be listed, have no JSON form but their text. */
+  toJSON(): unknown {
+    return textOf(this);
+  }
+
+  /**
+   * node:assert cannot see private fields, but compares this tag, so it tells different values apart. With a tag, vitest
+   * also prints the value itself, and not a clone without those fields.
+   */
+  get [Symbol.toStringTag](): string {
+    return `TLA+ ${textOf(this)}`;
+  }
+
+  static {
+    Object.defineProperties(this.prototype, {
+      [Symbol.for('nodejs.util.inspect.custom')]: {
+        value(this: TlaObject): string {
+          return textOf(this);
+        },
+      },
+      // vitest and jest compare two iterables by class, by elements, and then by their own properties, which include our
+      // caches. They skip the last step for an object with these two marks.
+      '@@__IMMUTABLE_SET__@@': { value: true },
+      '@@__IMMUTABLE_ORDERED__@@': { value: true },
+    });
+  }
+}
+
+/** Printing must not fail, though evaluating a lazy part may. */
+export function textOf(value: Value): string {
+  try {
+    return toTlaString(value);
+  } catch {
+    return 'a value that cannot be enumerated';
+  }
+}
+
+/** A few bytes from a peer can describe a set such as `1..2^50`. */
+const MOST_LAZY_ELEMENTS = 1 << 16;
+
+/** False for a set or function that is only described, and is infinite or too large to list. */
+export function isListable(value: TlaObject & { readonly size: number }): boolean {
+  const { kind } = value;
+  const isLazy = kind === Kind.LazyFunction || kind === Kind.Interval || kind === Kind.LazySet;
+  return !isLazy || value.size <= MOST_LAZY_ELEMENTS;
 }
 
 export type Lane = 0 | 1;

@@ -3,7 +3,10 @@ import { fail } from '../errors.ts';
 import { everyField } from './fields.ts';
 import type { Site } from '../site.ts';
 import type { Value } from '../value.ts';
-import { TlaObject, compare } from '../value.ts';
+import { Kind, TlaObject, compare, isListable } from '../value.ts';
+
+/** JSON shows an array of pairs. A test's diff also shows this name. */
+class FunctionEntries extends Array<unknown> {}
 
 /**
  * Tuples, records and other functions. Equal ones have the same class: TlaTuple if the domain is 1..n, else
@@ -34,6 +37,24 @@ export abstract class TlaFunctionLike extends TlaObject {
   override equalTo(other: TlaObject, at: Site | undefined): boolean {
     return equalFunctions(this.evaluated(), (other as TlaFunctionLike).evaluated(), at);
   }
+
+  /** A sequence yields its elements, and any other function its `[key, value]` pairs. */
+  *[Symbol.iterator](): Iterator<Value | readonly [Value, Value]> {
+    const f = this.evaluated();
+    for (let i = 0; i < f.size; i++) yield f.kind === Kind.Tuple ? f.valueAt(i) : [f.keyAt(i), f.valueAt(i)];
+  }
+
+  override toJSON(): unknown {
+    if (!isListable(this)) return super.toJSON();
+    const f = this.evaluated();
+    if (f.kind === Kind.Tuple) return [...f];
+    return hasNames(f) ? Object.fromEntries(f as Iterable<[string, Value]>) : FunctionEntries.from(f);
+  }
+}
+
+/** True if all keys of a non-empty function are strings. Values of one type are adjacent in the canonical order. */
+export function hasNames(f: TlaFunctionLike): boolean {
+  return typeof f.keyAt(0) === 'string' && typeof f.keyAt(f.size - 1) === 'string';
 }
 
 /** Smaller domains first, then by domains, then by values. */

@@ -36,6 +36,15 @@ export class LazyFunction extends TlaFunctionLike {
     this.#body = body(this);
   }
 
+  static {
+    // Test frameworks call iterables of different classes unequal.
+    Object.defineProperty(this.prototype, 'constructor', {
+      get(this: LazyFunction): unknown {
+        return #body in this && this.size !== Infinity ? this.evaluated().constructor : LazyFunction;
+      },
+    });
+  }
+
   override get size(): number {
     return this.domainSet.size;
   }

@@ -69,7 +69,7 @@ export class TlaTuple extends TlaFunctionLike implements Iterable<Value> {
     return this.#items ?? (this.#list as List<Value>).toArray();
   }
 
-  [Symbol.iterator](): Iterator<Value> {
+  override [Symbol.iterator](): Iterator<Value> {
     return this.toArray()[Symbol.iterator]();
   }
 

@@ -8,6 +8,7 @@ import * as tla from '../index.ts';
 import type { ModelValue, RecordShape, Site, TlaFunctionLike, TlaSet, TlaTuple, Value } from '../index.ts';
 import { shapeOfSorted } from '../functions/record.ts';
 import { compareStrings } from '../value.ts';
+import { tagOf } from './plain.ts';
 import { TlaValueError, admit, isValue } from './refusal.ts';
 
 /** Checks an array that the caller owns. `names` are the keys of a record; without them the parts count from 1. */
@@ -76,13 +77,13 @@ export function recordMaker(names: readonly string[]): (fields: Value[]) => Valu
   return (fields) => make(admitEach(copyOf(fields, 'recordMaker'), 'recordMaker', ownNames));
 }
 
-/** A record with the object's own enumerable properties. Nested objects and arrays must be converted first. */
+/** A record with the object's own enumerable properties. Unlike `toValue`, it converts no nested data. */
 export function makeRecordFromObject(fields: Readonly<Record<string, Value>>): Value {
   const place = 'makeRecordFromObject';
-  // A Map or Date has no such properties, and would silently become the empty record.
-  const type = Object.prototype.toString.call(fields).slice('[object '.length, -1);
   if (fields instanceof tla.TlaObject)
     throw new TlaValueError(place, '', 'is a TLA+ value already. Use it as it is.');
+  // A Map or Date has no such properties, and would silently become the empty record.
+  const type = tagOf(fields);
   if (type !== 'Object' && type !== 'Module')
     throw new TlaValueError(place, '', `has the type ${type}. Pass a plain object.`);
   const names = Object.keys(fields).sort(compareStrings);

@@ -11,11 +11,16 @@ export class TlaValueError extends TypeError {
   readonly problem: string;
 
   constructor(place: string, path: string, problem: string) {
-    super(`${place}: the value${path === '' ? '' : ` at ${path}`} ${problem}`);
+    super(`${place}: ${complaintOf({ path, problem })}`);
     this.name = 'TlaValueError';
     this.path = path;
     this.problem = problem;
   }
+}
+
+/** The message of a TlaValueError without its place. */
+export function complaintOf({ path, problem }: Pick<TlaValueError, 'path' | 'problem'>): string {
+  return `the value${path === '' ? '' : ` at ${path}`} ${problem}`;
 }
 
 /** True for booleans, safe integers, strings and our own objects, whose parts are not examined. -0 counts as 0. */
@@ -42,9 +47,9 @@ export function problemWith(given: unknown): string {
     return `is the bigint ${given}. Convert it with Number, or with String if it is beyond 2^53 - 1.`;
   if (given === null || given === undefined)
     return `is ${given}, which TLA+ lacks. Leave it out, or use a marker such as defaultInitValue.`;
-  if (Array.isArray(given)) return 'is a JavaScript array. Convert it with makeTupleFrom or makeSet.';
+  if (Array.isArray(given)) return 'is a JavaScript array. Convert it with toValue.';
   if (given instanceof Promise) return 'is a promise. Await it first, because a section cannot.';
-  return `is a JavaScript ${typeof given}. Use a boolean, an integer or a string, or build a value with makeRecordFromObject, makeTupleFrom, makeSet or makeFunctionFromEntries.`;
+  return `is a JavaScript ${typeof given}. Use a boolean, an integer or a string, or convert plain data with toValue.`;
 }
 
 function problemWithNumber(given: number): string {

@@ -156,6 +156,10 @@ function shapeOfKeys(keys: readonly string[]): RecordShape {
 
 function convertObject(object: Fields, depth: number): Value | Mismatch {
   const keys = Object.keys(object);
+  if (keys[0] === 'kind' && keys[1] === 'lane0' && typeof object['kind'] === 'number')
+    return new Mismatch(
+      () => 'is a copy of a TLA+ value, and has lost its contents. Copy the result of fromValue.',
+    );
   const shape = keys.length > 0 && keys.length <= MAX_RECORD_FIELDS ? shapeOfKeys(keys) : undefined;
   const names = shape?.names ?? keys.sort(compareStrings);
   const values: Value[] = [];

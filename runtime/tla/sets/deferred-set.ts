@@ -1,5 +1,5 @@
 import { EnumeratedSet } from './enumerated-set.ts';
-import { TlaSet } from './set.ts';
+import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import type { Lane, TlaObject, Value } from '../value.ts';
 import { Kind } from '../value.ts';
@@ -21,6 +21,10 @@ export interface Deferred {
 
 /** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
 export class DeferredSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #deferred: Deferred;
   #evaluated: EnumeratedSet | null;
 

@@ -1,4 +1,4 @@
-import { TlaSet, hashElement } from './set.ts';
+import { TlaSet, hashElement, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import {
   checkNeighbours,
@@ -27,6 +27,10 @@ const ARRAY_LIMIT = 32;
 
 /** A finite set given by its elements. */
 export class EnumeratedSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #size: number;
   /** The elements in canonical order, computed from the tree on demand. */
   #sorted: readonly Value[] | null;

@@ -1,5 +1,5 @@
 import { fail } from '../errors.ts';
-import { TlaSet } from './set.ts';
+import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import type { TlaObject, Value } from '../value.ts';
 import { Kind } from '../value.ts';
@@ -8,6 +8,10 @@ import { ModelValue } from '../model-value.ts';
 
 /** `low..high`, not empty. */
 export class IntervalSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly low: number;
   readonly high: number;
 

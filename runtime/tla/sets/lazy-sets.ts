@@ -8,7 +8,7 @@ import { TlaFunctionLike } from '../functions/function-like.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
 import { ModelValue } from '../model-value.ts';
 import type { RecordShape } from '../functions/record.ts';
-import { TlaSet } from './set.ts';
+import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import { TlaTuple, emptyTuple } from '../functions/tuple.ts';
 import type { Value } from '../value.ts';
@@ -42,6 +42,10 @@ function hasDomain(f: TlaFunctionLike, domain: TlaSet, at?: Site): boolean {
 
 /** `[S -> T]` where S and T are not empty. */
 class FunctionSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #domain: TlaSet;
   readonly #range: TlaSet;
   #size: number | undefined;
@@ -108,6 +112,10 @@ export function functionSetOf(domain: TlaSet, range: TlaSet): TlaSet {
 
 /** `S1 \X ... \X Sn`, no component empty. */
 class ProductSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #sets: readonly TlaSet[];
 
   constructor(sets: readonly TlaSet[]) {
@@ -155,6 +163,10 @@ export function productOf(sets: readonly TlaSet[]): TlaSet {
 
 /** `[a : S, b : T]`, no component empty; sets in the order of the shape's names. */
 class RecordSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #shape: RecordShape;
   readonly #sets: readonly TlaSet[];
 

@@ -1,7 +1,7 @@
 import { EnumeratedSet } from './enumerated-set.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
 import { ModelValue } from '../model-value.ts';
-import { TlaSet } from './set.ts';
+import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import { isSubset } from './subset.ts';
 import type { Value } from '../value.ts';
@@ -16,6 +16,10 @@ function binomial(n: number, k: number): number {
 
 /** `SUBSET S`; subsets in canonical order: by size, then lexicographically. */
 export class PowerSet extends TlaSet {
+  static {
+    hideClass(this);
+  }
+
   readonly #base: TlaSet;
 
   constructor(base: TlaSet) {

@@ -4,7 +4,7 @@ import { combine, hashInLane, mix } from '../hash.ts';
 import { memoryForValues } from '../memory.ts';
 import type { Site } from '../site.ts';
 import type { Lane, Value } from '../value.ts';
-import { TlaObject, compare, toTlaString } from '../value.ts';
+import { TlaObject, compare, isListable, toTlaString } from '../value.ts';
 
 /** A set with more elements is never turned into an array, and is hashed by its size, first element and `factors`. */
 const ENUMERATION_LIMIT = 1 << 26;
@@ -16,6 +16,14 @@ const MAX_LISTED_ELEMENTS = 4096;
 /** Hash of one element of a set; the elements' hashes are summed, so that adding or removing one costs O(1). */
 export function hashElement(x: Value, lane: Lane): number {
   return mix(hashInLane(x, lane) ^ 0x7feb352d);
+}
+
+/** JSON shows an array. A test's diff also shows this name, and so tells a set from a sequence. */
+class SetElements extends Array<Value> {}
+
+/** Test frameworks call iterables of different classes unequal, so each finite kind of set passes as a TlaSet. */
+export function hideClass(kind: { readonly prototype: TlaSet }): void {
+  Object.defineProperty(kind.prototype, 'constructor', { value: TlaSet });
 }
 
 /** A set: finite or infinite, enumerated or lazy. */
@@ -96,6 +104,10 @@ export abstract class TlaSet extends TlaObject implements Iterable<Value> {
 
   [Symbol.iterator](): Iterator<Value> {
     return this.toArray()[Symbol.iterator]();
+  }
+
+  override toJSON(): unknown {
+    return isListable(this) ? SetElements.from(this.toArray()) : super.toJSON();
   }
 
   /** The operator that built a lazy set. Two infinite sets are equal exactly if their operators and `parts` are. */

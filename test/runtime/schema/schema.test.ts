@@ -175,6 +175,6 @@ it('the Standard Schema interface returns the value, or an issue with its path',
   const { validate } = Request['~standard'];
   expect(validate({ op: 'tag', tags: ['a'] })).toEqual({ value: { op: 'tag', tags: new Set(['a']) } });
   expect(validate({ op: 'tag', tags: [1] })).toEqual({
-    issues: [{ message: 'The value at .tags[0] is 1, but must be a string.', path: ['tags', 0] }],
+    issues: [{ message: 'the value at .tags[0] is 1, but must be a string.', path: ['tags', 0] }],
   });
 });

@@ -54,9 +54,12 @@ export const anyValue: fc.Arbitrary<Value> = fc.letrec<{ value: Value }>((tie) =
 /** Small sets of small integers, as plain arrays. */
 export const smallIntegers = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 6 });
 
-/** Things that a host program might mistake for values. */
-export const nonValues = [
+/** Things that are neither values nor plain data. */
+export const nonPlain = [
   19.99, -0.5, 1798199520000000000, 2 ** 53, -(2 ** 53), Infinity, -Infinity, NaN, 1n, null, undefined, Symbol('a'),
-  [1], { a: 1 }, Object.create(null), Object(1), new Date(0), new Map(), new Uint8Array(1), Promise.resolve(1),
+  Object(1), new Date(0), new Uint8Array(1), Promise.resolve(1),
   structuredClone(makeRecordFromObject({ a: 1 })),
 ] as readonly Value[]; // prettier-ignore
+
+/** Things that a host program might mistake for values. */
+export const nonValues = [...nonPlain, [1], { a: 1 }, Object.create(null), new Map()] as readonly Value[];
