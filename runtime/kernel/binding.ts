@@ -1,8 +1,8 @@
-import { admit } from '../tla/host/refusal.ts';
-import { TlaValueError, requireValue } from '../tla/index.ts';
-import type { Value } from '../tla/index.ts';
+import { isValue } from '../tla/host/refusal.ts';
+import { TlaValueError, toValue } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
 import type { Frame, MPCalArchetype } from './archetype.ts';
-import type { ConstantOperator, ContextSettings } from './config.ts';
+import type { ConstantOperator, ContextSettings, PlainOperator } from './config.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ContextConfigError, reasonOf } from './errors.ts';
 import type { Resource } from './resource.ts';
@@ -37,10 +37,10 @@ function bindAll<T>(
   }
 }
 
-/** Throws a ContextConfigError, with a TlaValueError as its cause, unless `value` is a TLA+ value. */
-export function requireBoundValue(archetype: MPCalArchetype, place: string, value: unknown): void {
+/** Converts plain data, or throws a ContextConfigError with a TlaValueError as its cause. */
+export function boundValue(archetype: MPCalArchetype, place: string, given: Plain): Value {
   try {
-    requireValue(value, place);
+    return toValue(given, place);
   } catch (cause) {
     throw new ContextConfigError(`${archetype.name}: ${reasonOf(cause)}`, { cause });
   }
@@ -59,7 +59,7 @@ export function bindParameters(archetype: MPCalArchetype, settings: ContextSetti
   bindAll(archetype, 'value parameter', archetype.requiredValParams, settings.valueParams, bind, problems);
   if (problems.length > 0) throw new ContextConfigError(`${archetype.name}: ${problems.join('; ')}`);
   for (const [name, value] of settings.valueParams)
-    requireBoundValue(archetype, `the parameter ${name}`, value);
+    bind(name, boundValue(archetype, `the parameter ${name}`, value));
   return frame;
 }
 
@@ -77,11 +77,13 @@ export function bindConstants(
     ...module.constantOperatorNames.filter((name) => !settings.constantOperators.has(name)),
   ].filter((name) => module.optionalConstantNames?.includes(name) !== true);
   if (missing.length > 0) throw missingConstants(archetype, missing);
-  for (const [name, value] of settings.constants) {
-    if (module.constantNames.includes(name)) requireBoundValue(archetype, `the constant ${name}`, value);
-  }
   return {
-    constants: module.constantNames.map((name) => settings.constants.get(name) as Value),
+    constants: module.constantNames.map(
+      (name) =>
+        (settings.constants.has(name)
+          ? boundValue(archetype, `the constant ${name}`, settings.constants.get(name) as Plain)
+          : undefined) as Value,
+    ),
     constantOperators: module.constantOperatorNames.map(
       (name) =>
         (settings.constantOperators.has(name)
@@ -100,11 +102,11 @@ export function missingConstants(
   );
 }
 
-/** Adds a check of each result. */
+/** Checks each result, and converts it if it is plain data. */
 function bindOperator(
   archetype: MPCalArchetype,
   name: string,
-  operator: ConstantOperator | undefined,
+  operator: PlainOperator | undefined,
 ): ConstantOperator {
   if (typeof operator !== 'function')
     throw new ContextConfigError(
@@ -112,7 +114,8 @@ function bindOperator(
     );
   return (...args) => {
     try {
-      return admit(operator(...args), 'its result');
+      const result = operator(...args);
+      return isValue(result) ? result : toValue(result);
     } catch (cause) {
       if (!(cause instanceof TlaValueError)) throw cause;
       throw new TlaValueError(`the constant operator ${name}`, cause.path, cause.problem);

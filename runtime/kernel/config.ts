@@ -1,4 +1,4 @@
-import type { Value } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { Chooser } from './chooser.ts';
 import type { DurableStore } from './durable-store.ts';
@@ -9,12 +9,15 @@ import type { Scheduler } from './scheduler.ts';
 /** The implementation of a constant with parameters. */
 export type ConstantOperator = (...args: Value[]) => Value;
 
+/** A constant operator as the host gives it. */
+export type PlainOperator = (...args: Value[]) => Plain;
+
 /** The combined configuration of a context. */
 export interface ContextSettings {
-  readonly constants: Map<string, Value>;
-  readonly constantOperators: Map<string, ConstantOperator>;
+  readonly constants: Map<string, Plain>;
+  readonly constantOperators: Map<string, PlainOperator>;
   readonly refParams: Map<string, Resource>;
-  readonly valueParams: Map<string, Value>;
+  readonly valueParams: Map<string, Plain>;
   scheduler: Scheduler | undefined;
   durableStore: DurableStore | undefined;
   chooser: Chooser | undefined;
@@ -30,12 +33,12 @@ function setOnce<T>(map: Map<string, T>, what: string, name: string, value: T): 
 }
 
 /** Defines a constant of the spec. */
-export function defineConstantValue(name: string, value: Value): MPCalContextConfig {
+export function defineConstantValue(name: string, value: Plain): MPCalContextConfig {
   return (settings) => setOnce(settings.constants, 'constant', name, value);
 }
 
 /** Defines a constant with parameters. The result must depend only on the arguments. */
-export function defineConstantOperator(name: string, operator: ConstantOperator): MPCalContextConfig {
+export function defineConstantOperator(name: string, operator: PlainOperator): MPCalContextConfig {
   return (settings) => setOnce(settings.constantOperators, 'constant operator', name, operator);
 }
 
@@ -45,7 +48,7 @@ export function ensureArchetypeRefParam(name: string, resource: Resource): MPCal
 }
 
 /** Binds a value parameter of the archetype, by its name in the spec. */
-export function ensureArchetypeValueParam(name: string, value: Value): MPCalContextConfig {
+export function ensureArchetypeValueParam(name: string, value: Plain): MPCalContextConfig {
   return (settings) => setOnce(settings.valueParams, 'value parameter', name, value);
 }
 

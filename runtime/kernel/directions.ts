@@ -2,6 +2,7 @@
  * Types that say how a spec uses a parameter. They exist only for the compiler: no resource has these properties at run
  * time. A resource that declares none of them fits every parameter.
  */
+import type { Value } from '../tla/index.ts';
 import type { Resource } from './resource.ts';
 
 /** A parameter that the spec reads. `T` is the plain form of the values that it expects. */
@@ -18,3 +19,12 @@ export interface Writable<T = never> extends Resource {
 export interface Indexed<K = never, Element extends Resource = Resource> extends Resource {
   readonly '~index'?: (index: K) => Element;
 }
+
+/** The `~read` of a resource that supplies `T`. Without a schema, `T` is `Plain` or `Value`, and fits every parameter. */
+export type Supplies<T> = () => Value extends T ? never : T;
+
+/** The `~write` of a resource that takes `T`. */
+export type Takes<T> = (value: Value extends T ? unknown : T) => void;
+
+/** The `~read` and `~write` of a resource that has only elements. */
+export type NeedsIndex = 'this resource needs an index: declare the parameter as ref name[_]';

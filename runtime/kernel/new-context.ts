@@ -1,7 +1,7 @@
-import type { Value } from '../tla/index.ts';
+import type { Plain } from '../tla/index.ts';
 import { tracingOfEnvironment } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
-import { requireBoundValue } from './binding.ts';
+import { boundValue } from './binding.ts';
 import { settingsOf } from './config.ts';
 import type { MPCalContextConfig } from './config.ts';
 import { MPCalContext } from './context.ts';
@@ -12,14 +12,14 @@ import { RecordedContext } from './recorded-context.ts';
  * invalid.
  */
 export function newMPCalContext(
-  self: Value,
+  self: Plain,
   archetype: MPCalArchetype,
   ...configs: readonly MPCalContextConfig[]
 ): MPCalContext {
-  requireBoundValue(archetype, 'self', self);
+  const id = boundValue(archetype, 'self', self);
   const settings = settingsOf(configs);
   const tracing = settings.tracing ?? tracingOfEnvironment();
   return tracing === undefined
-    ? new MPCalContext(self, archetype, settings)
-    : new RecordedContext(self, archetype, settings, tracing);
+    ? new MPCalContext(id, archetype, settings)
+    : new RecordedContext(id, archetype, settings, tracing);
 }

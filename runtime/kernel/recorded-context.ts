@@ -4,6 +4,7 @@ import { Disruption, Recorder, VariableText, tracingFault } from '../tracing/ind
 import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
+import { boundValue } from './binding.ts';
 import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
@@ -55,7 +56,16 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     super(self, archetype, { ...settings, chooser });
     this.disruption = disruption;
     this.recorder = new Recorder(
-      { archetype: archetype.name, self, constants: settings.constants },
+      {
+        archetype: archetype.name,
+        self,
+        constants: new Map(
+          Array.from(settings.constants, ([name, given]) => [
+            name,
+            boundValue(archetype, `the constant ${name}`, given),
+          ]),
+        ),
+      },
       options,
       this.scheduler,
     );

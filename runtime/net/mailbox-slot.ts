@@ -1,5 +1,6 @@
+import { complaintOf } from '../tla/host/refusal.ts';
 import type { Value } from '../tla/index.ts';
-import { toTlaString } from '../tla/index.ts';
+import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { MutableCounters } from './counters.ts';
 import { NetworkError } from './errors.ts';
 import type { Inbox, Letter, MessageOrigin } from './mail.ts';
@@ -167,7 +168,12 @@ export class MailboxSlot {
     if (now - this.warnedMilliseconds < warningIntervalMilliseconds) return;
     this.warnedMilliseconds = now;
     const count = this.refusals === 1 ? 'a message' : `${this.refusals} messages`;
-    const reason = cause === undefined ? 'isAcceptable answered false' : String(cause);
+    const reason =
+      cause === undefined
+        ? 'isAcceptable answered false'
+        : cause instanceof TlaValueError
+          ? complaintOf(cause)
+          : String(cause);
     environment.warn?.(
       new NetworkError(
         'MESSAGE_REFUSED',

@@ -1,18 +1,17 @@
 import { FailureSignal } from '../../kernel/failure-signal.ts';
 import type { Outlet } from '../../kernel/resource.ts';
 import { reasonOf } from '../../kernel/errors.ts';
-import type { Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
 import { Deque } from '../../deque.ts';
 
 /** The host's callback for each output value. If it returns a promise, the next value waits for it. */
-export type Consumer = (value: Value) => unknown;
+export type Consumer<T> = (value: T) => unknown;
 
 /** Hands values to a host program's consumer, in order and one at a time, until it fails. */
-export class ConsumerFeed implements Outlet {
-  private readonly consumer: Consumer;
+export class ConsumerFeed<T> implements Outlet {
+  private readonly consumer: Consumer<T>;
   private readonly consumed: () => void;
-  private readonly waiting = new Deque<Value>();
+  private readonly waiting = new Deque<T>();
   private readonly signal = new FailureSignal<ResourceError>();
   private readonly idleListeners = new Deque<{ readonly after: number; readonly resolve: () => void }>();
   private isBusy = false;
@@ -20,7 +19,7 @@ export class ConsumerFeed implements Outlet {
   private consumedCount = 0;
 
   /** @param consumed Called each time the consumer finishes a value. */
-  constructor(consumer: Consumer, consumed: () => void) {
+  constructor(consumer: Consumer<T>, consumed: () => void) {
     this.consumer = consumer;
     this.consumed = consumed;
   }
@@ -47,7 +46,7 @@ export class ConsumerFeed implements Outlet {
     });
   }
 
-  push(value: Value): void {
+  push(value: T): void {
     this.pushedCount += 1;
     this.waiting.push(value);
     this.feed();

@@ -2,8 +2,8 @@ import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Environment } from '../../kernel/environment.ts';
-import { requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { Alarm } from './alarm.ts';
 import { closedError, requireNumber } from '../errors.ts';
 
@@ -11,7 +11,7 @@ export interface CustomInChanOptions {
   /** Supplies the clock. Default: Node's. */
   readonly environment?: Environment;
   /** The value read when the interval passes without a signal. Default: TRUE. */
-  readonly defaultValue?: Value;
+  readonly defaultValue?: Plain;
   /**
    * If true (the default), every read restarts the interval. If false, the default value arrives once per interval,
    * ahead of any queued signals.
@@ -25,6 +25,8 @@ export interface CustomInChanOptions {
  * it blocks until either happens.
  */
 export class CustomInChan extends Resource {
+  declare readonly '~write'?: 'the spec writes this parameter, but a custom input channel cannot be written';
+  declare readonly '~index'?: 'a custom input channel has no index: wrap it in newHashMap';
   private readonly channel: Resource;
   private readonly timeoutMilliseconds: number;
   private readonly environment: Environment;
@@ -45,7 +47,7 @@ export class CustomInChan extends Resource {
     this.timeoutMilliseconds = timeoutMilliseconds;
     this.environment = options.environment ?? nodeEnvironment();
     const { defaultValue = true } = options;
-    this.defaultValue = requireValue(defaultValue, 'the option defaultValue');
+    this.defaultValue = toValue(defaultValue, 'the option defaultValue');
     this.signalsRestartInterval = options.signalsRestartInterval ?? true;
     this.alarm = new Alarm(this.environment.clock, () => this.ring());
     this.lastReadMilliseconds = this.environment.clock.nowMilliseconds();

@@ -1,7 +1,9 @@
+import type { Supplies } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
-import { requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { Deque } from '../../deque.ts';
 
@@ -11,21 +13,28 @@ interface WaitingSender {
   readonly refused: (error: Error) => void;
 }
 
-export interface InputChannelOptions {
+export interface InputChannelOptions<T = Plain> {
+  /** The type of the values, which the host's input must have. Default: any plain data. */
+  readonly schema?: Schema<T>;
   /** The maximum number of queued values. Default: 1,024. */
   readonly capacity?: number;
 }
 
 /** Carries values from the host program to an archetype. A read takes the oldest value and blocks if there is none. */
-export class InputChannel extends Resource {
+export class InputChannel<T = Plain> extends Resource {
+  declare readonly '~read'?: Supplies<T>;
+  declare readonly '~write'?: 'the spec writes this parameter, but an input channel cannot be written';
+  declare readonly '~index'?: 'an input channel has no index: wrap it in newHashMap';
   readonly capacity: number;
+  private readonly schema: Schema<unknown>;
   private readonly queue = new Deque<Value>();
   private readonly senders = new Deque<WaitingSender>();
   private taken = 0;
   private closed = false;
 
-  constructor(options: InputChannelOptions = {}) {
+  constructor(options: InputChannelOptions<T> = {}) {
     super();
+    this.schema = options.schema ?? anyValue;
     this.capacity = options.capacity ?? 1024;
     requireNumber('the capacity of an input channel', this.capacity, 1, true);
   }
@@ -36,23 +45,18 @@ export class InputChannel extends Resource {
   }
 
   /** Adds a value, or returns false if the channel is full. Throws a TlaValueError, or RESOURCE_CLOSED after `close`. */
-  push(value: Value): boolean {
-    if (this.closed) throw closedError('input channel');
-    requireValue(value, 'an input channel');
-    if (this.queue.length + this.senders.length >= this.capacity) return false;
-    this.queue.push(value);
-    this.wake();
-    return true;
+  push(input: T): boolean {
+    return this.offer(this.admit(input));
   }
 
   /**
    * Adds a value once there is room, in call order. Rejects with a TlaValueError, or with RESOURCE_CLOSED if the
    * channel closes first.
    */
-  send(value: Value): Promise<void> {
+  send(input: T): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (this.closed) reject(closedError('input channel'));
-      else if (this.push(value)) resolve();
+      const value = this.admit(input);
+      if (this.offer(value)) resolve();
       else this.senders.push({ value, accepted: resolve, refused: reject });
     });
   }
@@ -88,6 +92,18 @@ export class InputChannel extends Resource {
     return value;
   }
 
+  private admit(input: T): Value {
+    if (this.closed) throw closedError('input channel');
+    return this.schema.toValue(input, 'an input channel');
+  }
+
+  private offer(value: Value): boolean {
+    if (this.queue.length + this.senders.length >= this.capacity) return false;
+    this.queue.push(value);
+    this.wake();
+    return true;
+  }
+
   private admitSenders(): void {
     while (this.queue.length < this.capacity) {
       const sender = this.senders.shift();
@@ -98,6 +114,6 @@ export class InputChannel extends Resource {
   }
 }
 
-export function newInputChannel(options: InputChannelOptions = {}): InputChannel {
+export function newInputChannel<T = Plain>(options: InputChannelOptions<T> = {}): InputChannel<T> {
   return new InputChannel(options);
 }

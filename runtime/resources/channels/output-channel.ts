@@ -1,17 +1,22 @@
+import type { Takes } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import type { Schema } from '../../schema/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { ConsumerFeed } from './consumer-feed.ts';
 import type { Consumer } from './consumer-feed.ts';
+import { outputForm } from './output-form.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import { Deque } from '../../deque.ts';
 
-interface Receiver {
-  readonly resolve: (value: Value) => void;
+interface Receiver<T> {
+  readonly resolve: (value: T) => void;
   readonly reject: (error: Error) => void;
 }
 
-export interface OutputChannelOptions {
+export interface OutputChannelOptions<T = Value> {
+  /** The type of the values. With it, the host receives plain data instead of a `Value`. */
+  readonly schema?: Schema<T>;
   /** The maximum number of unconsumed values. Further writes block. Default: 1,024. */
   readonly capacity?: number;
   /**
@@ -21,27 +26,32 @@ export interface OutputChannelOptions {
    * A writing context's `run()` waits for the consumer. So the consumer may stop or close that context, but must not
    * await its `run()`. If the consumer fails, those contexts and later writes fail with RESOURCE_CONSUMER_FAILED.
    */
-  readonly consumer?: Consumer;
+  readonly consumer?: Consumer<T>;
 }
 
 /**
  * Carries values from an archetype to the host program. They arrive in order, once their sections' durable changes are
  * synced.
  */
-export class OutputChannel extends Resource {
+export class OutputChannel<T = Value> extends Resource {
+  declare readonly '~read'?: 'the spec reads this parameter, but an output channel cannot be read';
+  declare readonly '~write'?: Takes<T>;
+  declare readonly '~index'?: 'an output channel has no index: wrap it in newHashMap';
   readonly capacity: number;
-  private readonly feed: ConsumerFeed | undefined;
-  private written: Value[] = [];
+  private readonly schema: Schema<T> | undefined;
+  private readonly feed: ConsumerFeed<T> | undefined;
+  private written: T[] = [];
   /** The number of committed values that are waiting for a sync, queued, or being consumed. */
   private outstanding = 0;
-  private readonly arrived = new Deque<Value>();
-  private readonly receivers = new Deque<Receiver>();
+  private readonly arrived = new Deque<T>();
+  private readonly receivers = new Deque<Receiver<T>>();
   /** The failure that lost committed values, if any. */
   private lossCause: Error | undefined = undefined;
   private closed = false;
 
-  constructor(options: OutputChannelOptions = {}) {
+  constructor(options: OutputChannelOptions<T> = {}) {
     super();
+    this.schema = options.schema;
     this.capacity = options.capacity ?? 1024;
     requireNumber('the capacity of an output channel', this.capacity, 1, true);
     if (options.consumer === undefined) return;
@@ -55,7 +65,7 @@ export class OutputChannel extends Resource {
    * committed value is lost, rejects with the cause, such as a DurabilityError. Not available if the channel has a
    * consumer.
    */
-  receive(): Promise<Value> {
+  receive(): Promise<T> {
     if (this.feed !== undefined) {
       const message = 'an output channel with a consumer cannot be received from';
       return Promise.reject(new ResourceError('RESOURCE_BAD_OPTION', message));
@@ -108,11 +118,11 @@ export class OutputChannel extends Resource {
       );
     }
     if (this.outstanding + this.written.length >= this.capacity) return false;
-    this.written.push(value);
+    this.written.push(outputForm(value, this.schema));
     return true;
   }
 
-  private arrive(values: readonly Value[]): void {
+  private arrive(values: readonly T[]): void {
     for (const value of values) {
       const receiver = this.receivers.shift();
       if (this.feed !== undefined) this.feed.push(value);
@@ -148,6 +158,12 @@ export class OutputChannel extends Resource {
   }
 }
 
-export function newOutputChannel(options: OutputChannelOptions = {}): OutputChannel {
+/** An output channel that gives the host plain data of the schema's type. */
+export function newOutputChannel<T>(
+  options: OutputChannelOptions<T> & { readonly schema: Schema<T> },
+): OutputChannel<T>;
+/** An output channel that gives the host each `Value` as it is. */
+export function newOutputChannel(options?: OutputChannelOptions): OutputChannel;
+export function newOutputChannel<T>(options: OutputChannelOptions<T> = {}): OutputChannel<T> {
   return new OutputChannel(options);
 }

@@ -1,19 +1,27 @@
+import type { Takes } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import type { Schema } from '../../schema/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError } from '../errors.ts';
+import { outputForm } from './output-form.ts';
 
 /** Carries a single result to the host program. A second write fails with RESOURCE_CLOSED. */
-export class SingleOutputChannel extends Resource {
-  private written: Value | undefined = undefined;
+export class SingleOutputChannel<T = Value> extends Resource {
+  declare readonly '~read'?: 'the spec reads this parameter, but an output channel cannot be read';
+  declare readonly '~write'?: Takes<T>;
+  declare readonly '~index'?: 'an output channel has no index: wrap it in newHashMap';
+  private readonly schema: Schema<T> | undefined;
+  private written: T | undefined = undefined;
   private committed = false;
   private closed = false;
-  private readonly outcome: Promise<Value>;
-  private resolve: (value: Value) => void = () => {};
+  private readonly outcome: Promise<T>;
+  private resolve: (value: T) => void = () => {};
   private reject: (error: Error) => void = () => {};
 
-  constructor() {
+  constructor(schema?: Schema<T>) {
     super();
+    this.schema = schema;
     this.outcome = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -26,7 +34,7 @@ export class SingleOutputChannel extends Resource {
    * Resolves with the value once its section is durable. Rejects with RESOURCE_CLOSED if the channel closes without
    * one. If the value is lost, rejects with the cause, such as a DurabilityError.
    */
-  receive(): Promise<Value> {
+  receive(): Promise<T> {
     return this.outcome;
   }
 
@@ -55,11 +63,14 @@ export class SingleOutputChannel extends Resource {
     if (this.closed || this.committed || this.written !== undefined) {
       throw closedError('single output channel');
     }
-    this.written = value;
+    this.written = outputForm(value, this.schema);
     return true;
   }
 }
 
-export function newSingleOutputChannel(): SingleOutputChannel {
-  return new SingleOutputChannel();
+/** With a schema, the host receives plain data of its type instead of a `Value`. */
+export function newSingleOutputChannel<T>(options: { readonly schema: Schema<T> }): SingleOutputChannel<T>;
+export function newSingleOutputChannel(): SingleOutputChannel;
+export function newSingleOutputChannel<T>(options?: { readonly schema: Schema<T> }): SingleOutputChannel<T> {
+  return new SingleOutputChannel(options?.schema);
 }

@@ -12,6 +12,8 @@ import { closedError, requireNumber } from '../errors.ts';
  * commit. Sections that parked after reading FALSE wake when it expires.
  */
 export class TimerResource extends Resource {
+  declare readonly '~read'?: () => boolean;
+  declare readonly '~index'?: 'a timer has no index: wrap it in newHashMap';
   /** If true, a section that read TRUE also resets the timer when it commits. */
   protected readonly restartsOnRead: boolean = false;
   private readonly timeoutMilliseconds: number;

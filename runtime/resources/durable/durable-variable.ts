@@ -1,6 +1,6 @@
 import type { Storage } from '../../kernel/environment.ts';
 import type { Carrier } from '../../kernel/resource.ts';
-import type { Value } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { LocalSharedVariable } from '../variables/local-shared-variable.ts';
 import { storesOf } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
@@ -12,7 +12,7 @@ export abstract class DurableVariable extends LocalSharedVariable {
   private readonly domain: DurableDomain;
   private readonly releaseKey: () => void;
 
-  constructor(initial: Value, stored: Value | undefined, domain: DurableDomain, releaseKey: () => void) {
+  constructor(initial: Plain, stored: Value | undefined, domain: DurableDomain, releaseKey: () => void) {
     super(initial);
     if (stored !== undefined) this.current = this.committed = stored;
     this.stored = stored;

@@ -1,6 +1,6 @@
 import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { encodeValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { claimKey, escapedName, keyPrefixes, storedEntries } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { DurableVariable } from './durable-variable.ts';
@@ -17,7 +17,7 @@ export class PersistentStructure extends DurableVariable implements DurableParti
 
   constructor(
     records: StructureRecords,
-    initial: Value,
+    initial: Plain,
     stored: Value | undefined,
     domain: DurableDomain,
     releaseKey: () => void,
@@ -60,7 +60,7 @@ export class PersistentStructure extends DurableVariable implements DurableParti
 export async function newPersistentStructure(
   name: string,
   domain: DurableDomain,
-  initial: Value,
+  initial: Plain,
 ): Promise<PersistentStructure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);

@@ -1,6 +1,6 @@
 import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { sameValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import {
   claimKey,
   corrupt,
@@ -25,7 +25,7 @@ export class PersistentValue extends DurableVariable implements DurableParticipa
 
   constructor(
     key: string,
-    initial: Value,
+    initial: Plain,
     stored: Value | undefined,
     domain: DurableDomain,
     releaseKey: () => void,
@@ -71,7 +71,7 @@ export class PersistentValue extends DurableVariable implements DurableParticipa
 export async function newPersistentValue(
   name: string,
   domain: DurableDomain,
-  initial: Value,
+  initial: Plain,
 ): Promise<PersistentValue> {
   const key = `${keyPrefixes.value}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, key, `the persistent value ${name}`);

@@ -1,4 +1,5 @@
 import { resolve, sep } from 'node:path';
+import type { Readable, Writable } from '../../kernel/directions.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { LONE_SURROGATE } from '../../tla/codec/format.ts';
 import { isString } from '../../tla/index.ts';
@@ -11,7 +12,7 @@ import { abbreviated } from '../variables/function-value.ts';
 import { ResourceMap } from '../variables/resource-map.ts';
 
 /** The files under a directory; the index is the path within it. */
-export class FileSystem extends ResourceMap {
+export class FileSystem extends ResourceMap<Readable<string> & Writable<string>> {
   private readonly root: string;
   private readonly access: FileAccess;
   private readonly files = new Map<string, FileResource>();

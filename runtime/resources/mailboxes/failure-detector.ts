@@ -1,3 +1,4 @@
+import type { NeedsIndex } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { MonitorClient, NetworkError, newCounters, tcpTransport } from '../../net/index.ts';
@@ -25,6 +26,9 @@ const frameLimitBytes = 64 * 1024;
  * node counts as alive until the first reply or timeout.
  */
 export class FailureDetector extends Resource {
+  declare readonly '~read'?: NeedsIndex;
+  declare readonly '~write'?: NeedsIndex;
+  declare readonly '~index'?: (id: unknown) => Suspicion;
   private readonly monitorAddressOf: (id: Value) => string | undefined;
   private readonly pullIntervalMilliseconds: number;
   private readonly timeoutMilliseconds: number;
@@ -116,6 +120,8 @@ export class FailureDetector extends Resource {
 
 /** The detector's current verdict on one node. */
 class Suspicion extends Resource {
+  declare readonly '~read'?: () => boolean;
+  declare readonly '~write'?: 'the spec writes this parameter, but a failure detector cannot be written';
   private isSuspected = false;
   private closed = false;
 

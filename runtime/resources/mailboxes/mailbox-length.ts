@@ -1,3 +1,4 @@
+import type { NeedsIndex, Readable } from '../../kernel/directions.ts';
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import { toTlaString } from '../../tla/index.ts';
@@ -7,14 +8,22 @@ import { ResourceError } from '../errors.ts';
 import type { LocalMailbox } from './local-mailbox.ts';
 import type { Mailboxes } from './mailboxes.ts';
 
+/** Mailboxes with any type of message. */
+type AnyMailboxes = Resource & Pick<Mailboxes, 'localMailbox'>;
+
 /**
  * The number of unread messages in each local mailbox, indexed by node id. Messages taken by the current section do not
  * count. A reader parks on the mailbox itself, so it wakes when the length changes.
  */
 export class MailboxLength extends Resource {
-  private readonly mailboxes: Mailboxes;
+  declare readonly '~read'?: NeedsIndex;
+  declare readonly '~write'?: NeedsIndex;
+  declare readonly '~index'?: (id: unknown) => Readable<number> & {
+    readonly '~write'?: 'the spec writes this parameter, but a mailbox length cannot be written';
+  };
+  private readonly mailboxes: AnyMailboxes;
 
-  constructor(mailboxes: Mailboxes) {
+  constructor(mailboxes: AnyMailboxes) {
     super();
     this.mailboxes = mailboxes;
   }
@@ -54,6 +63,6 @@ export class MailboxLength extends Resource {
   }
 }
 
-export function mailboxLength(mailboxes: Mailboxes): MailboxLength {
+export function mailboxLength(mailboxes: AnyMailboxes): MailboxLength {
   return new MailboxLength(mailboxes);
 }

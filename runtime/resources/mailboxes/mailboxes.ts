@@ -1,9 +1,11 @@
+import type { NeedsIndex, Supplies } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, Carrier } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub } from '../../net/index.ts';
-import { ValueMap, makeTuple, requireValue, toTlaString } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { ValueMap, makeTuple, requireValue, toTlaString, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 import { LocalMailbox } from './local-mailbox.ts';
@@ -11,11 +13,11 @@ import { RemoteMailboxes } from './remote-mailboxes.ts';
 import type { OpenWay } from './remote-mailboxes.ts';
 import type { RemoteMailbox } from './remote-mailbox.ts';
 
-export interface MailboxesOptions {
+export interface MailboxesOptions<T = Plain> {
   /** Carries the messages. Any number of mailbox sets can share a hub, and closing a set leaves it open. */
   readonly hub: Hub;
   /** The ids of the mailboxes in this process. Sets with the same hub and `name` cannot share a local id. */
-  readonly local: readonly Value[];
+  readonly local: readonly Plain[];
   /**
    * Distinguishes sets that use the same ids, such as servers and clients that are both numbered from 1. Every process
    * must use the same name for a set.
@@ -66,7 +68,12 @@ export interface MailboxesOptions {
    */
   readonly urgentSkipsDisk?: () => boolean;
   /**
-   * Validates incoming messages. If it returns false or throws, the message is skipped, counted in `messagesRefused`
+   * The type of incoming messages. Any other is skipped and counted in `messagesRefused`. The warning gives the path of
+   * the wrong part and the expected type. Default: accept all.
+   */
+  readonly schema?: Schema<T>;
+  /**
+   * Validates incoming messages, after `schema`. If it returns false or throws, the message is skipped, counted in `messagesRefused`
    * and reported as a warning. A connection that delivers only invalid messages is dropped. Default: accept all.
    */
   readonly isAcceptable?: (message: Value) => boolean;
@@ -90,8 +97,11 @@ const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as co
  * A system's mailboxes, indexed by node id. Any of them can be written, and local ones can be read in arrival order. A
  * message is sent once the durable changes of its section and all earlier ones are synced.
  */
-export class Mailboxes extends Resource {
-  private readonly options: MailboxesOptions;
+export class Mailboxes<T = Plain> extends Resource {
+  declare readonly '~read'?: NeedsIndex;
+  declare readonly '~write'?: NeedsIndex;
+  declare readonly '~index'?: (id: unknown) => Resource & { readonly '~read'?: Supplies<T> };
+  private readonly options: MailboxesOptions<unknown>;
   private readonly isRelaxed: boolean;
   private readonly locals = new ValueMap<LocalMailbox>();
   private readonly usual: RemoteMailboxes;
@@ -100,7 +110,7 @@ export class Mailboxes extends Resource {
   private readonly unsubscribe: () => void;
   private closed = false;
 
-  constructor(options: MailboxesOptions, isRelaxed: boolean) {
+  constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
     super();
     const receiveChanSize = options.receiveChanSize ?? 1024;
     const bufferMessages = options.sendChanSize ?? receiveChanSize;
@@ -114,7 +124,7 @@ export class Mailboxes extends Resource {
     requireNumber('sendChanBytes', bufferBytes, 1, true);
     requireNumber('dialTimeoutMilliseconds', dialTimeoutMilliseconds, 1, false);
     requireNumber('writeTimeoutMilliseconds', writeTimeoutMilliseconds, 1, false);
-    for (const id of options.local) requireValue(id, 'the id of a local mailbox');
+    const localIds = Array.from(options.local, (id) => toValue(id, 'the id of a local mailbox'));
     if (options.name !== undefined) requireValue(options.name, 'the name of a mailbox set');
     this.options = options;
     this.isRelaxed = isRelaxed;
@@ -137,8 +147,13 @@ export class Mailboxes extends Resource {
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
-    for (const id of options.local) {
-      const { hub, isAcceptable = () => true } = options;
+    const isAcceptable = (message: Value): boolean => {
+      const problem = options.schema?.problemWith(message, 'the message');
+      if (problem !== undefined) throw problem;
+      return options.isAcceptable === undefined || options.isAcceptable(message);
+    };
+    for (const id of localIds) {
+      const { hub } = options;
       const capacity = { messages: receiveChanSize, bytes: receiveChanBytes };
       const addressOf = (): string | undefined => options.addressOf(id);
       const hubId = this.hubIdOf(id);
@@ -251,7 +266,7 @@ export class Mailboxes extends Resource {
  * reconnects. Writers block while the buffers are full. A crash loses the process's mailbox contents and the messages
  * in flight to it.
  */
-export function newTcpMailboxes(options: MailboxesOptions): Mailboxes {
+export function newTcpMailboxes<T = Plain>(options: MailboxesOptions<T>): Mailboxes<T> {
   return new Mailboxes(options, false);
 }
 
@@ -259,6 +274,6 @@ export function newTcpMailboxes(options: MailboxesOptions): Mailboxes {
  * Lossy mailboxes. Messages arrive at most once. If the receiver is unreachable or full, the hub drops and counts them.
  * Writers never block, unless `blockWhenUnreachable` is set.
  */
-export function newRelaxedMailboxes(options: MailboxesOptions): Mailboxes {
+export function newRelaxedMailboxes<T = Plain>(options: MailboxesOptions<T>): Mailboxes<T> {
   return new Mailboxes(options, true);
 }

@@ -1,15 +1,15 @@
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
-import { defaultInitValue, requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { defaultInitValue, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 
 /** Returns one fixed value at every index and ignores writes. It takes no part in commits. */
 export class Dummy extends Resource {
   private readonly value: Value;
 
-  constructor(value: Value) {
+  constructor(value: Plain) {
     super();
-    this.value = requireValue(value, 'a dummy resource');
+    this.value = toValue(value, 'a dummy resource');
   }
 
   override read(_attempt: Attempt): Value {
@@ -30,6 +30,6 @@ export class Dummy extends Resource {
 }
 
 /** @param value The result of every read. Default: `defaultInitValue`. */
-export function newDummy(value: Value = defaultInitValue): Dummy {
+export function newDummy(value: Plain = defaultInitValue): Dummy {
   return new Dummy(value);
 }

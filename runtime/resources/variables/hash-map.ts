@@ -1,12 +1,12 @@
 import type { Attempt, Resource } from '../../kernel/resource.ts';
-import { ValueMap, requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { ValueMap, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
 import { abbreviated } from './function-value.ts';
 import { ResourceMap } from './resource-map.ts';
 
 /** A fixed set of resources, one per index. */
-export class HashMap extends ResourceMap {
+export class HashMap<Element extends Resource = Resource> extends ResourceMap<Element> {
   private readonly map = new ValueMap<Resource>();
   private readonly keys: Value[] = [];
   private readonly vetoes: boolean;
@@ -14,11 +14,11 @@ export class HashMap extends ResourceMap {
   private readonly firstIndex: Value | undefined;
   private readonly first: Resource | undefined;
 
-  constructor(entries: Iterable<readonly [Value, Resource]>) {
+  constructor(entries: Iterable<readonly [Plain, Element]>) {
     super();
     let vetoes = false;
-    for (const [index, resource] of entries) {
-      requireValue(index, 'an index of a hash map');
+    for (const [key, resource] of entries) {
+      const index = toValue(key, 'an index of a hash map');
       if (this.map.get(index) !== undefined) {
         throw new ResourceError(
           'RESOURCE_BAD_OPTION',
@@ -57,6 +57,8 @@ export class HashMap extends ResourceMap {
 }
 
 /** A map from indices to resources; an index that is not in it is an error. Closes its resources when it is closed. */
-export function newHashMap(entries: Iterable<readonly [Value, Resource]>): HashMap {
+export function newHashMap<Entry extends readonly [Plain, Resource]>(
+  entries: Iterable<Entry>,
+): HashMap<Entry[1]> {
   return new HashMap(entries);
 }

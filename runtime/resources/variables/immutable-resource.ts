@@ -1,7 +1,7 @@
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
-import { applyFunction, requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { applyFunction, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath } from './function-value.ts';
 
@@ -10,11 +10,13 @@ import { readElementPath } from './function-value.ts';
  * part in commits.
  */
 export class ImmutableResource extends Resource {
+  declare readonly '~write'?: 'the spec writes this parameter, but an immutable resource cannot be written';
+  declare readonly '~index'?: (index: unknown) => ImmutableResource;
   private readonly value: Value;
 
-  constructor(value: Value) {
+  constructor(value: Plain) {
     super();
-    this.value = requireValue(value, 'an immutable resource');
+    this.value = toValue(value, 'an immutable resource');
   }
 
   override read(_attempt: Attempt): Value {
@@ -46,6 +48,6 @@ export class ImmutableResource extends Resource {
   override abort(): void {}
 }
 
-export function newImmutableResource(value: Value): ImmutableResource {
+export function newImmutableResource(value: Plain): ImmutableResource {
   return new ImmutableResource(value);
 }

@@ -10,12 +10,12 @@ export interface IncrementalMapOptions {
 }
 
 /** Creates a resource for each index on first use. */
-export class IncrementalMap extends ResourceMap {
+export class IncrementalMap<Element extends Resource = Resource> extends ResourceMap<Element> {
   private readonly map = new ValueMap<Resource>();
   private readonly make: (index: Value) => Resource;
   private readonly vetoes: boolean;
 
-  constructor(make: (index: Value) => Resource, options: IncrementalMapOptions = {}) {
+  constructor(make: (index: Value) => Element, options: IncrementalMapOptions = {}) {
     super();
     this.make = make;
     this.vetoes = options.mayVeto ?? false;
@@ -40,9 +40,9 @@ export class IncrementalMap extends ResourceMap {
 }
 
 /** A map that calls `make` on the first use of each index. The new resource is kept even if that section aborts. */
-export function newIncrementalMap(
-  make: (index: Value) => Resource,
+export function newIncrementalMap<Element extends Resource>(
+  make: (index: Value) => Element,
   options: IncrementalMapOptions = {},
-): IncrementalMap {
+): IncrementalMap<Element> {
   return new IncrementalMap(make, options);
 }

@@ -1,7 +1,7 @@
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
-import { applyFunction, requireValue } from '../../tla/index.ts';
-import type { Value } from '../../tla/index.ts';
+import { applyFunction, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
 import { ElementOf } from './element.ts';
 import { readElementPath, writeElement, writeElementPath } from './function-value.ts';
 
@@ -14,10 +14,10 @@ export class LocalSharedVariable extends Resource {
   protected current: Value;
   protected committed: Value;
 
-  constructor(initial: Value) {
+  constructor(initial: Plain) {
     super();
-    this.current = requireValue(initial, 'the initial value of a variable');
-    this.committed = initial;
+    this.current = toValue(initial, 'the initial value of a variable');
+    this.committed = this.current;
   }
 
   /** The committed value, for host programs and tests. */
@@ -82,6 +82,6 @@ export class LocalSharedVariable extends Resource {
 }
 
 /** Creates a variable that archetypes in this process can share. */
-export function newLocalSharedVariable(initial: Value): LocalSharedVariable {
+export function newLocalSharedVariable(initial: Plain): LocalSharedVariable {
   return new LocalSharedVariable(initial);
 }

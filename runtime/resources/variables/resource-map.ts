@@ -1,3 +1,4 @@
+import type { NeedsIndex } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
 import type { Value } from '../../tla/index.ts';
@@ -6,7 +7,10 @@ import type { Value } from '../../tla/index.ts';
  * A base class for maps of resources. Only the elements take part in commits. The first index selects an element, and
  * the rest are passed on to it. So an element can be another map, or a variable that holds a function.
  */
-export abstract class ResourceMap extends Resource {
+export abstract class ResourceMap<Element extends Resource = Resource> extends Resource {
+  declare readonly '~read'?: NeedsIndex;
+  declare readonly '~write'?: NeedsIndex;
+  declare readonly '~index'?: (index: unknown) => Element;
   private closing: Promise<void> | undefined = undefined;
 
   /** The elements that exist so far. */

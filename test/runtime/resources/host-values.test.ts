@@ -9,7 +9,7 @@ import { archetypeOf, load, run, spec } from '../../compiler/emit/harness.ts';
 import { makeWorld } from '../kernel/world.ts';
 import type { ManualEnvironment } from '../kernel/world.ts';
 import { HubWorld } from '../net/hub-world.ts';
-import { anyValue, nonValues } from '../tla/values.ts';
+import { anyValue, nonPlain } from '../tla/values.ts';
 
 const keeper = load(
   spec(`archetype AKeeper(ref input, ref value, ref structure, ref log) {
@@ -30,19 +30,10 @@ async function openAll(
   };
 }
 
-/** Converts arrays and plain objects as a host program would, and leaves all checks to the runtime. */
-function converted(given: unknown): Value {
-  if (Array.isArray(given)) return rt.makeTupleFrom(given.map(converted));
-  if (typeof given !== 'object' || given === null || Object.getPrototypeOf(given) !== Object.prototype)
-    return given as Value;
-  return rt.makeRecordFromObject(
-    Object.fromEntries(Object.entries(given).map(([name, part]) => [name, converted(part)])),
-  );
-}
-
 function standsFor(value: Value | undefined, given: unknown): boolean {
   if (typeof value !== 'object') return value !== undefined && value === given;
   if (given instanceof rt.TlaObject) return rt.sameValue(value, given);
+  if (given instanceof Set || given instanceof Map) return rt.sameValue(value, rt.toValue(given as rt.Plain));
   const parts = Array.isArray(given)
     ? Array.from(given, (part: unknown, i) => [i + 1, part] as const)
     : Object.entries(given as object);
@@ -64,7 +55,7 @@ async function outcomeOf(given: unknown): Promise<'refused' | 'kept'> {
     .run();
   let isRefused = false;
   try {
-    await input.send(converted(given));
+    await input.send(given as rt.Plain);
   } catch (error) {
     expect(error).toBeInstanceOf(rt.TlaValueError);
     isRefused = true;
@@ -94,7 +85,7 @@ it('every JavaScript value is either refused or read back equal', async () => {
     }),
     fc.anything({ key: text, values: [text, fc.maxSafeInteger(), fc.constant(-0)] }),
     fc.double(),
-    fc.constantFrom(...nonValues),
+    fc.constantFrom(...nonPlain),
     fc
       .integer({ min: 235, max: 260 })
       .map((depth): unknown => JSON.parse('['.repeat(depth) + ']'.repeat(depth))),
@@ -109,7 +100,7 @@ it('every JavaScript value is either refused or read back equal', async () => {
 });
 
 /** Undefined means that an optional argument or a reading is absent. */
-const wrong = nonValues.filter((given) => given !== undefined);
+const wrong = nonPlain.filter((given) => given !== undefined);
 
 it.each<readonly [string, (x: Value) => unknown]>([
   ['push', (x) => rt.newInputChannel().push(x)],
@@ -157,8 +148,24 @@ describe('the bindings of a context', () => {
     );
   });
 
+  it('self, constants, parameters and the results of operators may be plain data', async () => {
+    const out = rt.newOutputChannel();
+    const context = rt.newMPCalContext(
+      ['shop', 1],
+      archetypeOf(shop, 'AShop'),
+      rt.ensureArchetypeRefParam('out', out),
+      rt.ensureArchetypeValueParam('count', { teas: 2 }),
+      rt.defineConstantValue('Limit', new Set([2, 1])),
+      rt.defineConstantOperator('Price', (count) => ({ of: count, cents: [300] })),
+      rt.withTracing({ directory: temporaryFolder() }),
+    );
+    await context.run();
+    expect(String(context.self)).toBe('<<"shop", 1>>');
+    expect(String(await out.receive())).toBe('<<{1, 2}, [cents |-> <<300>>, of |-> [teas |-> 2]]>>');
+  });
+
   it('a wrong result of a constant operator fails a section that nothing could wake', async () => {
-    for (const given of nonValues) {
+    for (const given of nonPlain) {
       for (const price of [(): Value => given, (): Value => rt.makeTuple(given)]) {
         const { error, refs } = await run(shop, 'AShop', { ...right, constantOperators: { Price: price } });
         expect(error).toMatchObject({ label: 'AShop.sell', cause: { code: 'not-a-value' } });
