@@ -39,6 +39,9 @@ export abstract class StatementRecovery extends GrammarBase {
     const parted = partedHint(token, this.text.tokens[token.index + 1]);
     if (parted !== undefined) return { hint: parted };
     if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
+    const isDeclared = ['=', '\\in', ',', ')'].includes(this.text.tokens[token.index + 1]?.image ?? '');
+    if (expected === 'Expected a name' && isDeclared && /^[A-Za-z]+$/.test(token.image))
+      return { hint: `\`${token.image}\` is a reserved word. Choose another name.` };
     const atWord = token.tokenType === t.Identifier && !expected.includes(':=');
     const word = atWord ? token : this.text.tokens[token.index - 1];
     if (!atWord && !expected.includes(':=')) return {};

@@ -19,6 +19,12 @@ describe('Modular PlusCal', () => {
     expect(archetypes[0]?.variables).toHaveLength(1);
   });
 
+  it('a reserved word in place of a name gets a hint', () => {
+    const text = moduleText('(* --mpcal A { archetype X(ref api) { l: with (call = api) { skip; } } } *)');
+    const { diagnostics } = parseModule(new Source('A.tla', text));
+    expect(diagnostics[0]?.hint).toBe('`call` is a reserved word. Choose another name.');
+  });
+
   it('mapping macros parse', () => {
     const { mappingMacros } = mpcal(`mapping macro M {
       read { await $variable > 0; with (x = $variable) { $variable := x - 1; yield x; }; }
