@@ -9,6 +9,13 @@ export type { Plain } from './tla/index.ts';
 export type { Schema } from './schema/index.ts';
 export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 
+// Nodes.
+export { openNode } from './node/index.ts';
+export type { DurableOptions, NodeBindings, NodeMailboxesOptions } from './node/index.ts';
+export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
+export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
+export type { InspectedFrame, Inspection } from './kernel/index.ts';
+
 // Building values. Unlike those of generated code, these functions check their arguments.
 export { makeRecordFromObject, makeSet, makeTuple, makeTupleFrom } from './tla/host/constructors.ts';
 export { interval, makeFunction, makeFunctionFromEntries } from './tla/host/constructors.ts';
@@ -65,7 +72,7 @@ export type {
 
 // Errors.
 export { ArchetypeError, ContextConfigError, DeadlockError, DurabilityError } from './kernel/index.ts';
-export { UnsupportedOperation } from './kernel/index.ts';
+export { StoredStateError, UnsupportedOperation } from './kernel/index.ts';
 export { NetworkError } from './net/index.ts';
 export type { NetworkErrorCode } from './net/index.ts';
 export {

@@ -8,7 +8,7 @@ import { ContextConfigError, reasonOf } from './errors.ts';
 import type { Resource } from './resource.ts';
 
 /** `AServer.net` -> `net` */
-function shortName(qualified: string): string {
+export function shortName(qualified: string): string {
   return qualified.slice(qualified.indexOf('.') + 1);
 }
 

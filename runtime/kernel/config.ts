@@ -2,6 +2,7 @@ import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { Chooser } from './chooser.ts';
 import type { DurableStore } from './durable-store.ts';
+import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Resource } from './resource.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -20,6 +21,7 @@ export interface ContextSettings {
   readonly valueParams: Map<string, Plain>;
   scheduler: Scheduler | undefined;
   durableStore: DurableStore | undefined;
+  durableState: StateHome | undefined;
   chooser: Chooser | undefined;
   tracing: TracingOptions | undefined;
 }
@@ -98,6 +100,7 @@ export function settingsOf(configs: readonly MPCalContextConfig[]): ContextSetti
     valueParams: new Map(),
     scheduler: undefined,
     durableStore: undefined,
+    durableState: undefined,
     chooser: undefined,
     tracing: undefined,
   };

@@ -1,6 +1,8 @@
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
-import { TlaValueError, toTlaString } from '../tla/index.ts';
+import { fromValue, TlaValueError, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { copyOf, Routines } from './activations.ts';
+import type { Activation } from './activations.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { OwnedResources } from './owned-resources.ts';
@@ -9,9 +11,12 @@ import { FairChooser } from './chooser.ts';
 import type { Chooser } from './chooser.ts';
 import { clear } from './clear.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
+import { StateKeeper } from './durable-state/keeper.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
+import { awaitedBy, inspectFrame } from './inspection.ts';
+import type { Inspection } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
@@ -62,6 +67,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   protected readonly scheduler: Scheduler;
   /** The store of the context's durable changes. */
   private store: DurableStore | undefined;
+  /** Stores the label and the frames of a durable archetype. */
+  private readonly keeper: StateKeeper | undefined;
   private readonly chooser: Chooser;
   protected readonly sections: readonly MPCalCriticalSection[];
   /** True if some bound resource may veto or commit asynchronously: frames are then saved before each attempt. */
@@ -80,6 +87,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   private readonly effects: Effect[] = [];
   private vetoes = 0;
+  /** When the current section first parked, or NaN. */
+  private blockedSinceMilliseconds = NaN;
   /** Set if the host has supplied a wrong value since the last commit. */
   private refusal: ArchetypeError | undefined = undefined;
   private lastWarning = '';
@@ -107,7 +116,10 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       throw new ContextConfigError(`${archetype.name}: the jump table has no label ${archetype.label}`);
     this.frame = bindParameters(archetype, settings);
     this.refParams = settings.refParams;
-    this.owned = new OwnedResources([...settings.refParams.values()]);
+    const home = settings.durableState;
+    this.keeper =
+      home && new StateKeeper(home, archetype, self, { refParams: this.refParams, frame: this.frame });
+    this.owned = new OwnedResources([...settings.refParams.values(), ...(home ? [home.variable] : [])]);
   }
 
   /**
@@ -156,12 +168,30 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return this.isEnded() ? undefined : this.sections[this.label]?.name;
   }
 
+  /** Says where the context stands and what it waits for. It changes nothing. */
+  inspect(): Inspection {
+    const { phase, sections } = this;
+    const stack = new Routines(this.archetype).stackOf(this.frame, this.label).toReversed();
+    const [top, ...callers] = stack as [Activation, ...Activation[]];
+    const isWaiting = phase === 'parked';
+    const now = this.scheduler.environment.clock.nowMilliseconds();
+    return {
+      self: fromValue(this.self),
+      status: isWaiting ? 'waiting' : phase === 'new' || phase === 'ended' ? phase : 'running',
+      ...inspectFrame(top, sections),
+      waitsFor: isWaiting ? awaitedBy(this, sections[this.label] as MPCalCriticalSection, top) : [],
+      waitingMilliseconds: phase === 'ended' ? 0 : Math.round(now - this.blockedSinceMilliseconds) || 0,
+      callers: callers.map((caller) => inspectFrame(caller, sections)),
+    };
+  }
+
   private isEnded(): boolean {
     return this.phase === 'ended';
   }
 
   private start(): void {
     try {
+      if (this.keeper !== undefined) this.joinStore([['the state of the archetype', this.keeper.variable]]);
       this.joinStore(this.refParams);
     } catch (error) {
       this.end(error);
@@ -169,6 +199,16 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     }
     // Joining a failed store ends the context.
     if (this.isEnded()) return;
+    const resumed = this.keeper?.resume(this.frame, (frame, field, owner) =>
+      this.localRef(frame, field, owner),
+    );
+    if (resumed !== undefined) {
+      this.frame = resumed.frame;
+      this.label = resumed.label;
+      if (resumed.label === DONE) this.end(undefined);
+      else this.makeReady();
+      return;
+    }
     try {
       this.archetype.preAmble(this, this.frame as never);
     } catch (error) {
@@ -286,6 +326,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       return;
     }
     this.phase = 'parked';
+    if (Number.isNaN(this.blockedSinceMilliseconds))
+      this.blockedSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
     for (const resource of this.parkedOn) {
       // A resource may wake the context during `park`.
       if (this.phase !== 'parked') return;
@@ -359,6 +401,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
         const answer = resource.commit(this);
         if (answer !== undefined) (pending ??= []).push(answer);
       }
+      this.keeper?.save(this.nextFrame ?? this.frame, next, this);
     } catch (error) {
       this.failCommit(error);
       return;
@@ -404,12 +447,10 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.vetoes = 0;
     this.refusal = undefined;
     if (this.nextFrame !== undefined) this.frame = this.nextFrame;
-    if (next === DONE || this.stopRequested) {
-      this.end(undefined);
-      return;
-    }
+    this.blockedSinceMilliseconds = NaN;
     this.label = next;
-    this.makeReady();
+    if (next === DONE || this.stopRequested) this.end(undefined);
+    else this.makeReady();
   }
 
   protected veto(saved: Frame | undefined): void {
@@ -542,7 +583,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return this.choices.note(this.chooser.choose(site, ceiling));
   }
 
-  localRef(frame: Frame, name: string): Resource {
+  /** @param _owner The archetype or procedure of `frame`, if it is not the one that is running. */
+  localRef(frame: Frame, name: string, _owner?: string): Resource {
     return frameVariable(frame, name);
   }
 
@@ -570,9 +612,4 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     const line = toTlaString(value);
     this.release(() => this.scheduler.environment.print(line));
   }
-}
-
-/** Copies a frame's fields, so that a veto can restore them. */
-function copyOf(frame: Frame): Frame {
-  return Object.assign(Object.create(Object.getPrototypeOf(frame) as object) as Frame, frame);
 }

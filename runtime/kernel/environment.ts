@@ -11,6 +11,8 @@ export interface Timer {
 export interface Clock {
   /** Monotonic milliseconds from an arbitrary origin. */
   nowMilliseconds(): number;
+  /** The time of day, as `Date.now()`. It may jump. Default: `nowMilliseconds`. */
+  unixMilliseconds?(): number;
   /** Calls `action` once, after at least `delayMilliseconds`. */
   setTimer(delayMilliseconds: number, action: () => void): Timer;
 }

@@ -11,6 +11,19 @@ export class ContextConfigError extends Error {
   }
 }
 
+/** The stored state of a durable archetype does not fit the spec. Nothing on disk has changed. */
+export class StoredStateError extends Error {
+  readonly code = 'STORED_STATE_DIFFERS';
+  /** One sentence for each difference. */
+  readonly differences: readonly string[];
+
+  constructor(heading: string, differences: readonly string[], remedy: string, options?: ErrorOptions) {
+    super([heading, ...differences.map((difference) => `  - ${difference}`), remedy].join('\n'), options);
+    this.name = 'StoredStateError';
+    this.differences = differences;
+  }
+}
+
 /** The message of whatever was thrown. */
 export function reasonOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);

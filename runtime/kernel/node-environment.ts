@@ -34,6 +34,7 @@ export function nodeEnvironment(): Environment {
   return {
     clock: {
       nowMilliseconds: () => performance.now(),
+      unixMilliseconds: () => Date.now(),
       setTimer: (delayMilliseconds, action) => setLongTimer(nodeTimers, delayMilliseconds, action),
     },
     random: () => Math.random(),

@@ -6,22 +6,30 @@ import type { Carrier, Resource } from './resource.ts';
 const users = new WeakMap<object, Set<object>>();
 
 /**
- * Everything that closes with a context: first its resources, then the stores, then the hubs. Anything that another
+ * Everything that closes with a context or a node: first its resources, then the stores, then the hubs. Anything that another
  * live context uses stays open, and closes with its last user.
  */
 export class OwnedResources {
-  private readonly resources: readonly Resource[];
+  private readonly resources: Resource[] = [];
+  private readonly carriers: readonly Carrier[];
   /** The resources, their inner resources and their carriers. */
   private readonly used = new Set<object>();
 
-  constructor(resources: readonly Resource[]) {
-    this.resources = resources;
-    const register = (resource: Resource): void => {
-      this.use(resource);
-      for (const carrier of resource.sharedCarriers()) this.use(carrier);
-      for (const part of resource.innerResources()) register(part);
+  /** @param carriers Those that it owns even if no resource uses them. */
+  constructor(resources: readonly Resource[], carriers: readonly Carrier[] = []) {
+    this.carriers = carriers;
+    for (const carrier of carriers) this.use(carrier);
+    for (const resource of resources) this.add(resource);
+  }
+
+  add(resource: Resource): void {
+    const register = (part: Resource): void => {
+      this.use(part);
+      for (const carrier of part.sharedCarriers()) this.use(carrier);
+      for (const inner of part.innerResources()) register(inner);
     };
-    for (const resource of resources) register(resource);
+    this.resources.push(resource);
+    register(resource);
   }
 
   /** Drops the claims of a context that has ended. */
@@ -33,7 +41,7 @@ export class OwnedResources {
   async close(): Promise<void> {
     this.giveUp();
     const resources = new Set<Resource>();
-    const carriers = new Set<Carrier>();
+    const carriers = new Set(this.carriers.filter((carrier) => !isUsed(carrier)));
     for (const resource of this.resources) collectUnused(resource, resources, carriers);
     // Stores close first, because messages that wait for a sync still need their hub.
     const stores = [...carriers].filter((carrier) => carrier instanceof DurableStore);

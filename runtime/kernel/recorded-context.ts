@@ -22,6 +22,10 @@ class NamedResource extends Resource {
     this.name = new VariableText(name);
   }
 
+  override innerResources(): readonly Resource[] {
+    return [this.resource];
+  }
+
   override commit(): void {
     // The wrapped resource commits itself.
   }
@@ -65,6 +69,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
             boundValue(archetype, `the constant ${name}`, given),
           ]),
         ),
+        isDurable: settings.durableState !== undefined,
       },
       options,
       this.scheduler,
@@ -182,7 +187,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return chosen;
   }
 
-  override localRef(frame: Frame, name: string): Resource {
+  override localRef(frame: Frame, name: string, owner?: string): Resource {
     const variable = super.localRef(frame, name);
     let named = this.names.get(variable);
     if (named === undefined)
@@ -190,7 +195,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         variable,
         (named = new NamedResource(
           variable,
-          `${this.running?.split('.')[0] ?? this.archetype.name}.${name}`,
+          `${owner ?? this.running?.split('.')[0] ?? this.archetype.name}.${name}`,
         )),
       );
     return named;

@@ -1,6 +1,7 @@
 import { admit } from '../tla/host/refusal.ts';
 import { applyFunction, exceptPath } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
+import { valuesIn } from './activations.ts';
 import type { Frame } from './archetype.ts';
 import type { Attempt, CommitScope } from './resource.ts';
 import { Resource } from './resource.ts';
@@ -69,23 +70,22 @@ export abstract class VariableResource extends Resource {
 }
 
 /** A variable of an activation, passed to a procedure by reference. */
-class FrameVariable extends VariableResource {
-  private readonly fields: Record<string, Value>;
-  private readonly field: string;
+export class FrameVariable extends VariableResource {
+  readonly frame: Frame;
+  readonly field: string;
 
   constructor(frame: Frame, field: string) {
     super();
-    // Generated frame classes have a field of type Value for every variable.
-    this.fields = frame as unknown as Record<string, Value>;
+    this.frame = frame;
     this.field = field;
   }
 
   protected override load(): Value {
-    return this.fields[this.field] as Value;
+    return valuesIn(this.frame)[this.field] as Value;
   }
 
   protected override store(value: Value): void {
-    this.fields[this.field] = value;
+    valuesIn(this.frame)[this.field] = value;
   }
 }
 

@@ -12,6 +12,8 @@ export type ResourceErrorCode =
   | 'RESOURCE_BAD_VALUE'
   /** One section writes more than the resource can ever hold. */
   | 'RESOURCE_CAPACITY_EXCEEDED'
+  /** Too many calls wait at an endpoint. */
+  | 'RESOURCE_FULL'
   /** The host program's consumer of an output failed. */
   | 'RESOURCE_CONSUMER_FAILED'
   /** An invalid option. */

@@ -26,13 +26,22 @@ export { SingleOutputChannel, newSingleOutputChannel } from './channels/single-o
 export { CustomInChan, newCustomInChan } from './channels/custom-in-chan.ts';
 export type { CustomInChanOptions } from './channels/custom-in-chan.ts';
 
+// ---- calls between the host program and an archetype
+export { Endpoint, newEndpoint } from './calls/endpoint.ts';
+export type { CallOptions, EndpointOptions } from './calls/endpoint.ts';
+export { Task, newTask } from './calls/task.ts';
+export type { TaskFunction, TaskOptions } from './calls/task.ts';
+
 // ---- time
+export { ClockResource, newClock } from './channels/clock-resource.ts';
+export type { ClockOptions } from './channels/clock-resource.ts';
 export { TimerResource, newElectionTimer, newTimerResource } from './channels/timer-resource.ts';
 
 // ---- durable state
 export { PersistentValue, newPersistentValue } from './durable/persistent-value.ts';
 export { PersistentStructure, newPersistentStructure } from './durable/persistent-structure.ts';
 export { PersistentLog, newPersistentLog } from './durable/persistent-log.ts';
+export { withDurableState } from './durable/durable-state.ts';
 export type { LogCommands } from './durable/log-commands.ts';
 export { repairStoredIntegers } from './durable/repair-integers.ts';
 export { openLevelStorage } from './durable/level-storage.ts';

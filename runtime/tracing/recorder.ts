@@ -46,6 +46,8 @@ export interface RecordedProcess {
   readonly archetype: string;
   readonly self: Value;
   readonly constants: ReadonlyMap<string, Value>;
+  /** The context resumes with its label and variables after a restart. */
+  readonly isDurable?: boolean;
 }
 
 /** Writes one JSON line for each attempt of a context. docs/recording.md describes the format. */
@@ -68,7 +70,11 @@ export class Recorder {
   private isReceiving = false;
   private readonly aborts = new RecentAborts();
 
-  constructor({ archetype, self, constants }: RecordedProcess, options: TracingOptions, host: TraceHost) {
+  constructor(
+    { archetype, self, constants, isDurable }: RecordedProcess,
+    options: TracingOptions,
+    host: TraceHost,
+  ) {
     const selfText = toTlaString(self);
     const process = `${archetype}(${selfText})`;
     this.life = lifeOf(host, process);
@@ -78,6 +84,7 @@ export class Recorder {
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
+      ...(isDurable === true && { durable: true }),
       origin: performance.timeOrigin,
       start: nowMicroseconds(),
       constants: Object.fromEntries([...constants].map(([name, value]) => [name, toTlaString(value)])),

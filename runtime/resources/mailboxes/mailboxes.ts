@@ -4,7 +4,8 @@ import type { Attempt, Carrier } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
 import type { ChannelOptions, Hub } from '../../net/index.ts';
 import type { Schema } from '../../schema/index.ts';
-import { ValueMap, makeTuple, requireValue, toTlaString, toValue } from '../../tla/index.ts';
+import { abbreviate } from '../../tla/errors.ts';
+import { ValueMap, makeTuple, requireValue, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { clocksFeature } from '../../tracing/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
@@ -36,6 +37,11 @@ export interface MailboxesOptions<T = Plain> {
    *     const net = newRelaxedMailboxes({ hub, local: [1], addressOf: serverAddress, replyRoutes: true });
    */
   readonly replyRoutes?: boolean;
+  /**
+   * Treats an id without an address as a process that is down for ever: messages to it are dropped, with a warning. A peer
+   * that gives a wrong id for its answer then cannot end the archetype.
+   */
+  readonly dropsUnaddressed?: boolean;
   /**
    * Relaxed mailboxes only. A write blocks until the peer is connected and has opened the mailbox, so the section waits
    * or takes another branch, as in PGo. Replies through `replyRoutes` never block. By default, the message is dropped.
@@ -91,6 +97,9 @@ export interface MailboxesOptions<T = Plain> {
   readonly forgetAfterMilliseconds?: number;
 }
 
+/** Peers can make up any number of ids. */
+const mostUnaddressedWarnings = 10;
+
 const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
 
 /**
@@ -108,6 +117,7 @@ export class Mailboxes<T = Plain> extends Resource {
   private readonly urgent: RemoteMailboxes;
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
+  private unaddressedWarnings = 0;
   private closed = false;
 
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
@@ -236,10 +246,18 @@ export class Mailboxes<T = Plain> extends Resource {
     if (this.closed) throw closedError('mailbox set');
     const { addressOf, replyRoutes = false } = this.options;
     const address = addressOf(id);
-    if (address === undefined && !replyRoutes) {
-      throw new NetworkError('UNKNOWN_MAILBOX', `no address is known for mailbox ${toTlaString(id)}`);
-    }
+    if (address === undefined && !replyRoutes) this.reportUnaddressed(id);
     return group.add(id, address);
+  }
+
+  private reportUnaddressed(id: Value): void {
+    const { hub, dropsUnaddressed = false } = this.options;
+    const problem = `no address is known for mailbox ${abbreviate(id)}`;
+    if (!dropsUnaddressed) throw new NetworkError('UNKNOWN_MAILBOX', problem);
+    if (this.unaddressedWarnings >= mostUnaddressedWarnings) return;
+    this.unaddressedWarnings += 1;
+    const remedy = 'so messages to it are dropped. If it is a node of the system, add it to the peers.';
+    hub.environment.warn?.(new NetworkError('UNKNOWN_MAILBOX', `${problem}, ${remedy}`));
   }
 
   private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {

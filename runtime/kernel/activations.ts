@@ -1,0 +1,77 @@
+/** Reads and writes frames by the spec's names, for code that does not know their generated classes. */
+import type { Value } from '../tla/index.ts';
+import type { Frame, MPCalArchetype } from './archetype.ts';
+import { shortName } from './binding.ts';
+import type { Resource } from './resource.ts';
+
+/** An archetype or a procedure. */
+export interface Routine {
+  readonly name: string;
+  readonly valueParameters: readonly string[];
+  /** The value parameters, then the locals. */
+  readonly variables: readonly string[];
+  readonly references: readonly string[];
+  readonly newFrame: () => Frame;
+  /** The field of a frame that holds a parameter or variable. */
+  fieldOf(name: string): string;
+}
+
+/** One level of the call stack. */
+export interface Activation {
+  readonly routine: Routine;
+  readonly frame: Frame;
+  /** The jump table index at which it continues, or DONE. */
+  readonly label: number;
+}
+
+/** An archetype and the procedures that it may call. */
+export class Routines {
+  readonly main: Routine;
+  readonly procedures: readonly Routine[];
+  private readonly byClass: ReadonlyMap<unknown, Routine>;
+
+  constructor(archetype: MPCalArchetype) {
+    const { requiredRefParams, requiredValParams, procTable } = archetype;
+    this.main = routineOf(archetype, requiredRefParams.map(shortName), requiredValParams.map(shortName));
+    this.procedures = procTable.map((each) => routineOf(each, each.refParams, each.valParams));
+    this.byClass = new Map(this.procedures.map((routine) => [routine.newFrame().constructor, routine]));
+  }
+
+  /** The call stack that ends in `top`, from the archetype upwards. */
+  stackOf(top: Frame, topLabel: number): readonly Activation[] {
+    const stack: Activation[] = [];
+    let [frame, label] = [top, topLabel];
+    for (; frame.caller !== undefined; [frame, label] = [frame.caller, frame.returnLabel])
+      stack.push({ routine: this.byClass.get(frame.constructor) as Routine, frame, label });
+    stack.push({ routine: this.main, frame, label });
+    return stack.reverse();
+  }
+}
+
+function routineOf(
+  {
+    name,
+    locals,
+    newFrame,
+    fieldNames = {},
+  }: Pick<MPCalArchetype, 'name' | 'locals' | 'newFrame' | 'fieldNames'>,
+  references: readonly string[],
+  valueParameters: readonly string[],
+): Routine {
+  const fields = new Map(Object.entries(fieldNames));
+  const fieldOf = (variable: string): string => fields.get(variable) ?? variable;
+  return { name, valueParameters, variables: [...valueParameters, ...locals], references, newFrame, fieldOf };
+}
+
+export function valuesIn(frame: Frame): Record<string, Value> {
+  return frame as unknown as Record<string, Value>;
+}
+
+export function referencesIn(frame: Frame): Record<string, Resource> {
+  return frame as unknown as Record<string, Resource>;
+}
+
+/** A frame with the same fields, so that changes to one leave the other as it was. */
+export function copyOf(frame: Frame): Frame {
+  return Object.assign(Object.create(Object.getPrototypeOf(frame) as object) as Frame, frame);
+}

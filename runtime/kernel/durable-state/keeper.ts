@@ -1,0 +1,206 @@
+import { emptyTuple, makeRecordFromObject, makeTupleFrom, recordMaker } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { referencesIn, Routines, valuesIn } from '../activations.ts';
+import type { Activation, Routine } from '../activations.ts';
+import { DONE } from '../archetype.ts';
+import type { Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
+import { shortName } from '../binding.ts';
+import { Resource } from '../resource.ts';
+import type { Attempt, CommitScope } from '../resource.ts';
+import { FrameVariable } from '../variable-resource.ts';
+import { adoptedMark, fittingState } from './migration.ts';
+import type { DurableStateOptions } from './migration.ts';
+import type { StoredCall, StoredState } from './stored-state.ts';
+
+/** The place of one archetype's state in a store. */
+export interface StateHome extends DurableStateOptions {
+  /** A durable variable. It holds FALSE until a state is stored. */
+  readonly variable: Resource & { readonly value: Value };
+}
+
+/** A resource whose work outlasts a section. An archetype that resumes must learn that the work was cut off. */
+export abstract class Interruptible extends Resource {
+  /** True from the commit that starts the work to the commit that takes its result. */
+  abstract get isUnderWay(): boolean;
+  abstract interrupt(): void;
+}
+
+interface Bindings {
+  readonly refParams: ReadonlyMap<string, Resource>;
+  /** The archetype's frame, with the host's value parameters. */
+  readonly frame: Frame;
+}
+
+/** Creates the reference to a variable of a frame. `owner` names its archetype or procedure. */
+type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
+
+const stateRecord = recordMaker(['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks']);
+const callRecord = recordMaker(['procedure', 'label', 'variables', 'references']);
+
+/** The keeper commits its variable itself, so no attempt has to know of it. */
+const noAttempt: Attempt = { self: false, touch: () => undefined };
+
+/** Adds an archetype's label, variables and call stack to each section's durable changes, and restores them. */
+export class StateKeeper {
+  readonly variable: Resource;
+  private readonly routines: Routines;
+  private readonly sections: MPCalJumpTable;
+  private readonly self: Value;
+  private readonly version: number;
+  private readonly tasks: readonly (readonly [name: string, task: Interruptible])[];
+  private stored: StoredState<Value> | undefined;
+  /** The value parameters that still have the host's value. They are not stored, so the host may change them. */
+  private readonly unchanged: Map<string, Value>;
+  private variableNames: readonly string[] = [];
+  private variablesRecord = recordMaker([]);
+  /** The label, the tasks and the archetype's variables as last saved. Undefined if a procedure was running. */
+  private saved:
+    { readonly label: number; readonly tasks: Value; readonly values: readonly Value[] } | undefined;
+
+  /** Throws a StoredStateError. */
+  constructor(home: StateHome, archetype: MPCalArchetype, self: Value, bindings: Bindings) {
+    const { variable, version = 1, migrate } = home;
+    const routines = new Routines(archetype);
+    const sections = archetype.jumpTable;
+    this.variable = variable;
+    this.routines = routines;
+    this.sections = sections;
+    this.self = self;
+    this.version = version;
+    this.tasks = [...bindings.refParams].flatMap(([name, resource]) => tasksIn(name, resource));
+    this.stored =
+      variable.value === false
+        ? undefined
+        : fittingState(variable.value, { routines, sections, self, version }, migrate);
+    this.unchanged = new Map(
+      routines.main.valueParameters.map((name) => [
+        name,
+        valuesIn(bindings.frame)[routines.main.fieldOf(name)] as Value,
+      ]),
+    );
+    for (const name of Object.keys(this.stored?.variables ?? {})) this.unchanged.delete(name);
+    this.listVariables();
+  }
+
+  /** Fills the archetype's frame and rebuilds the calls above it. Returns the top, or undefined if nothing is stored. */
+  resume(bottom: Frame, referenceTo: ReferenceMaker): Activation | undefined {
+    const { stored, routines } = this;
+    if (stored === undefined) return undefined;
+    this.stored = undefined;
+    for (const [name, task] of this.tasks) if (stored.tasks.includes(name)) task.interrupt();
+    const stack = [this.restored(routines.main, bottom, stored)];
+    const resourceAt = (target: string): Resource => {
+      const [level, variable] = target.split('.');
+      if (variable === undefined) return referencesIn(bottom)[routines.main.fieldOf(target)] as Resource;
+      const { routine, frame } = stack[Number(level)] as Activation;
+      return referenceTo(frame, routine.fieldOf(variable), routine.name);
+    };
+    for (const call of stored.calls) {
+      const routine = routines.procedures.find(({ name }) => name === call.procedure) as Routine;
+      const caller = stack.at(-1) as Activation;
+      const frame = Object.assign(routine.newFrame(), { caller: caller.frame, returnLabel: caller.label });
+      stack.push(this.restored(routine, frame, call));
+      for (const name of routine.references)
+        referencesIn(frame)[routine.fieldOf(name)] = resourceAt(call.references[name] as string);
+    }
+    return stack.at(-1);
+  }
+
+  /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
+  save(top: Frame, label: number, scope: CommitScope): void {
+    const stack = top.caller === undefined ? undefined : this.routines.stackOf(top, label);
+    const values = this.variablesIn(stack?.[0]?.frame ?? top);
+    const tasks = this.tasksUnderWay();
+    const { saved } = this;
+    const isSame = saved?.label === label && saved.tasks === tasks && saved.values.length === values.length;
+    if (isSame && stack === undefined && values.every((value, position) => value === saved.values[position]))
+      return;
+    this.saved = stack === undefined ? { label, tasks, values } : undefined;
+    const state = stateRecord([
+      this.version,
+      this.routines.main.name,
+      this.self,
+      this.labelName(stack?.[0]?.label ?? label),
+      this.variablesRecord([...values]),
+      stack === undefined ? emptyTuple : callsOf(stack, (at) => this.labelName(at)),
+      tasks,
+    ]);
+    this.variable.write(noAttempt, state);
+    void this.variable.commit(scope);
+  }
+
+  private restored(
+    routine: Routine,
+    frame: Frame,
+    stored: Pick<StoredCall<Value>, 'label' | 'variables'>,
+  ): Activation {
+    for (const [name, value] of Object.entries(stored.variables))
+      valuesIn(frame)[routine.fieldOf(name)] = value;
+    const name = `${routine.name}.${stored.label}`;
+    const label =
+      stored.label === 'Done' ? DONE : this.sections.findIndex((section) => section.name === name);
+    return { routine, frame, label };
+  }
+
+  private variablesIn(frame: Frame): Value[] {
+    const { main } = this.routines;
+    const fields = valuesIn(frame);
+    for (const [name, given] of this.unchanged) {
+      if (fields[main.fieldOf(name)] === given) continue;
+      this.unchanged.delete(name);
+      this.listVariables();
+    }
+    return this.variableNames.map((name) => fields[main.fieldOf(name)] as Value);
+  }
+
+  private listVariables(): void {
+    this.variableNames = this.routines.main.variables.filter((name) => !this.unchanged.has(name));
+    this.variablesRecord = recordMaker(this.variableNames);
+  }
+
+  private tasksUnderWay(): Value {
+    if (!this.tasks.some(([, task]) => task.isUnderWay)) return emptyTuple;
+    return makeTupleFrom(this.tasks.filter(([, task]) => task.isUnderWay).map(([name]) => name));
+  }
+
+  private labelName(label: number): string {
+    return shortName(this.sections[label]?.name ?? 'Done');
+  }
+}
+
+function tasksIn(name: string, resource: Resource): (readonly [string, Interruptible])[] {
+  if (resource instanceof Interruptible) return [[name, resource]];
+  return [...resource.innerResources()].flatMap((inner, position) => tasksIn(`${name} ${position}`, inner));
+}
+
+/** The stored form of the procedures on a stack. */
+function callsOf(stack: readonly Activation[], labelName: (label: number) => string): Value {
+  const bottom = stack[0] as Activation;
+  const targets = new Map<Resource | undefined, string>(
+    bottom.routine.references.map((name) => [referencesIn(bottom.frame)[bottom.routine.fieldOf(name)], name]),
+  );
+  const callOf = ({ routine, frame, label }: Activation, level: number): Value => {
+    const variables = routine.variables.map((name) => [name, valuesIn(frame)[routine.fieldOf(name)]]);
+    const references = routine.references.map((name) => {
+      const reference = referencesIn(frame)[routine.fieldOf(name)] as Resource;
+      if (!targets.has(reference)) {
+        // A recording context wraps each reference.
+        const [inner] = reference instanceof FrameVariable ? [reference] : reference.innerResources();
+        const { frame: home, field } = inner as FrameVariable;
+        const homeLevel = stack.findIndex((activation) => activation.frame === home);
+        const owner = stack[homeLevel]?.routine;
+        const variable = owner?.variables.find((each) => owner.fieldOf(each) === field);
+        if (variable === undefined) variables.push([adoptedMark + name, valuesIn(home)[field]]);
+        targets.set(
+          reference,
+          variable === undefined ? `${level}.${adoptedMark}${name}` : `${homeLevel}.${variable}`,
+        );
+      }
+      return [name, targets.get(reference)];
+    });
+    const recordOf = (entries: unknown[][]): Value =>
+      makeRecordFromObject(Object.fromEntries(entries) as Record<string, Value>);
+    return callRecord([routine.name, labelName(label), recordOf(variables), recordOf(references)]);
+  };
+  return makeTupleFrom(stack.slice(1).map((activation, position) => callOf(activation, position + 1)));
+}

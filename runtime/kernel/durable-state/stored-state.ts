@@ -1,0 +1,64 @@
+/** The state of a durable archetype as it is stored: by the spec's names, so that it outlives changes to the spec. */
+import { asFunction, asInteger, asString, asTuple, fieldOf, fromValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+
+/** A call of a procedure that has not returned. */
+export interface StoredCall<Data = Plain> {
+  readonly procedure: string;
+  /** The label at which it continues. */
+  readonly label: string;
+  /** Its value parameters and locals. */
+  readonly variables: Readonly<Record<string, Data>>;
+  /**
+   * The target of each `ref` parameter: a parameter of the archetype (`net`), or a level of the stack and a variable
+   * (`0.count`). The archetype is level 0.
+   */
+  readonly references: Readonly<Record<string, string>>;
+}
+
+export interface StoredState<Data = Plain> {
+  /** The option `version` of the program that stored it. */
+  readonly version: number;
+  readonly archetype: string;
+  readonly self: Data;
+  /** The label at which the archetype continues, once all calls have returned. `Done` if it has finished. */
+  readonly label: string;
+  /** Its locals, and the value parameters that it has changed. */
+  readonly variables: Readonly<Record<string, Data>>;
+  /** The call stack, the outermost call first. */
+  readonly calls: readonly StoredCall<Data>[];
+  /** The parameters whose tasks had started, and whose results had not been read. */
+  readonly tasks: readonly string[];
+}
+
+/** Reads a state from its value, and converts its data with `convert`. Throws if the value has another shape. */
+export function storedStateOf<Data>(stored: Value, convert: (value: Value) => Data): StoredState<Data> {
+  const callOf = (call: Value): StoredCall<Data> => ({
+    procedure: asString(fieldOf(call, 'procedure')),
+    label: asString(fieldOf(call, 'label')),
+    variables: objectOf(fieldOf(call, 'variables'), convert),
+    references: objectOf(fieldOf(call, 'references'), (target) => asString(target)),
+  });
+  return {
+    version: asInteger(fieldOf(stored, 'version')),
+    archetype: asString(fieldOf(stored, 'archetype')),
+    self: convert(fieldOf(stored, 'self')),
+    label: asString(fieldOf(stored, 'label')),
+    variables: objectOf(fieldOf(stored, 'variables'), convert),
+    calls: [...asTuple(fieldOf(stored, 'calls'))].map(callOf),
+    tasks: [...asTuple(fieldOf(stored, 'tasks'))].map((name) => asString(name)),
+  };
+}
+
+export function plainStateOf(stored: Value): StoredState {
+  return storedStateOf(stored, fromValue);
+}
+
+function objectOf<Data>(record: Value, convert: (value: Value) => Data): Record<string, Data> {
+  const fields = asFunction(record);
+  const entryAt = (position: number): [string, Data] => [
+    asString(fields.keyAt(position)),
+    convert(fields.valueAt(position)),
+  ];
+  return Object.fromEntries(Array.from({ length: fields.size }, (_, position) => entryAt(position)));
+}

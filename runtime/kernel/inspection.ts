@@ -1,0 +1,140 @@
+import { fromValue, toTlaString } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
+import { copyOf, referencesIn, valuesIn } from './activations.ts';
+import type { Activation } from './activations.ts';
+import { DONE } from './archetype.ts';
+import type { ArchetypeInterface, Frame, MPCalCriticalSection, MPCalJumpTable } from './archetype.ts';
+import { FairChooser } from './chooser.ts';
+import type { Attempt, Resource } from './resource.ts';
+
+/** Where an archetype or a procedure stands. */
+export interface InspectedFrame {
+  /** `AServer.serverLoop`, or `AServer.Done`. */
+  readonly label: string;
+  /** `locksvc.tla:41` */
+  readonly place: string | undefined;
+  /** The locals and the value parameters. */
+  readonly variables: Readonly<Record<string, Plain>>;
+}
+
+/** A picture of a context between two sections. The inherited fields describe the code that runs next. */
+export interface Inspection extends InspectedFrame {
+  readonly self: Plain;
+  readonly status: 'new' | 'running' | 'waiting' | 'ended';
+  /** The accesses whose change could let a waiting section go on, such as `net[2]` and `clock`. */
+  readonly waitsFor: readonly string[];
+  /** The time since the section first blocked, or 0 if it has not. */
+  readonly waitingMilliseconds: number;
+  /** The procedures and the archetype to which it will return, the innermost first. */
+  readonly callers: readonly InspectedFrame[];
+}
+
+export function inspectFrame(
+  { routine, frame, label }: Activation,
+  sections: MPCalJumpTable,
+): InspectedFrame {
+  const values = routine.variables.map((name) => [name, valuesIn(frame)[routine.fieldOf(name)]] as const);
+  return {
+    label: sections[label]?.name ?? `${routine.name}.Done`,
+    place: sections[label]?.place,
+    variables: Object.fromEntries(values.map(([name, value]) => [name, fromValue(value as Value)])),
+  };
+}
+
+const mostAttempts = 1000;
+const blockedRead = Symbol('blocked');
+
+/**
+ * Runs a blocked section again, and undoes each attempt. A parked context knows only the innermost resources, such as
+ * one mailbox. Noting their names at every access would slow down all sections.
+ */
+export function awaitedBy(
+  context: ArchetypeInterface,
+  section: MPCalCriticalSection,
+  top: Activation,
+): string[] {
+  const probe = new Probe(context, top);
+  probe.chooser.beginEvaluation(0);
+  let attempts = 0;
+  do probe.attempt(section);
+  while (++attempts < mostAttempts && probe.chooser.advance());
+  return [...probe.accesses];
+}
+
+class Probe implements ArchetypeInterface, Attempt {
+  readonly self: Value;
+  readonly constants: ArchetypeInterface['constants'];
+  readonly constantOperators: ArchetypeInterface['constantOperators'];
+  readonly memo: ArchetypeInterface['memo'];
+  readonly choices = { recall: (): undefined => undefined, keep: (value: Value): Value => value };
+  readonly chooser = new FairChooser(() => 0);
+  /** All reads, and the writes that blocked. */
+  readonly accesses = new Set<string>();
+  readonly localRef: ArchetypeInterface['localRef'];
+  private readonly top: Activation;
+  private readonly touched = new Set<Resource>();
+
+  constructor(context: ArchetypeInterface, top: Activation) {
+    this.self = context.self;
+    this.constants = context.constants;
+    this.constantOperators = context.constantOperators;
+    this.memo = context.memo;
+    this.localRef = (frame, name) => context.localRef(frame, name);
+    this.top = top;
+  }
+
+  attempt(section: MPCalCriticalSection): void {
+    this.chooser.beginAttempt();
+    try {
+      section.body(this, copyOf(this.top.frame) as never);
+    } catch {
+      // A nested read has blocked, or the section fails. The context reports a failure when it meets it.
+    }
+    for (const resource of this.touched) if (resource.owner === undefined) resource.abort();
+    this.touched.clear();
+  }
+
+  readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
+    this.note(resource, indices);
+    const [first] = indices;
+    if (first === undefined) return resource.read(this);
+    return indices.length === 1 ? resource.readAt(this, first) : resource.readPath(this, indices);
+  }
+
+  writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
+    const [first] = indices;
+    const isWritten =
+      first === undefined
+        ? resource.write(this, value)
+        : indices.length === 1
+          ? resource.writeAt(this, first, value)
+          : resource.writePath(this, indices, value);
+    if (!isWritten) this.note(resource, indices);
+    return isWritten;
+  }
+
+  readNested(resource: Resource, indices: readonly Value[]): Value {
+    const value = this.readPath(resource, indices);
+    if (value === undefined) throw blockedRead;
+    return value;
+  }
+
+  readonly read = (resource: Resource): Value | undefined => this.readPath(resource, []);
+  readonly readAt = (resource: Resource, index: Value): Value | undefined => this.readPath(resource, [index]);
+  readonly write = (resource: Resource, value: Value): boolean => this.writePath(resource, [], value);
+  readonly writeAt = (resource: Resource, index: Value, value: Value): boolean =>
+    this.writePath(resource, [index], value);
+  readonly touch = (resource: Resource): void => void this.touched.add(resource);
+  readonly choose = (site: number, ceiling: number): number => this.chooser.choose(site, ceiling);
+  readonly call = (_callee: Frame): number => DONE;
+  readonly tailCall = this.call;
+  readonly return = (): number => DONE;
+  readonly print = (): void => undefined;
+
+  private note(resource: Resource, indices: readonly Value[]): void {
+    const { routine, frame } = this.top;
+    const name = routine.references.find((each) => referencesIn(frame)[routine.fieldOf(each)] === resource);
+    if (name !== undefined)
+      this.accesses.add(name + indices.map((index) => `[${toTlaString(index)}]`).join(''));
+  }
+}

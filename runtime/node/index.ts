@@ -1,0 +1,5 @@
+/** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
+export { openNode } from './open-node.ts';
+export type { NodeOptions } from './open-node.ts';
+export type { DurableOptions, NodeBindings, NodeMailboxesOptions, SystemNode } from './node.ts';
+export type { Peers } from './peers.ts';

@@ -1,0 +1,223 @@
+import type { DurableStateOptions } from '../kernel/durable-state/migration.ts';
+import { ContextConfigError, withScheduler } from '../kernel/index.ts';
+import type {
+  DurableStore,
+  Environment,
+  Inspection,
+  MPCalContext,
+  MPCalContextConfig,
+} from '../kernel/index.ts';
+import type { Resource, Scheduler } from '../kernel/index.ts';
+import { OwnedResources } from '../kernel/owned-resources.ts';
+import type { Hub } from '../net/index.ts';
+import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
+import { closedError } from '../resources/errors.ts';
+import * as resources from '../resources/index.ts';
+import type { Schema } from '../schema/index.ts';
+import type { Plain } from '../tla/index.ts';
+import type { AddressBook } from './peers.ts';
+
+export interface DurableOptions extends DurableStateOptions {
+  /** Tells apart several durable archetypes of one node. Default: `main`. */
+  readonly name?: string;
+}
+
+/** The bindings of a generated factory, where `self` is the node's by default. */
+export type NodeBindings<Bindings, Self> = Omit<Bindings, 'self'> &
+  (Bindings extends { readonly self: infer Id }
+    ? [Self] extends [Id]
+      ? { readonly self?: Id }
+      : { readonly self: Id }
+    : never) & {
+    /** Stores the label, the variables and the call stack with each section, and resumes there after a restart. */
+    readonly durable?: boolean | DurableOptions;
+  };
+
+export type NodeMailboxesOptions = Partial<Omit<resources.MailboxesOptions, 'hub' | 'addressOf' | 'schema'>>;
+
+interface Parts {
+  readonly scheduler: Scheduler;
+  readonly hub: Hub;
+  readonly store: DurableStore | undefined;
+  readonly addressOf: AddressBook;
+}
+
+/** One process of a system. It creates resources, runs archetypes, and closes everything in order. Use `openNode`. */
+export class SystemNode<Self = Plain> {
+  /** The id of this process in the spec. */
+  readonly self: Self;
+  readonly environment: Environment;
+  /** The Unix time in milliseconds, for a `ref` parameter. */
+  readonly clock: resources.ClockResource;
+  private readonly parts: Parts;
+  private readonly owned: OwnedResources;
+  private readonly contexts = new Set<MPCalContext>();
+  /** The reads from the storage that have not finished. */
+  private readonly opening = new Set<Promise<unknown>>();
+  private closing: Promise<void> | undefined = undefined;
+  private failure: { readonly error: unknown } | undefined = undefined;
+
+  constructor(self: Self, parts: Parts) {
+    const { scheduler, hub, store } = parts;
+    this.self = self;
+    this.parts = parts;
+    this.environment = scheduler.environment;
+    this.owned = new OwnedResources([], store === undefined ? [hub] : [store, hub]);
+    this.clock = this.own(resources.newClock({ environment: this.environment }));
+  }
+
+  /** The address on which the node listens, with the actual port. */
+  get address(): string | undefined {
+    return this.parts.hub.address;
+  }
+
+  /** Mailboxes that deliver in order and exactly once, unless a node crashes. Messages outside `schema` are dropped. */
+  tcpMailboxes<Message = Plain>(
+    schema?: Schema<Message>,
+    options?: NodeMailboxesOptions,
+  ): resources.Mailboxes<Message> {
+    if (this.address === undefined)
+      throw new ContextConfigError('TCP mailboxes need an address: give openNode the option listen');
+    return this.own(
+      resources.newTcpMailboxes({ dropsUnaddressed: true, ...this.mailboxesOptions(schema, options) }),
+    );
+  }
+
+  /** Mailboxes that may lose messages. They also reach nodes that have no address, but have sent to this one. */
+  relaxedMailboxes<Message = Plain>(
+    schema?: Schema<Message>,
+    options?: NodeMailboxesOptions,
+  ): resources.Mailboxes<Message> {
+    return this.own(
+      resources.newRelaxedMailboxes({ replyRoutes: true, ...this.mailboxesOptions(schema, options) }),
+    );
+  }
+
+  /** Lets the host call the spec. */
+  endpoint<Request = Plain, Reply = Plain>(
+    requests?: Schema<Request>,
+    replies?: Schema<Reply>,
+    options?: resources.EndpointOptions,
+  ): resources.Endpoint<Request, Reply> {
+    return this.own(resources.newEndpoint(requests, replies, { environment: this.environment, ...options }));
+  }
+
+  /** Lets the spec call the host. */
+  task<Input = Plain, Output = Plain>(
+    work: resources.TaskFunction<Input, Output>,
+    options?: resources.TaskOptions<Input, Output>,
+  ): resources.Task<Input, Output> {
+    return this.own(resources.newTask(work, options));
+  }
+
+  /** Reads TRUE once the timeout and a random part of the offset have passed. A write restarts it. */
+  timer(timeoutMilliseconds: number, offsetMilliseconds = 0): resources.TimerResource {
+    return this.own(resources.newTimerResource(timeoutMilliseconds, offsetMilliseconds, this.environment));
+  }
+
+  /** A variable that survives restarts, and that the node's archetypes can share. */
+  async persistent(name: string, initial: Plain): Promise<resources.PersistentStructure> {
+    const store = this.storeFor(`the persistent variable ${name}`);
+    return this.own(await this.opened(resources.newPersistentStructure(name, store, initial)));
+  }
+
+  /**
+   * Runs an archetype until it finishes or the node closes. If it fails, the whole node closes, as in a crash, and every
+   * `run` that is under way rejects with that failure.
+   * @param factory A generated factory, such as `newABroker`.
+   */
+  async run<Bindings>(
+    factory: (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext,
+    { durable = false, ...bindings }: NoInfer<NodeBindings<Bindings, Self>>,
+    ...configs: MPCalContextConfig[]
+  ): Promise<void> {
+    this.requireOpen();
+    try {
+      const state = durable === false ? [] : [await this.durableState(durable === true ? {} : durable)];
+      const all = [withScheduler(this.parts.scheduler), ...state, ...configs];
+      if (this.closing === undefined)
+        await this.runContext(factory({ self: this.self, ...bindings } as Bindings, ...all));
+    } catch (error) {
+      this.failure ??= { error };
+      void this.close().catch(() => undefined);
+    }
+    // The failure comes first, since it explains whatever was lost on closing.
+    await this.closing?.catch(() => undefined);
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  /** Says where each running archetype stands, and what it waits for. */
+  inspect(): Inspection[] {
+    return [...this.contexts].map((context) => context.inspect());
+  }
+
+  /**
+   * Stops the archetypes between two sections. Then it closes the resources, the storage and the network, so that
+   * everything committed reaches the disk and the peers. Rejects if something was lost. Safe to call more than once.
+   */
+  close(): Promise<void> {
+    return (this.closing ??= this.shutDown());
+  }
+
+  private async shutDown(): Promise<void> {
+    const contexts = [...this.contexts];
+    await Promise.allSettled([...contexts.map((context) => context.stop()), ...this.opening]);
+    const outcomes = await Promise.allSettled(contexts.map((context) => context.close()));
+    await this.owned.close();
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+  }
+
+  private async runContext(context: MPCalContext): Promise<void> {
+    this.contexts.add(context);
+    await context.run();
+    await context.close();
+    this.contexts.delete(context);
+  }
+
+  private async durableState({ name = 'main', ...options }: DurableOptions): Promise<MPCalContextConfig> {
+    return withStateHome(
+      await this.opened(openStateHome(this.storeFor('a durable archetype'), name, options)),
+    );
+  }
+
+  private async opened<T>(reading: Promise<T>): Promise<T> {
+    this.opening.add(reading);
+    try {
+      return await reading;
+    } finally {
+      this.opening.delete(reading);
+    }
+  }
+
+  private requireOpen(): void {
+    if (this.closing !== undefined) throw closedError('node');
+  }
+
+  private storeFor(what: string): DurableStore {
+    const { store } = this.parts;
+    this.requireOpen();
+    if (store === undefined)
+      throw new ContextConfigError(`${what} needs storage: give openNode the option directory`);
+    return store;
+  }
+
+  private mailboxesOptions<Message>(
+    schema: Schema<Message> | undefined,
+    options: NodeMailboxesOptions | undefined,
+  ): resources.MailboxesOptions<Message> {
+    const { hub, addressOf } = this.parts;
+    return {
+      local: [this.self as Plain],
+      ...options,
+      ...(schema && { schema }),
+      hub,
+      addressOf,
+    };
+  }
+
+  private own<Kind extends Resource>(resource: Kind): Kind {
+    if (this.closing === undefined) this.owned.add(resource);
+    else void resource.close();
+    return resource;
+  }
+}

@@ -1,0 +1,65 @@
+import { ContextConfigError, DurableStore, nodeEnvironment, Scheduler } from '../kernel/index.ts';
+import type { Environment, Storage } from '../kernel/index.ts';
+import { startHub } from '../net/index.ts';
+import type { Transport } from '../net/index.ts';
+import { openLevelStorage } from '../resources/index.ts';
+import { toValue } from '../tla/index.ts';
+import type { Plain } from '../tla/index.ts';
+import { SystemNode } from './node.ts';
+import { addressBookOf } from './peers.ts';
+import type { Peers } from './peers.ts';
+
+export interface NodeOptions<Self> {
+  /** The id of this process in the spec. Default: the address on which it listens. */
+  readonly self?: Self;
+  /** The `host:port` to listen on. Port 0 picks a free one. Default: peers can only answer, on relaxed mailboxes. */
+  readonly listen?: string | undefined;
+  /** Default: ids are addresses. */
+  readonly peers?: Peers | undefined;
+  /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
+  readonly directory?: string | undefined;
+  /** Takes the place of `directory`, for example in a test. The node closes it. */
+  readonly storage?: Storage | undefined;
+  /** Supplies time and random numbers, and receives warnings. Default: Node's. */
+  readonly environment?: Environment | undefined;
+  /** Default: TCP. */
+  readonly transport?: Transport | undefined;
+}
+
+const optionNames = ['self', 'listen', 'peers', 'directory', 'storage', 'environment', 'transport'];
+
+/** Opens the storage, then listens. If either fails, nothing stays open. */
+export async function openNode<Self extends Plain = string>(
+  options: NodeOptions<Self>,
+): Promise<SystemNode<Self>> {
+  const { self, listen, directory, transport, environment = nodeEnvironment() } = options;
+  const fault = faultOf(options);
+  if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
+  if (self !== undefined) toValue(self, 'self');
+  const addressOf = addressBookOf(options.peers);
+  const scheduler = new Scheduler(environment);
+  const storage = directory === undefined ? options.storage : await openLevelStorage(directory);
+  const store = storage && new DurableStore(storage, scheduler);
+  try {
+    const hub = await startHub({
+      environment,
+      ...(listen !== undefined && { listenAddress: listen }),
+      ...(transport && { transport }),
+    });
+    return new SystemNode((self ?? hub.address) as Self, { scheduler, hub, store, addressOf });
+  } catch (error) {
+    await store?.close();
+    throw error;
+  }
+}
+
+function faultOf(options: NodeOptions<Plain>): string | undefined {
+  const { self, listen, directory, storage } = options;
+  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
+  if (unknown !== undefined) return `${unknown} is not an option. Use ${optionNames.join(', ')}.`;
+  if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
+  if (self !== undefined) return undefined;
+  if (listen === undefined) return 'the node needs an id. Give self, or listen to use the address as the id.';
+  if (!/^(0\.0\.0\.0|\[::\]|):\d+$/.test(listen)) return undefined;
+  return `peers cannot dial ${listen}, so it cannot be the id. Give self, or listen on one interface.`;
+}

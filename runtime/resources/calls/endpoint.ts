@@ -1,0 +1,208 @@
+import { Deque } from '../../deque.ts';
+import type { Environment } from '../../kernel/environment.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import { nodeEnvironment } from '../../kernel/node-environment.ts';
+import { Resource } from '../../kernel/resource.ts';
+import type { CommitScope } from '../../kernel/resource.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { abbreviate } from '../../tla/errors.ts';
+import { isRecord, recordMaker } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
+
+export interface EndpointOptions {
+  /** The most calls that may await their answer. A further one is rejected with RESOURCE_FULL. Default: 16,384. */
+  readonly capacity?: number;
+  /** Supplies the random start of the ids. Default: Node's. */
+  readonly environment?: Environment;
+}
+
+export interface CallOptions {
+  /** Rejects the call with the signal's reason. A request that the spec has already read still takes effect. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface Call<Reply> {
+  /** Its id, counted from the endpoint's first one. */
+  readonly number: number;
+  readonly message: Value;
+  readonly resolve: (reply: Reply) => void;
+  readonly reject: (reason: unknown) => void;
+  readonly signal: AbortSignal | undefined;
+  isSettled: boolean;
+}
+
+interface Answer<Reply> {
+  readonly call: Call<Reply>;
+  readonly reply: Reply;
+}
+
+const callRecord = recordMaker(['id', 'request']);
+
+/**
+ * Lets the host call the spec. A read gives `[id |-> n, request |-> r]`, and a write of `[id |-> n, reply |-> x]` answers
+ * that call once the section's changes are on disk.
+ */
+export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
+  declare readonly '~read'?: () => { id: number; request: Request };
+  declare readonly '~write'?: (answer: { readonly id: number; readonly reply: Reply }) => void;
+  declare readonly '~index'?: 'an endpoint has no index: wrap it in newHashMap';
+  readonly capacity: number;
+  private readonly requests: Schema<Request>;
+  private readonly replies: Schema<Reply>;
+  /** Ids start at random, because a spec may keep one across a restart, and must not answer a new caller with it. */
+  private readonly idOffset: number;
+  private lastNumber = 0;
+  private unsettled = 0;
+  private readonly unread = new Deque<Call<Reply>>();
+  private readonly unanswered = new Map<number, Call<Reply>>();
+  /** One listener serves all calls with the same signal. Node warns about a signal with more than ten. */
+  private readonly signals = new Map<AbortSignal, Set<Call<Reply>>>();
+  private taken = 0;
+  private answers: Answer<Reply>[] = [];
+  private closed = false;
+
+  constructor(requests: Schema<Request>, replies: Schema<Reply>, options: EndpointOptions) {
+    super();
+    this.capacity = options.capacity ?? 16_384;
+    requireNumber('the capacity of an endpoint', this.capacity, 1, true);
+    this.requests = requests;
+    this.replies = replies;
+    this.idOffset = Math.floor((options.environment ?? nodeEnvironment()).random() * 2 ** 52);
+  }
+
+  /** The number of calls that await their answer. */
+  get pending(): number {
+    return this.unsettled;
+  }
+
+  /**
+   * Resolves to the spec's answer. Rejects with a TlaValueError if the request has the wrong type, and with RESOURCE_FULL
+   * if too many calls wait. The spec then never sees the request. After any other rejection it may have taken effect.
+   */
+  call(request: Request, options?: CallOptions): Promise<Reply> {
+    return new Promise((resolve, reject) => {
+      const signal = options?.signal;
+      signal?.throwIfAborted();
+      if (this.closed) throw closedError('endpoint');
+      const value = this.requests.toValue(request, 'the request');
+      if (this.unsettled >= this.capacity || this.unread.length >= 2 * this.capacity) {
+        const message = `${this.capacity} calls are waiting for the spec. Try again later, or raise the capacity.`;
+        throw new ResourceError('RESOURCE_FULL', message);
+      }
+      const number = (this.lastNumber += 1);
+      const message = callRecord([this.idOffset + number, value]);
+      const call = { number, message, resolve, reject, signal, isSettled: false };
+      this.unsettled += 1;
+      this.unanswered.set(number, call);
+      this.unread.push(call);
+      if (signal !== undefined) this.listen(signal, call);
+      this.wake();
+    });
+  }
+
+  override commit(scope: CommitScope): void {
+    this.unread.drop(this.taken);
+    this.taken = 0;
+    if (this.answers.length === 0) return;
+    const { answers } = this;
+    this.answers = [];
+    for (const { call } of answers) this.unanswered.delete(call.number);
+    scope.release(
+      () => {
+        for (const { call, reply } of answers) if (this.settle(call)) call.resolve(reply);
+      },
+      (cause) => {
+        for (const { call } of answers) if (this.settle(call)) call.reject(cause);
+      },
+    );
+  }
+
+  override abort(): void {
+    this.taken = 0;
+    if (this.answers.length > 0) this.answers = [];
+  }
+
+  /** Rejects the calls without an answer. Answers that wait for the disk still arrive. */
+  override close(): Promise<void> {
+    this.closed = true;
+    const error = new ResourceError('RESOURCE_CLOSED', 'the endpoint closed before the spec answered');
+    for (const call of this.unanswered.values()) if (this.settle(call)) call.reject(error);
+    this.unanswered.clear();
+    this.wake();
+    return Promise.resolve();
+  }
+
+  protected override readValue(): Value | undefined {
+    if (this.closed) throw closedError('endpoint');
+    for (let call = this.unread.at(this.taken); call !== undefined; call = this.unread.at(this.taken)) {
+      this.taken += 1;
+      if (!call.isSettled) return call.message;
+    }
+    return undefined;
+  }
+
+  protected override writeValue(answer: Value): boolean {
+    if (this.closed) throw closedError('endpoint');
+    const id = isRecord(answer) && answer.size === 2 ? answer.get('id') : undefined;
+    const value = isRecord(answer) ? answer.get('reply') : undefined;
+    if (typeof id !== 'number' || value === undefined) {
+      const message = `an endpoint takes [id |-> n, reply |-> x], but the spec wrote ${abbreviate(answer)}`;
+      throw new ResourceError('RESOURCE_BAD_VALUE', message);
+    }
+    let reply: Reply;
+    try {
+      reply = this.replies.fromValue(value, 'the reply');
+    } catch (cause) {
+      throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
+    }
+    const call = this.unanswered.get(id - this.idOffset);
+    if (call !== undefined) this.answers.push({ call, reply });
+    return true;
+  }
+
+  /** Returns false if the call has been settled before. */
+  private settle(call: Call<Reply>): boolean {
+    if (call.isSettled) return false;
+    call.isSettled = true;
+    this.unsettled -= 1;
+    const { signal } = call;
+    const sharing = signal && this.signals.get(signal);
+    sharing?.delete(call);
+    if (signal !== undefined && sharing?.size === 0) {
+      this.signals.delete(signal);
+      signal.removeEventListener('abort', this.onAbort);
+    }
+    return true;
+  }
+
+  private listen(signal: AbortSignal, call: Call<Reply>): void {
+    const sharing = this.signals.get(signal);
+    if (sharing !== undefined) sharing.add(call);
+    else {
+      this.signals.set(signal, new Set([call]));
+      signal.addEventListener('abort', this.onAbort);
+    }
+  }
+
+  private readonly onAbort = (event: Event): void => {
+    const signal = event.target as AbortSignal;
+    for (const call of this.signals.get(signal) ?? []) {
+      this.unanswered.delete(call.number);
+      this.settle(call);
+      call.reject(signal.reason);
+    }
+    // The positions in the queue must stay while a section holds it.
+    while (this.taken === 0 && this.unread.at(0)?.isSettled === true) this.unread.shift();
+  };
+}
+
+/** Creates an endpoint. The schemas come from the compiled spec. Without them it takes any plain data. */
+export function newEndpoint<Request = Plain, Reply = Plain>(
+  requests = anyValue as Schema<Request>,
+  replies = anyValue as Schema<Reply>,
+  options: EndpointOptions = {},
+): Endpoint<Request, Reply> {
+  return new Endpoint(requests, replies, options);
+}

@@ -1,0 +1,41 @@
+import type { MPCalContextConfig } from '../../kernel/config.ts';
+import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
+import type { DurableStore } from '../../kernel/durable-store.ts';
+import { ContextConfigError } from '../../kernel/errors.ts';
+import type { StateHome } from '../../kernel/durable-state/keeper.ts';
+import { requireNumber } from '../errors.ts';
+import { newPersistentStructure } from './persistent-structure.ts';
+
+export async function openStateHome(
+  store: DurableStore,
+  name: string,
+  options: DurableStateOptions,
+): Promise<StateHome> {
+  requireNumber('the version of a durable archetype', options.version ?? 1, 0, true);
+  return { ...options, variable: await newPersistentStructure(`archetype ${name}`, store, false) };
+}
+
+/** The configuration of the one context that lives in `home`. */
+export function withStateHome(home: StateHome): MPCalContextConfig {
+  let isUsed = false;
+  return (settings) => {
+    if (isUsed)
+      throw new ContextConfigError('a durable state serves one context: call withDurableState again');
+    isUsed = true;
+    settings.durableState = home;
+  };
+}
+
+/**
+ * Makes an archetype durable: each section stores its label, variables and call stack in the same batch as its other
+ * changes, and a context with the same `name` resumes there. Creating the context throws a StoredStateError if the state
+ * does not fit the spec.
+ * @param name Any string that is unique among the durable archetypes of the store.
+ */
+export async function withDurableState(
+  store: DurableStore,
+  name: string,
+  options: DurableStateOptions = {},
+): Promise<MPCalContextConfig> {
+  return withStateHome(await openStateHome(store, name, options));
+}

@@ -1,0 +1,47 @@
+import { readFileSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { onTestFinished } from 'vitest';
+import { newOutputChannel, nodeEnvironment, fromValue, openNode } from '../../../runtime/index.ts';
+import type {
+  MPCalContext,
+  MPCalContextConfig,
+  NodeOptions,
+  Plain,
+  SystemNode,
+} from '../../../runtime/index.ts';
+import { loadCompiled } from '../../specs/compiled-spec.ts';
+
+export type Factory = (
+  bindings: { self: Plain; params: object },
+  ...configs: MPCalContextConfig[]
+) => MPCalContext;
+type Name = 'Pay' | 'Nested' | 'Counter' | 'Slow' | 'Caller' | 'Sleeper' | 'Sender' | 'Failing';
+export type Factories = Record<`newA${Name}`, Factory>;
+
+export const specText = readFileSync(new URL('fixtures.tla', import.meta.url), 'utf8');
+export const spec = (await loadCompiled('fixtures', specText)) as Factories;
+
+/** Opens a node that closes with the test, and collects its warnings. */
+export async function testNode(
+  options: NodeOptions<Plain> = {},
+): Promise<SystemNode & { warnings: Error[] }> {
+  const warnings: Error[] = [];
+  const environment = {
+    ...nodeEnvironment(),
+    ...options.environment,
+    warn: (problem: Error) => warnings.push(problem),
+  };
+  const node = await openNode({ ...(options.listen === undefined && { self: 1 }), ...options, environment });
+  onTestFinished(() => node.close().catch(() => undefined));
+  return Object.assign(node, { warnings });
+}
+
+/** Lets everything happen that needs no timer and no socket. */
+export async function settle(): Promise<void> {
+  for (let turn = 0; turn < 12; turn += 1) await setImmediate();
+}
+
+/** An output channel that appends to `values`. */
+export function outputTo(values: Plain[]): ReturnType<typeof newOutputChannel> {
+  return newOutputChannel({ consumer: (value) => void values.push(fromValue(value)) });
+}

@@ -1,0 +1,180 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { schema } from '../../../runtime/generated.ts';
+import * as rt from '../../../runtime/index.ts';
+import { ManualClock } from '../../../runtime/testing/index.ts';
+import { outputTo, settle, spec, testNode } from './fixtures.ts';
+
+const listen = '127.0.0.1:0';
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-node-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Resolves to the first message that `node` receives. */
+async function received(node: rt.SystemNode, net: rt.Resource): Promise<rt.Plain | undefined> {
+  const values: rt.Plain[] = [];
+  await node.run(spec.newASleeper, {
+    params: { clock: node.clock, net, out: outputTo(values), delay: 20_000 },
+  });
+  return values[0];
+}
+
+describe('a node', () => {
+  it('takes its address as its id, and delivers its messages before it closes', async () => {
+    const [sender, receiver] = [await testNode({ listen }), await testNode({ listen })];
+    expect(receiver.self).toMatch(/^127\.0\.0\.1:[1-9]/);
+    const message = received(receiver, receiver.tcpMailboxes());
+    await sender.run(spec.newASender, {
+      params: { net: sender.tcpMailboxes(), to: receiver.self, message: 7 },
+    });
+    await sender.close();
+    expect(await message).toBe(7);
+  });
+
+  it.each<[string, (address: string) => rt.Peers]>([
+    ['an object', (address) => ({ 0: address })],
+    ['an array', (address) => [address]],
+    ['a Map', (address) => new Map([[0, address]])],
+    ['a function', (address) => (id) => (id === 0 ? address : undefined)],
+  ])('finds its peers in %s', async (_, peersWith) => {
+    const receiver = await testNode({ self: 0, listen });
+    const message = received(receiver, receiver.relaxedMailboxes());
+    const sender = await testNode({ peers: peersWith(receiver.address ?? '') });
+    await sender.run(spec.newASender, { params: { net: sender.relaxedMailboxes(), to: 0, message: 7 } });
+    expect(await message).toBe(7);
+  });
+
+  it('drops a message of the wrong type, and one to an id without an address, and keeps running', async () => {
+    const [sender, receiver] = [await testNode({ listen }), await testNode({ listen })];
+    const message = received(receiver, receiver.tcpMailboxes(schema.natural));
+    const net = sender.tcpMailboxes();
+    for (const [to, message] of [
+      ['nobody', 1],
+      ['nobody', 2],
+      [receiver.self, 'three'],
+      [receiver.self, 4],
+    ])
+      await sender.run(spec.newASender, { params: { net, to, message } });
+    expect(await message).toBe(4);
+    expect(sender.warnings).toMatchObject([
+      { code: 'UNKNOWN_MAILBOX', message: expect.stringContaining('"nobody"') },
+    ]);
+    expect(receiver.warnings).toMatchObject([{ code: 'MESSAGE_REFUSED' }]);
+  });
+
+  it('answers what was committed, rejects the other calls, and frees its directory and its port', async () => {
+    const directory = temporaryFolder();
+    const first = await testNode({ self: 1, listen, directory });
+    const api = first.endpoint();
+    const running = first.run(spec.newACounter, { durable: true, params: { api, step: 1, left: 9 } });
+    await api.call('add');
+    const committed = api.call('add');
+    await vi.waitUntil(() => first.inspect()[0]?.variables['count'] === 2, { interval: 1 });
+    const closed = first.close();
+    await expect(api.call('add')).rejects.toMatchObject({ code: 'RESOURCE_CLOSED' });
+    await Promise.all([closed, running]);
+    expect(await committed).toEqual({ count: 2, left: 7 });
+    await expect(first.run(spec.newAFailing, { params: {} })).rejects.toThrow('the node is closed');
+
+    const second = await testNode({ self: 1, listen: first.address, directory });
+    const again = second.endpoint();
+    void second.run(spec.newACounter, { durable: true, params: { api: again, step: 1, left: 9 } });
+    expect(await again.call('look')).toEqual({ count: 2, left: 7 });
+  });
+
+  it('may close while an archetype is loading its state', async () => {
+    const node = await testNode({ directory: temporaryFolder() });
+    const running = node.run(spec.newACounter, {
+      durable: true,
+      params: { api: node.endpoint(), step: 1, left: 9 },
+    });
+    await expect(Promise.all([node.close(), running])).resolves.toBeDefined();
+  });
+
+  it('closes when an archetype fails, and rejects every run with that failure', async () => {
+    const node = await testNode();
+    const api = node.endpoint();
+    const other = node.run(spec.newASlow, { params: { api, gate: rt.newInputChannel() } });
+    const failing = node.run(spec.newAFailing, { params: { gate: rt.newImmutableResource(true) } });
+    const outcomes = await Promise.allSettled([other, failing, api.call('hello')]);
+    const failure = { reason: { label: 'AFailing.check' } };
+    expect(outcomes).toMatchObject([failure, failure, { reason: { code: 'RESOURCE_CLOSED' } }]);
+  });
+
+  it('leaves its directory free if it cannot listen', async () => {
+    const directory = temporaryFolder();
+    const { address } = await testNode({ listen });
+    await expect(rt.openNode({ listen: address, directory })).rejects.toMatchObject({
+      code: 'ADDRESS_IN_USE',
+    });
+    await (await rt.openNode({ listen, directory })).close();
+  });
+
+  it.each<[object, string]>([
+    [{}, 'the node needs an id'],
+    [{ listen: ':0' }, 'peers cannot dial :0'],
+    [{ self: 1, dir: 'data' }, 'dir is not an option'],
+    [{ self: 1.5 }, 'self: the value is 1.5'],
+    [{ self: 1, peers: { a: undefined } }, 'the peer "a" has the address undefined'],
+    [{ self: 1, directory: 'data', storage: rt.newMemoryStorage() }, 'not both'],
+  ])('refuses the options %j', async (options, message) => {
+    await expect(rt.openNode(options)).rejects.toThrow(message);
+  });
+});
+
+describe('inspect', () => {
+  it('gives the label, the line, the variables, and what a section has waited for since when', async () => {
+    const clock = new ManualClock();
+    const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
+    const values: rt.Plain[] = [];
+    const params = { clock: node.clock, net: node.relaxedMailboxes(), out: outputTo(values), delay: 100 };
+    const running = node.run(spec.newASleeper, { params });
+    await settle();
+    clock.advance(70);
+    await settle();
+    expect(node.inspect()).toEqual([
+      {
+        self: 1,
+        status: 'waiting',
+        label: 'ASleeper.sleep',
+        place: 'fixtures.tla:67',
+        variables: { delay: 100, deadline: 100 },
+        waitsFor: ['clock', 'net[1]'],
+        waitingMilliseconds: 70,
+        callers: [],
+      },
+    ]);
+    clock.advance(30);
+    // The section could pass now, but only the context may take the step.
+    node.inspect();
+    expect(values).toEqual([]);
+    await running;
+    expect(values).toEqual(['late']);
+  });
+
+  it('gives the call stack, and follows a context from its creation to its end', async () => {
+    const gate = rt.newInputChannel();
+    const context = spec.newANested({ self: 1, params: { gate, out: outputTo([]) } });
+    expect(context.inspect()).toMatchObject({ status: 'new', label: 'ANested.start' });
+    const running = context.run();
+    await settle();
+    expect(context.inspect()).toMatchObject({
+      label: 'Add.pass',
+      variables: { amount: 1, caller: 0 },
+      waitsFor: ['gate'],
+      callers: [{ label: 'Twice.second' }, { label: 'ANested.finish', variables: { sum: 10 } }],
+    });
+    for (let passes = 0; passes < 4; passes += 1) gate.push(true);
+    await running;
+    expect(context.inspect()).toMatchObject({
+      status: 'ended',
+      label: 'ANested.Done',
+      variables: { sum: 11 },
+    });
+  });
+});
