@@ -52,7 +52,7 @@ function checkParsed(
     if (result.value !== undefined) return result;
   }
   const module = { ...parsed.value, units: [...parsed.value.units, ...units] };
-  const resolved = resolveSpec(module, options);
+  const resolved = resolveSpec(module, { ...options, annotations: parsed.annotations });
   const rules = analyze(resolved.value, { multipleWrites: options.multipleWrites ?? true });
   const found = withoutHiddenLocals([...resolved.diagnostics, ...rules]);
   const isWhole = !hasErrors(parsed.diagnostics);

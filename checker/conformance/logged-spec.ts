@@ -51,6 +51,8 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
     return { value: undefined, diagnostics: [...diagnostics, ...loaded.diagnostics] };
   const program = withNarrowedReads(loaded.value.program, layout);
   const { value: population, diagnostics: ofIds } = instancesOf(compiled, program);
+  const wrongTypes = population === undefined ? [] : compiled.wrongTypes(program);
+  if (wrongTypes.length > 0) return { value: undefined, diagnostics: [...diagnostics, ...wrongTypes] };
   return {
     value: population && {
       ...{ name, layout, sections, program, constants, runtime, population },

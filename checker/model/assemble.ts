@@ -39,6 +39,9 @@ export function assemble(
   const reads = new Reads(layout, [...spec.operators, ...bound.added]);
   const population = problems.taken(populationOf(spec, program));
   if (population === undefined) return undefined;
+  const wrongTypes = spec.wrongTypes(program);
+  problems.add(...wrongTypes);
+  if (wrongTypes.length > 0) return undefined;
   return evaluated(
     source,
     problems,

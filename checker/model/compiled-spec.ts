@@ -12,6 +12,7 @@ import type {
 import {
   Levels,
   Source,
+  SpecTypes,
   emitModelProgram,
   errorAt,
   hasErrors,
@@ -21,6 +22,7 @@ import {
   readyToEmit,
 } from '../../compiler/internals.ts';
 import { EvaluationContext } from '../../runtime/tla/hooks.ts';
+import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { MachineSpec } from './machine/machine.ts';
 import { Machine } from './machine/machine.ts';
@@ -85,12 +87,14 @@ export class CompiledSpec implements MachineSpec {
   readonly context: EvaluationContext;
   readonly runtime: Runtime;
   private readonly settings: SpecSettings;
+  private readonly types: SpecTypes | undefined;
 
   constructor(given: BoundSpec, settings: SpecSettings) {
     const bound = { ...given, ...readyToEmit(given.spec, given.added) };
     const { algorithm, variables, operators } = bound.spec;
     this.bound = bound;
     this.settings = settings;
+    this.types = bound.spec.annotations.length === 0 ? undefined : new SpecTypes(bound.spec);
     this.layout = modelLayout(algorithm, variables);
     this.sections = modelSections(this.layout);
     this.levels = new Levels([...operators, ...bound.added]);
@@ -113,9 +117,29 @@ export class CompiledSpec implements MachineSpec {
       operators: this.operators,
       expressions: [],
       withBodies: true,
+      types: contents.withBodies === false ? undefined : this.types,
       ...contents,
     });
     return { value: value && { ...value, program: loadProgram(value, this.runtime) }, diagnostics };
+  }
+
+  /** Tests the annotated constants and process identities. */
+  wrongTypes({ typeSets }: Program): readonly Diagnostic[] {
+    if (typeSets === undefined) return [];
+    const machine = new Machine(this, () => {
+      throw new Error('model: a type mentions a step');
+    });
+    return this.bound.spec.annotations.flatMap(({ span }, position) => {
+      const hint = 'Use a value of this type in the model, or widen the type.';
+      try {
+        const problem = machine.typeChecks(typeSets).problemOfGiven(position);
+        return problem === undefined ? [] : [errorAt('MP216', span, `Wrong type of ${problem}`, { hint })];
+      } catch (thrown) {
+        const error = asEvaluationError(thrown);
+        if (!(error instanceof TlaEvaluationError)) throw error;
+        return [errorAt('MP216', span, `This type cannot be tested: ${error.message}`, { hint })];
+      }
+    });
   }
 
   newMachine(processes: Processes, oracle = this.newOracle(processes)): Machine {

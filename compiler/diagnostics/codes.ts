@@ -26,6 +26,9 @@ export const diagnosticTitles = {
   MP211: 'wrong kind of formula',
   MP212: 'no such subexpression',
   MP213: 'expression of the wrong level',
+  MP214: 'invalid annotation',
+  MP215: 'not a type',
+  MP216: 'value outside its type',
   MP301: 'label required',
   MP302: 'label not allowed here',
   MP303: 'label defined twice',
@@ -62,6 +65,7 @@ export const diagnosticTitles = {
   MP909: 'ambiguous local name',
   MP910: 'parameters that TLC rejects',
   MP911: 'mpcal-ts-allow comment without effect',
+  MP912: 'comment is not read as an annotation',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

@@ -12,6 +12,7 @@ import { moduleDocument } from './program/module.ts';
 import { MarkingWriter, assertSyntax } from './text/morph.ts';
 import { fileNameOf } from './program/site-table.ts';
 import { SourceMapBuilder } from './text/source-map.ts';
+import { SpecTypes } from './types/derive.ts';
 
 export interface EmitOptions {
   /**
@@ -43,10 +44,11 @@ export function emitTypeScript(
 ): PhaseResult<EmittedModule | undefined> {
   const unavailable = unavailableOperators(whole.operators);
   const spec = compiledPart(whole, unavailable);
-  const diagnostics = unsupportedConstructs(spec, unavailable);
+  const types = new SpecTypes(spec);
+  const diagnostics = [...unsupportedConstructs(spec, unavailable), ...types.diagnostics];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   const writer = new MarkingWriter();
-  render(moduleDocument(spec, main), writer);
+  render(moduleDocument(spec, types, main), writer);
   const { fileName, pathFromMap } = options;
   const map = new SourceMapBuilder(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
   for (const { line, column, span } of writer.marks) map.add(line, column, span);

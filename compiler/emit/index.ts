@@ -33,4 +33,5 @@ export type { Transition, TransitionRange } from './model/transitions.ts';
 export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
+export { SpecTypes } from './types/derive.ts';
 export { readyToEmit } from './on-demand.ts';

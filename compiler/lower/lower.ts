@@ -45,6 +45,11 @@ export function lower(spec: ResolvedSpec): LoweredSpec {
     outline: spec.outline,
     operators: lowerOperators(spec),
     assumptions: spec.assumptions.map((assumption) => lowerExpression(assumption, spec.bindings)),
+    annotations: spec.annotations.map(({ target, roles, set, span }) => ({
+      ...{ target, roles, span },
+      set: lowerExpression(set, spec.bindings),
+      constant: target.kind === 'constant' ? { kind: 'name', symbol: target.symbol, span } : undefined,
+    })),
     algorithm:
       spec.algorithm === undefined ? undefined : new AlgorithmLowering(spec.algorithm, spec.bindings).lower(),
   };

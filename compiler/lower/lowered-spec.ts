@@ -1,4 +1,5 @@
 import type {
+  Annotation,
   ArchetypeParameterSymbol,
   BoundNameSymbol,
   ConstantSymbol,
@@ -214,6 +215,11 @@ export interface LoweredAlgorithm {
   readonly instances: readonly LoweredInstance[];
 }
 
+export interface LoweredAnnotation extends Annotation<Core> {
+  /** The annotated constant, or the expression that a configuration puts in its place. */
+  readonly constant: Core | undefined;
+}
+
 export interface LoweredSpec {
   readonly moduleName: string;
   readonly constants: readonly ConstantSymbol[];
@@ -222,6 +228,7 @@ export interface LoweredSpec {
   /** In definition order. */
   readonly operators: readonly LoweredOperator[];
   readonly assumptions: readonly Core[];
+  readonly annotations: readonly LoweredAnnotation[];
   readonly outline: Outline;
   readonly algorithm: LoweredAlgorithm | undefined;
 }

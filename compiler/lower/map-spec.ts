@@ -24,6 +24,11 @@ export function mapSpec(spec: LoweredSpec, replace: Replace): LoweredSpec {
       definition: mapDefinition(operator.definition, replace),
     })),
     assumptions: spec.assumptions.map((assumption) => mapCore(assumption, replace)),
+    annotations: spec.annotations.map((annotation) => ({
+      ...annotation,
+      set: mapCore(annotation.set, replace),
+      constant: annotation.constant && mapCore(annotation.constant, replace),
+    })),
     algorithm: spec.algorithm === undefined ? undefined : mapper.algorithm(spec.algorithm),
   };
 }

@@ -5,9 +5,10 @@
  */
 import { inSourceOrder } from '../diagnostics/index.ts';
 import type { PhaseResult } from '../diagnostics/index.ts';
-import type { Algorithm, Allowance, Expression, Module, Name } from '../syntax/index.ts';
+import type { Algorithm, Allowance, AnnotationComment, Expression, Module, Name } from '../syntax/index.ts';
 import { errorAt } from '../diagnostics/index.ts';
 import { resolveAlgorithm } from './algorithms.ts';
+import { AnnotationResolver } from './annotations.ts';
 import { DefinitionResolver } from './definitions.ts';
 import { bindMacroOperators } from './macro-operators.ts';
 import { missingModules } from './missing-modules.ts';
@@ -47,6 +48,8 @@ export function resolveSpec(
     readonly findModule: FindModule;
     /** Standard modules that are in scope without EXTENDS. Definitions may shadow their operators. */
     readonly implicitModules?: readonly string[];
+    /** Those of the root module. */
+    readonly annotations?: readonly AnnotationComment[];
   },
 ): PhaseResult<ResolvedSpec> & { readonly allowances: readonly Allowance[] } {
   const findings = new Findings();
@@ -88,6 +91,11 @@ export function resolveSpec(
       bindMacroOperators(name, (text) => offered.scope.find(text)?.entry, findings);
     else bindMacroOperators(name, (text) => outline.visible.get(text), findings);
   }
+  const annotated = new AnnotationResolver(findings, resolved, elaborator.constants);
+  for (const comment of [...findings.annotations, ...(options.annotations ?? [])]) {
+    const scope = elaborator.scopeOfComments(comment.module);
+    if (scope !== undefined) annotated.add(comment, (set) => definitions.expressions.expression(set, scope));
+  }
   return {
     value: {
       moduleName: root.name.text,
@@ -95,6 +103,7 @@ export function resolveSpec(
       variables: elaborator.variables,
       operators: elaborator.definedOperators(),
       assumptions: elaborator.assumptions,
+      annotations: annotated.annotations,
       bindings: findings.bindings(),
       algorithm: resolved,
       outline,

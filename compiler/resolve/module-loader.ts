@@ -151,6 +151,7 @@ export class ModuleLoader {
     if (result !== undefined) {
       this.findings.report(...result.diagnostics);
       this.findings.allowances.push(...result.allowances);
+      this.findings.annotations.push(...result.annotations);
       this.checkName(name, result.value);
       if (hasErrors(result.diagnostics)) this.incomplete.add(name.text);
     }

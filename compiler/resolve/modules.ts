@@ -15,6 +15,7 @@
  */
 import { errorAt } from '../diagnostics/index.ts';
 import { isSamePlace, spanText } from '../source/index.ts';
+import type { Span } from '../source/index.ts';
 import type {
   Algorithm,
   ConstantDeclaration,
@@ -122,6 +123,8 @@ export class ModuleElaborator {
   private readonly substituter: Substituter;
   private readonly standard = new StandardSymbols();
   private readonly extended = new Map<string, Extended>();
+  /** The scopes of the root module and of those that it extends, by the module's span. The root comes last. */
+  private readonly scopes = new Map<Span, Scope>();
   /** The module whose unit is being resolved: instances inside LET see its nested modules. */
   private current: Elaboration | undefined;
 
@@ -171,6 +174,15 @@ export class ModuleElaborator {
   definedOperators(): readonly DefinitionSymbol[] {
     const used = new Set<unknown>(this.findings.references.values());
     return this.operators.filter((symbol) => !this.statements.has(symbol) || used.has(symbol));
+  }
+
+  /** The names for a comment in a module: its own, and then the root's. Undefined if the module is only instantiated. */
+  scopeOfComments(module: Span): Scope | undefined {
+    const own = this.scopes.get(module);
+    if (own === undefined) return undefined;
+    const scope = new Scope([...this.scopes.values()].at(-1));
+    for (const name of own.ownNames()) scope.import(name, own.own(name) as Slot);
+    return scope;
   }
 
   /** The scope of a module that extends these standard modules. */
@@ -240,6 +252,7 @@ export class ModuleElaborator {
       for (const symbol of this.operators.slice(before)) this.libraries.set(symbol, module.name.text);
     });
     this.current = around;
+    if (instance === undefined) this.scopes.set(module.span, scope);
     return elaboration;
   }
 

@@ -1,7 +1,7 @@
 import { errorAt, fewSearches, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Allowance, InstanceDefinition, Name } from '../syntax/index.ts';
+import type { Allowance, AnnotationComment, InstanceDefinition, Name } from '../syntax/index.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
 import { catalogueRow, libraryModuleWith, modulesThatDefine, standardModule } from './standard-modules.ts';
 import type {
@@ -24,6 +24,7 @@ export class Findings {
   readonly diagnostics: Diagnostic[] = [];
   /** Those of the loaded modules, without the root's. */
   readonly allowances: Allowance[] = [];
+  readonly annotations: AnnotationComment[] = [];
   /** The candidate that a misspelt word most likely means. */
   readonly closest = fewSearches();
 

@@ -139,6 +139,24 @@ export interface Bindings {
   readonly macroOperators: ReadonlyMap<Name, MacroOperators>;
 }
 
+/** The subject of an annotation. `name` is as it is written there: `MaxAttempts`, `AWorker.self` or `ABroker.net`. */
+export type AnnotationTarget = { readonly name: string } & (
+  | { readonly kind: 'constant'; readonly symbol: ConstantSymbol }
+  | { readonly kind: 'self' }
+  | { readonly kind: 'parameter'; readonly symbol: ArchetypeParameterSymbol }
+);
+
+/** `@values` has the roles `reads` and `writes`. */
+export type AnnotationRole = 'reads' | 'writes' | 'indices';
+
+/** A comment that gives a parameter or constant a type set. */
+export interface Annotation<Set = Expression> {
+  readonly target: AnnotationTarget;
+  readonly roles: readonly AnnotationRole[];
+  readonly set: Set;
+  readonly span: Span;
+}
+
 /** A resolved spec: macros expanded, every name bound, units of all extended and instantiated user modules included. */
 export interface ResolvedSpec {
   readonly moduleName: string;
@@ -151,6 +169,7 @@ export interface ResolvedSpec {
    */
   readonly operators: readonly (OperatorDefinitionSymbol | FunctionDefinitionSymbol)[];
   readonly assumptions: readonly Expression[];
+  readonly annotations: readonly Annotation[];
   readonly bindings: Bindings;
   readonly outline: Outline;
   /** The names of the mapping macros that built-in modules offer. The algorithm has those that it uses. */

@@ -58,7 +58,8 @@ export function commentBefore(text: TokenText, offset: number): string | undefin
   // The parts were collected backwards, because prepending each would take quadratic time.
   const lines = parts
     .reverse()
-    .flatMap((comment) => commentLines(source.slice(comment.start, comment.end), comment.block));
+    .flatMap((comment) => commentLines(source.slice(comment.start, comment.end), comment.block))
+    .filter((line) => !/^@(?:values|reads|writes|indices) [\w.]+:/.test(line));
   const joined = lines.join('\n').trim();
   return joined === '' ? undefined : joined;
 }

@@ -8,6 +8,7 @@ export type * from './expressions.ts';
 export type * from './modules.ts';
 export { parseExpression, parseFurtherModule, parseModule, parseTranslated, parseUnits } from './parse.ts';
 export type { ParsedModule } from './parse.ts';
+export type { AnnotationComment } from './annotations.ts';
 export { algorithmText } from './comments.ts';
 export type { AlgorithmText, Allowance } from './comments.ts';
 export type { Comment } from './lexer.ts';

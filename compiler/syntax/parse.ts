@@ -3,13 +3,15 @@ import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { AlgorithmGrammar } from './algorithm-grammar.ts';
 import type { Algorithm } from './algorithms.ts';
+import { annotationsIn } from './annotations.ts';
+import type { AnnotationComment } from './annotations.ts';
 import { allowancesIn } from './comments.ts';
 import type { Allowance } from './comments.ts';
 import { SyntaxFailure } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import type { Expression } from './expressions.ts';
 import { readTokens } from './lexer.ts';
-import type { Comment, TokenText } from './lexer.ts';
+import type { Comment, TokenText, Window } from './lexer.ts';
 import { ModuleReader } from './module-units.ts';
 import type { PlacedAlgorithm } from './module-units.ts';
 import type { Module, Unit } from './modules.ts';
@@ -32,6 +34,7 @@ export interface ParsedModule extends PhaseResult<Module> {
   /** The spans that failed to parse and have been reported. Their declarations are unknown. */
   readonly broken: readonly Span[];
   readonly allowances: readonly Allowance[];
+  readonly annotations: readonly AnnotationComment[];
 }
 
 interface ParsedAlgorithm {
@@ -50,7 +53,7 @@ export function parseModule(source: Source): ParsedModule {
     const name = { kind: 'name' as const, text: '', span };
     const none = { translation: undefined, pluscalTranslation: undefined };
     const value: Module = { kind: 'module', name, extends: [], units: [], span, ...none };
-    return { value, diagnostics: [diagnostic], broken: [wholeOf(source)], allowances: [] };
+    return { value, diagnostics: [diagnostic], broken: [wholeOf(source)], allowances: [], annotations: [] };
   }
   return moduleAt(source, start);
 }
@@ -113,6 +116,9 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   return {
     value,
     allowances: allowancesIn(value, comments),
+    annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (window) =>
+      expressionIn(source, window),
+    ),
     diagnostics: withoutEchoes(own),
     broken: isObscure ? [wholeOf(source)] : [...reader.broken, ...(algorithm?.broken ?? [])],
   };
@@ -168,7 +174,11 @@ function parseAlgorithm(
 
 /** Parses a single expression. */
 export function parseExpression(source: Source): PhaseResult<Expression> {
-  const text = readTokens(source, { text: source.text, start: 0, end: source.text.length }, 'module');
+  return expressionIn(source, { text: source.text, start: 0, end: source.text.length });
+}
+
+function expressionIn(source: Source, window: Window): PhaseResult<Expression> {
+  const text = readTokens(source, window, 'module');
   const diagnostics: Diagnostic[] = [...text.diagnostics];
   const parser = new ExpressionParser(text, diagnostics);
   try {
@@ -178,7 +188,7 @@ export function parseExpression(source: Source): PhaseResult<Expression> {
   } catch (failure) {
     if (!(failure instanceof SyntaxFailure)) throw failure;
     diagnostics.push(failure.diagnostic);
-    const span = { source, start: 0, end: source.text.length };
+    const span = { source, start: window.start, end: window.end };
     return { value: { kind: 'error', span }, diagnostics: withoutEchoes(diagnostics) };
   }
 }

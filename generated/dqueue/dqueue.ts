@@ -2,14 +2,13 @@
 // Comments and the names of sites ($line_column) give positions in dqueue.tla.
 
 import {
-  BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, defineConstantOperator,
-  defineConstantValue, differenceWith, elementAt, elementCount, emptySet, ensureArchetypeRefParam,
-  ensureArchetypeValueParam, equals, fail, interval, makeFunction, makeRecord, makeTuple,
-  newMPCalContext, recordShape, setMapMany, site,
+  BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
+  elementCount, emptySet, emptyTuple, equals, fail, fromValue, interval, makeFunction, makeRecord,
+  makeTuple, newBoundContext, recordShape, setMapMany, site, toValue, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of dqueue. */
@@ -187,60 +186,77 @@ export const AConsumer: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly NumProducers?: Value;
-  readonly NumConsumers?: Value;
-  readonly BufferSize?: Value;
-  readonly NumItems?: Value;
+  readonly NumProducers?: Plain;
+  readonly NumConsumers?: Plain;
+  readonly BufferSize?: Plain;
+  readonly NumItems?: Plain;
 }
 
+/** The labels of AProducer and of its procedures, as `currentLabel` gives them. */
+export type AProducerLabel = 'AProducer.producerLoop' | 'AProducer.produce';
+
 export interface AProducerBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly stream: Resource;
-    readonly consumers: Value;
+    readonly net: Indexed<never, Writable>;
+    readonly stream: Indexed<never, Readable>;
+    readonly consumers: Plain;
   };
 }
 
 /** Creates a context that runs AProducer. */
 export function newAProducer(bindings: AProducerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AProducer, bindings, configs);
+  return newBoundContext(AProducer, bindings, configs);
 }
 
+/** The labels of AConsumer and of its procedures, as `currentLabel` gives them. */
+export type AConsumerLabel = 'AConsumer.consumerLoop';
+
 export interface AConsumerBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly out: Resource;
+    readonly net: Indexed<never, Readable>;
+    readonly out: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AConsumer. */
 export function newAConsumer(bindings: AConsumerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AConsumer, bindings, configs);
+  return newBoundContext(AConsumer, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of dqueue. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      ProducerSet: (): Plain => fromValue(producerSet(iface)),
+      ConsumerSet: (): Plain => fromValue(consumerSet(iface)),
+      ItemsOf: (p: Plain): Plain => fromValue(itemsOf(iface, toValue(p, 'p of ItemsOf'))),
+      AllItems: (): Plain => fromValue(allItems(iface)),
+      SumOver: (f: Plain, S: Plain): Plain =>
+        fromValue(sumOver(iface, toValue(f, 'f of SumOver'), toValue(S, 'S of SumOver'))),
+    },
+    initial: {
+      get network(): Plain {
+        return fromValue(makeFunction(
+          consumerSet(iface),
+          () => makeFunction(producerSet(iface), () => emptyTuple, $83_42),
+          $83_19
+        ));
+      },
+      get streams(): Plain {
+        return fromValue(makeFunction(producerSet(iface), (p) => itemsOf(iface, p), $84_19));
+      },
+      get outputs(): Plain {
+        return fromValue(makeFunction(consumerSet(iface), () => emptyTuple, $85_19));
+      },
+    },
+    schemas,
+  };
 }
 
 const $18_16 = site('dqueue.tla', 18, 16, '1..NumProducers');
@@ -251,6 +267,10 @@ const $24_23 = site('dqueue.tla', 24, 23, '[i \\in 1..NumItems |-> <<p, i>>]');
 const $24_30 = site('dqueue.tla', 24, 30, '1..NumItems');
 const $67_21 = site('dqueue.tla', 67, 21, 'sent + 1');
 const $68_25 = site('dqueue.tla', 68, 25, 'consumers');
+const $83_19 = site('dqueue.tla', 83, 19, '[c \\in ConsumerSet |-> [p \\in ProducerSet |-> <<>>]]');
+const $83_42 = site('dqueue.tla', 83, 42, '[p \\in ProducerSet |-> <<>>]');
+const $84_19 = site('dqueue.tla', 84, 19, '[p \\in ProducerSet |-> ItemsOf(p)]');
+const $85_19 = site('dqueue.tla', 85, 19, '[c \\in ConsumerSet |-> <<>>]');
 const $114_13 = site('dqueue.tla', 114, 13, '{<<p, i>> : p \\in ProducerSet, i \\in 1..NumItems}');
 const $114_50 = site('dqueue.tla', 114, 50, '1..NumItems');
 const $118_8 = site('dqueue.tla', 118, 8, 'S = {}');

@@ -2,13 +2,13 @@
 // Comments and the names of sites ($line_column) give positions in locksvc.tla.
 
 import {
-  BLOCKED, Frame, append, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
-  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, fail, failAssertion, fieldOf, head,
-  interval, makeRecord, makeSet, newMPCalContext, notEquals, recordShape, site, tail, union,
+  BLOCKED, Frame, append, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf,
+  fromValue, head, interval, makeFunction, makeRecord, makeSet, newBoundContext, notEquals,
+  recordShape, site, tail, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of locksvc. */
@@ -210,56 +210,73 @@ export const AClient: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly NumClients?: Value;
+  readonly NumClients?: Plain;
 }
 
+/** The labels of AServer and of its procedures, as `currentLabel` gives them. */
+export type AServerLabel = 'AServer.serverLoop';
+
 export interface AServerBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Resource;
+    readonly net: Indexed<never, Readable & Writable>;
   };
 }
 
 /** Creates a context that runs AServer. */
 export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServer, bindings, configs);
+  return newBoundContext(AServer, bindings, configs);
 }
 
+/** The labels of AClient and of its procedures, as `currentLabel` gives them. */
+export type AClientLabel =
+  'AClient.clientLoop'
+  | 'AClient.enterCriticalSection'
+  | 'AClient.leaveCriticalSection';
+
 export interface AClientBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly hasLock: Resource;
-    readonly server: Value;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly hasLock: Indexed<never, Writable>;
+    readonly server: Plain;
   };
 }
 
 /** Creates a context that runs AClient. */
 export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AClient, bindings, configs);
+  return newBoundContext(AClient, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of locksvc. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      ServerId: (): number => fromValue(serverId(iface)) as number,
+      ClientSet: (): Plain => fromValue(clientSet(iface)),
+      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      LockRequest: (): string => fromValue(lockRequest(iface)) as string,
+      UnlockRequest: (): string => fromValue(unlockRequest(iface)) as string,
+      LockGranted: (): string => fromValue(lockGranted(iface)) as string,
+    },
+    initial: {
+      get network(): Plain {
+        return fromValue(makeFunction(
+          nodeSet(iface),
+          () => makeFunction(nodeSet(iface), () => emptyTuple, $80_40),
+          $80_19
+        ));
+      },
+      get hasLock(): Plain {
+        return fromValue(makeFunction(clientSet(iface), () => false, $81_19));
+      },
+    },
+    schemas,
+  };
 }
 
 const $13_14 = site('locksvc.tla', 13, 14, '1..NumClients');
@@ -283,4 +300,7 @@ const $53_25 = site('locksvc.tla', 53, 25, 'waiting # <<>>');
 const $54_29 = site('locksvc.tla', 54, 29, 'Head(waiting)');
 const $69_24 = site('locksvc.tla', 69, 24, 'm.mtype');
 const $69_24b = site('locksvc.tla', 69, 24, 'm.mtype = LockGranted');
+const $80_19 = site('locksvc.tla', 80, 19, '[dst \\in NodeSet |-> [src \\in NodeSet |-> <<>>]]');
+const $80_40 = site('locksvc.tla', 80, 40, '[src \\in NodeSet |-> <<>>]');
+const $81_19 = site('locksvc.tla', 81, 19, '[c \\in ClientSet |-> FALSE]');
 //# sourceMappingURL=locksvc.ts.map

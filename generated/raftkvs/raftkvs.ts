@@ -3,18 +3,17 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, bagDifference, bagSum, cardinality,
-  choose, concat, countWhere, defaultInitValue, defineConstantOperator, defineConstantValue,
-  difference, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple,
-  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, except, exceptPath, exists, fail,
-  failAssertion, fieldOf, forAll, greaterOrEqual, greaterThan, head, inDomain, inInterval,
+  choose, concat, countWhere, defaultInitValue, difference, differenceWith, domain, elementAt,
+  elementCount, emptyBag, emptySet, emptyTuple, equals, except, exceptPath, exists, fail,
+  failAssertion, fieldOf, forAll, fromValue, greaterOrEqual, greaterThan, head, inDomain, inInterval,
   intersection, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet,
-  makeTuple, memberOf, mergeFunctions, multiply, negate, newMPCalContext, notEquals, notMemberOf,
+  makeTuple, memberOf, mergeFunctions, multiply, negate, newBoundContext, notEquals, notMemberOf,
   recordMaker, recordShape, selectSeq, setFilter, setMap, setOnDemand, setToBag, singletonFunction,
-  site, subSeq, subsetOf, subtract, tail, toStringOf, union, unionWith,
+  site, subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs. */
@@ -335,6 +334,8 @@ const record$45 = (start: Value, members_2: Value, sm: Value): Value => makeReco
 );
 const shape$46 = recordShape(['name', 'since']);
 const record$46 = (name: Value, since: Value): Value => makeRecord(shape$46, [name, since]);
+const shape$47 = recordShape(['bag', 'enabled']);
+const record$47 = (bag: Value, enabled: Value): Value => makeRecord(shape$47, [bag, enabled]);
 
 const label$AServerRequestVote_serverRequestVoteLoop = 0;
 const label$AServerRequestVote_requestVoteLoop = 1;
@@ -8269,139 +8270,152 @@ export const AServerCrasher: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly NumServers: Value;
-  readonly NumClients?: Value;
-  readonly NumGuests?: Value;
-  readonly AddedServers: Value;
-  readonly MaxAppendEntries: Value;
-  readonly MaxApply: Value;
-  readonly MaxSessions: Value;
-  readonly SendPulses: Value;
-  readonly Thrifty: Value;
-  readonly ExploreFail: Value;
-  readonly Debug: Value;
-  readonly LeaderTimeoutReset: Value;
-  readonly LogConcat: Value;
-  readonly LogPop: Value;
-  readonly LogDrop: Value;
-  readonly LogReset: Value;
-  readonly PerfectDetector?: Value;
-  readonly NumRequests?: Value;
-  readonly RequestTypes?: Value;
-  readonly RequestKeys?: Value;
-  readonly MaxClientTimeouts?: Value;
-  readonly MaxElections?: Value;
-  readonly MaxTerm?: Value;
-  readonly MaxCommitIndex?: Value;
-  readonly MaxNodeFail?: Value;
-  readonly BufferSize?: Value;
-  readonly Fitting: (x1: Value) => Value;
-  readonly SnapshotPart: (x1: Value, x2: Value) => Value;
-  readonly Listing: (x1: Value, x2: Value, x3: Value) => Value;
-  readonly WithoutKey: (x1: Value, x2: Value) => Value;
+  readonly NumServers: Plain;
+  readonly NumClients?: Plain;
+  readonly NumGuests?: Plain;
+  readonly AddedServers: Plain;
+  readonly MaxAppendEntries: Plain;
+  readonly MaxApply: Plain;
+  readonly MaxSessions: Plain;
+  readonly SendPulses: Plain;
+  readonly Thrifty: Plain;
+  readonly ExploreFail: Plain;
+  readonly Debug: Plain;
+  readonly LeaderTimeoutReset: Plain;
+  readonly LogConcat: Plain;
+  readonly LogPop: Plain;
+  readonly LogDrop: Plain;
+  readonly LogReset: Plain;
+  readonly PerfectDetector?: Plain;
+  readonly NumRequests?: Plain;
+  readonly RequestTypes?: Plain;
+  readonly RequestKeys?: Plain;
+  readonly MaxClientTimeouts?: Plain;
+  readonly MaxElections?: Plain;
+  readonly MaxTerm?: Plain;
+  readonly MaxCommitIndex?: Plain;
+  readonly MaxNodeFail?: Plain;
+  readonly BufferSize?: Plain;
+  readonly Fitting: (x1: Value) => Plain;
+  readonly SnapshotPart: (x1: Value, x2: Value) => Plain;
+  readonly Listing: (x1: Value, x2: Value, x3: Value) => Plain;
+  readonly WithoutKey: (x1: Value, x2: Value) => Plain;
 }
 
+/** The labels of AServerRequestVote and of its procedures, as `currentLabel` gives them. */
+export type AServerRequestVoteLabel =
+  'AServerRequestVote.serverRequestVoteLoop'
+  | 'AServerRequestVote.requestVoteLoop';
+
 export interface AServerRequestVoteBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable & Writable>;
+    readonly log: Indexed<never, Readable>;
     readonly plog: Resource;
-    readonly commitIndex: Resource;
+    readonly commitIndex: Indexed<never, Readable>;
     readonly nextIndex: Resource;
     readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
+    readonly votedFor: Indexed<never, Writable>;
+    readonly votesResponded: Indexed<never, Writable>;
+    readonly votesGranted: Indexed<never, Writable>;
+    readonly leader: Indexed<never, Readable & Writable>;
     readonly sm: Resource;
     readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
+    readonly leaderTimeout: Readable & Writable;
     readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
-    readonly quorumTimeout: Resource;
-    readonly cluster: Resource;
-    readonly incarnation: Resource;
-    readonly isLearner: Resource;
-    readonly versions: Resource;
-    readonly members: Resource;
-    readonly heard: Resource;
-    readonly reachable: Resource;
-    readonly preVotes: Resource;
-    readonly learnerVotes: Resource;
-    readonly origins: Resource;
-    readonly foundingTimeout: Resource;
+    readonly becomeLeaderCh: Indexed<never, Writable>;
+    readonly quorumTimeout: Readable & Writable;
+    readonly cluster: Indexed<never, Readable>;
+    readonly incarnation: Indexed<never, Readable>;
+    readonly isLearner: Indexed<never, Readable>;
+    readonly versions: Readable;
+    readonly members: Indexed<never, Readable>;
+    readonly heard: Indexed<never, Readable & Writable>;
+    readonly reachable: Indexed<never, Writable>;
+    readonly preVotes: Indexed<never, Readable & Writable>;
+    readonly learnerVotes: Indexed<never, Readable & Writable>;
+    readonly origins: Indexed<never, Readable>;
+    readonly foundingTimeout: Readable;
   };
 }
 
 /** Creates a context that runs AServerRequestVote. */
 export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerRequestVote, bindings, configs);
+  return newBoundContext(AServerRequestVote, bindings, configs);
 }
 
+/** The labels of AServerBecomeLeader and of its procedures, as `currentLabel` gives them. */
+export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLoop';
+
 export interface AServerBecomeLeaderBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
+    readonly srvId: Plain;
     readonly net: Resource;
     readonly netLen: Resource;
-    readonly netEnabled: Resource;
+    readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable & Writable>;
     readonly plog: Resource;
     readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly nextIndex: Indexed<never, Writable>;
+    readonly matchIndex: Indexed<never, Writable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
+    readonly votesGranted: Indexed<never, Readable>;
+    readonly leader: Indexed<never, Writable>;
     readonly sm: Resource;
     readonly smDomain: Resource;
     readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
-    readonly quorumTimeout: Resource;
-    readonly isLearner: Resource;
-    readonly members: Resource;
-    readonly joining: Resource;
-    readonly heard: Resource;
-    readonly reachable: Resource;
-    readonly learnerVotes: Resource;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly becomeLeaderCh: Indexed<never, Readable>;
+    readonly quorumTimeout: Writable;
+    readonly isLearner: Indexed<never, Writable>;
+    readonly members: Indexed<never, Readable>;
+    readonly joining: Indexed<never, Writable>;
+    readonly heard: Indexed<never, Writable>;
+    readonly reachable: Indexed<never, Writable>;
+    readonly learnerVotes: Indexed<never, Readable>;
   };
 }
 
 /** Creates a context that runs AServerBecomeLeader. */
 export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerBecomeLeader, bindings, configs);
+  return newBoundContext(AServerBecomeLeader, bindings, configs);
 }
 
+/** The labels of AServerAppendEntries and of its procedures, as `currentLabel` gives them. */
+export type AServerAppendEntriesLabel =
+  'AServerAppendEntries.serverAppendEntriesLoop'
+  | 'AServerAppendEntries.appendEntriesLoop';
+
 export interface AServerAppendEntriesBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly commitIndex: Indexed<never, Readable>;
+    readonly nextIndex: Indexed<never, Readable & Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
     readonly votesGranted: Resource;
@@ -8409,250 +8423,1080 @@ export interface AServerAppendEntriesBindings {
     readonly sm: Resource;
     readonly smDomain: Resource;
     readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
+    readonly appendEntriesCh: Indexed<never, Readable>;
     readonly becomeLeaderCh: Resource;
-    readonly bulkTimeout: Resource;
-    readonly cluster: Resource;
-    readonly members: Resource;
-    readonly snapshot: Resource;
-    readonly transfers: Resource;
-    readonly spare: Resource;
-    readonly isAnswering: Resource;
+    readonly bulkTimeout: Readable & Writable;
+    readonly cluster: Indexed<never, Readable>;
+    readonly members: Indexed<never, Readable>;
+    readonly snapshot: Indexed<never, Readable>;
+    readonly transfers: Indexed<never, Readable>;
+    readonly spare: Indexed<never, Readable>;
+    readonly isAnswering: Indexed<never, Readable>;
   };
 }
 
 /** Creates a context that runs AServerAppendEntries. */
 export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerAppendEntries, bindings, configs);
+  return newBoundContext(AServerAppendEntries, bindings, configs);
 }
 
+/** The labels of AServerAdvanceCommitIndex and of its procedures, as `currentLabel` gives them. */
+export type AServerAdvanceCommitIndexLabel =
+  'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop'
+  | 'AServerAdvanceCommitIndex.applyLoop';
+
 export interface AServerAdvanceCommitIndexBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
     readonly netLen: Resource;
-    readonly netEnabled: Resource;
+    readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable>;
     readonly plog: Resource;
-    readonly commitIndex: Resource;
+    readonly commitIndex: Indexed<never, Readable & Writable>;
     readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly matchIndex: Indexed<never, Readable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
     readonly votesGranted: Resource;
     readonly leader: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
+    readonly sm: Indexed<never, Readable & Writable>;
+    readonly smDomain: Indexed<never, Readable & Writable>;
     readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Resource;
     readonly becomeLeaderCh: Resource;
-    readonly members: Resource;
-    readonly joining: Resource;
-    readonly spare: Resource;
-    readonly isAnswering: Resource;
+    readonly members: Indexed<never, Readable>;
+    readonly joining: Indexed<never, Readable>;
+    readonly spare: Indexed<never, Writable>;
+    readonly isAnswering: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
 export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerAdvanceCommitIndex, bindings, configs);
+  return newBoundContext(AServerAdvanceCommitIndex, bindings, configs);
 }
 
+/** The labels of AClient and of its procedures, as `currentLabel` gives them. */
+export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClient.receiveResponse';
+
 export interface AClientBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly fd: Resource;
-    readonly reqCh: Resource;
-    readonly respCh: Resource;
-    readonly timeout: Resource;
-    readonly servers: Resource;
-    readonly isAbandoned: Resource;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly reqCh: Readable;
+    readonly respCh: Writable;
+    readonly timeout: Readable & Writable;
+    readonly servers: Readable;
+    readonly isAbandoned: Readable;
   };
 }
 
 /** Creates a context that runs AClient. */
 export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AClient, bindings, configs);
+  return newBoundContext(AClient, bindings, configs);
 }
 
+/** The labels of AServerTakeSnapshot and of its procedures, as `currentLabel` gives them. */
+export type AServerTakeSnapshotLabel = 'AServerTakeSnapshot.serverTakeSnapshotLoop';
+
 export interface AServerTakeSnapshotBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly netEnabled: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly matchIndex: Resource;
-    readonly sm: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly members: Resource;
-    readonly snapshot: Resource;
-    readonly compaction: Resource;
+    readonly srvId: Plain;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable & Writable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly commitIndex: Indexed<never, Readable>;
+    readonly matchIndex: Indexed<never, Readable>;
+    readonly sm: Indexed<never, Readable>;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly members: Indexed<never, Readable>;
+    readonly snapshot: Indexed<never, Readable & Writable>;
+    readonly compaction: Indexed<never, Readable>;
   };
 }
 
 /** Creates a context that runs AServerTakeSnapshot. */
 export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerTakeSnapshot, bindings, configs);
+  return newBoundContext(AServerTakeSnapshot, bindings, configs);
 }
 
+/** The labels of AServerReconfigure and of its procedures, as `currentLabel` gives them. */
+export type AServerReconfigureLabel = 'AServerReconfigure.serverReconfigureLoop';
+
 export interface AServerReconfigureBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly netEnabled: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly members: Resource;
-    readonly joining: Resource;
-    readonly changesCh: Resource;
-    readonly heard: Resource;
-    readonly reachable: Resource;
-    readonly sm: Resource;
-    readonly incarnation: Resource;
-    readonly versions: Resource;
+    readonly srvId: Plain;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable & Writable>;
+    readonly commitIndex: Indexed<never, Readable>;
+    readonly nextIndex: Indexed<never, Readable & Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly members: Indexed<never, Readable & Writable>;
+    readonly joining: Indexed<never, Readable>;
+    readonly changesCh: Indexed<never, Readable>;
+    readonly heard: Indexed<never, Readable & Writable>;
+    readonly reachable: Indexed<never, Readable>;
+    readonly sm: Indexed<never, Readable>;
+    readonly incarnation: Indexed<never, Readable>;
+    readonly versions: Readable;
   };
 }
 
 /** Creates a context that runs AServerReconfigure. */
 export function newAServerReconfigure(bindings: AServerReconfigureBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerReconfigure, bindings, configs);
+  return newBoundContext(AServerReconfigure, bindings, configs);
 }
 
+/** The labels of AServerJoin and of its procedures, as `currentLabel` gives them. */
+export type AServerJoinLabel = 'AServerJoin.serverJoinLoop';
+
 export interface AServerJoinBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly leaderTimeout: Resource;
-    readonly joinTimeout: Resource;
-    readonly foundingTimeout: Resource;
-    readonly log: Resource;
-    readonly commitIndex: Resource;
-    readonly votedFor: Resource;
-    readonly cluster: Resource;
-    readonly incarnation: Resource;
-    readonly isLearner: Resource;
-    readonly versions: Resource;
-    readonly members: Resource;
-    readonly origins: Resource;
-    readonly isVouchedFor: Resource;
-    readonly plog: Resource;
-    readonly snapshot: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly leaderTimeout: Writable;
+    readonly joinTimeout: Readable & Writable;
+    readonly foundingTimeout: Readable;
+    readonly log: Indexed<never, Readable & Writable>;
+    readonly commitIndex: Indexed<never, Readable & Writable>;
+    readonly votedFor: Indexed<never, Writable>;
+    readonly cluster: Indexed<never, Readable & Writable>;
+    readonly incarnation: Indexed<never, Readable>;
+    readonly isLearner: Indexed<never, Readable & Writable>;
+    readonly versions: Readable;
+    readonly members: Indexed<never, Readable & Writable>;
+    readonly origins: Indexed<never, Readable>;
+    readonly isVouchedFor: Indexed<never, Readable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly snapshot: Indexed<never, Writable>;
+    readonly sm: Indexed<never, Readable & Writable>;
+    readonly smDomain: Indexed<never, Readable & Writable>;
   };
 }
 
 /** Creates a context that runs AServerJoin. */
 export function newAServerJoin(bindings: AServerJoinBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerJoin, bindings, configs);
+  return newBoundContext(AServerJoin, bindings, configs);
 }
 
+/** The labels of AServer and of its procedures, as `currentLabel` gives them. */
+export type AServerLabel = 'AServer.serverLoop' | 'AServer.askLoop' | 'AServer.answerLoop';
+
 export interface AServerBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
-    readonly leaseTimeout: Resource;
-    readonly foundingTimeout: Resource;
-    readonly changesCh: Resource;
-    readonly cluster: Resource;
-    readonly incarnation: Resource;
-    readonly isLearner: Resource;
-    readonly versions: Resource;
-    readonly members: Resource;
-    readonly joining: Resource;
-    readonly origins: Resource;
-    readonly heard: Resource;
-    readonly snapshot: Resource;
-    readonly transfers: Resource;
-    readonly preVotes: Resource;
-    readonly learnerVotes: Resource;
-    readonly isFull: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable & Writable>;
+    readonly log: Indexed<never, Readable & Writable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly commitIndex: Indexed<never, Readable & Writable>;
+    readonly nextIndex: Indexed<never, Readable & Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
+    readonly votedFor: Indexed<never, Readable & Writable>;
+    readonly votesResponded: Indexed<never, Readable & Writable>;
+    readonly votesGranted: Indexed<never, Readable & Writable>;
+    readonly leader: Indexed<never, Readable & Writable>;
+    readonly sm: Indexed<never, Readable & Writable>;
+    readonly smDomain: Indexed<never, Readable & Writable>;
+    readonly leaderTimeout: Writable;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly becomeLeaderCh: Indexed<never, Writable>;
+    readonly leaseTimeout: Readable & Writable;
+    readonly foundingTimeout: Writable;
+    readonly changesCh: Indexed<never, Writable>;
+    readonly cluster: Indexed<never, Readable>;
+    readonly incarnation: Indexed<never, Readable>;
+    readonly isLearner: Indexed<never, Readable & Writable>;
+    readonly versions: Readable;
+    readonly members: Indexed<never, Readable & Writable>;
+    readonly joining: Indexed<never, Readable & Writable>;
+    readonly origins: Indexed<never, Readable & Writable>;
+    readonly heard: Indexed<never, Readable & Writable>;
+    readonly snapshot: Indexed<never, Readable & Writable>;
+    readonly transfers: Indexed<never, Readable & Writable>;
+    readonly preVotes: Indexed<never, Readable & Writable>;
+    readonly learnerVotes: Indexed<never, Readable & Writable>;
+    readonly isFull: Indexed<never, Readable>;
   };
 }
 
 /** Creates a context that runs AServer. */
 export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServer, bindings, configs);
+  return newBoundContext(AServer, bindings, configs);
 }
 
+/** The labels of AServerCrasher and of its procedures, as `currentLabel` gives them. */
+export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher.detectCrash';
+
 export interface AServerCrasherBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
+    readonly srvId: Plain;
+    readonly netEnabled: Indexed<never, Writable>;
+    readonly fd: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerCrasher. */
 export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerCrasher, bindings, configs);
+  return newBoundContext(AServerCrasher, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of raftkvs. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      Follower: (): string => fromValue(follower(iface)) as string,
+      Candidate: (): string => fromValue(candidate(iface)) as string,
+      Leader: (): string => fromValue(leader(iface)) as string,
+      Nil: (): number => fromValue(nil(iface)) as number,
+      NoValue: (): string => fromValue(noValue(iface)) as string,
+      Unknown: (): string => fromValue(unknown_(iface)) as string,
+      Lesser: (a: Plain, b: Plain): Plain =>
+        fromValue(lesser(iface, toValue(a, 'a of Lesser'), toValue(b, 'b of Lesser'))),
+      Greater: (a: Plain, b: Plain): Plain =>
+        fromValue(greater(iface, toValue(a, 'a of Greater'), toValue(b, 'b of Greater'))),
+      MinAcc: (s: Plain, e1: Plain): Plain =>
+        fromValue(minAcc(iface, toValue(s, 's of MinAcc'), toValue(e1, 'e1 of MinAcc'))),
+      MaxAcc: (s: Plain, e1: Plain): Plain =>
+        fromValue(maxAcc(iface, toValue(s, 's of MaxAcc'), toValue(e1, 'e1 of MaxAcc'))),
+      Min: (s: Plain): Plain => fromValue(min(iface, toValue(s, 's of Min'))),
+      Max: (s: Plain): Plain => fromValue(max(iface, toValue(s, 's of Max'))),
+      Without: (f: Plain, key: Plain): Plain =>
+        fromValue(without(iface, toValue(f, 'f of Without'), toValue(key, 'key of Without'))),
+      Padded: (s: Plain, n: Plain, filler: Plain): Plain =>
+        fromValue(padded(
+          iface,
+          toValue(s, 's of Padded'),
+          toValue(n, 'n of Padded'),
+          toValue(filler, 'filler of Padded')
+        )),
+      Get: (): string => fromValue(get_(iface)) as string,
+      Put: (): string => fromValue(put(iface)) as string,
+      Delete: (): string => fromValue(delete_(iface)) as string,
+      CompareAndSet: (): string => fromValue(compareAndSet(iface)) as string,
+      List: (): string => fromValue(list(iface)) as string,
+      OpenSession: (): string => fromValue(openSession(iface)) as string,
+      ChangeServer: (): string => fromValue(changeServer(iface)) as string,
+      Members: (): string => fromValue(members(iface)) as string,
+      NoOperation: (): string => fromValue(noOperation(iface)) as string,
+      EndSessions: (): string => fromValue(endSessions(iface)) as string,
+      IsRead: (cmd: Plain): boolean => fromValue(isRead(iface, toValue(cmd, 'cmd of IsRead'))) as boolean,
+      IsVersion1Command: (cmd: Plain): boolean =>
+        fromValue(isVersion1Command(iface, toValue(cmd, 'cmd of IsVersion1Command'))) as boolean,
+      Command: (type_: Plain): Plain => fromValue(command(iface, toValue(type_, 'type of Command'))),
+      NoOpCommand: (): Plain => fromValue(noOpCommand(iface)),
+      InternalEntry: (term: Plain, cmd: Plain): Plain =>
+        fromValue(internalEntry(
+          iface,
+          toValue(term, 'term of InternalEntry'),
+          toValue(cmd, 'cmd of InternalEntry')
+        )),
+      EmptyLog: (): Plain => fromValue(emptyLog(iface)),
+      LastIndex: (xlog: Plain): number =>
+        fromValue(lastIndex(iface, toValue(xlog, 'xlog of LastIndex'))) as number,
+      EntryAt: (xlog: Plain, index: Plain): Plain =>
+        fromValue(entryAt(iface, toValue(xlog, 'xlog of EntryAt'), toValue(index, 'index of EntryAt'))),
+      TermAt: (xlog: Plain, index: Plain): Plain =>
+        fromValue(termAt(iface, toValue(xlog, 'xlog of TermAt'), toValue(index, 'index of TermAt'))),
+      LastTerm: (xlog: Plain): Plain => fromValue(lastTerm(iface, toValue(xlog, 'xlog of LastTerm'))),
+      EntriesFrom: (xlog: Plain, first: Plain, last: Plain): Plain =>
+        fromValue(entriesFrom(
+          iface,
+          toValue(xlog, 'xlog of EntriesFrom'),
+          toValue(first, 'first of EntriesFrom'),
+          toValue(last, 'last of EntriesFrom')
+        )),
+      AppendToLog: (xlog: Plain, entry: Plain): Plain =>
+        fromValue(appendToLog(
+          iface,
+          toValue(xlog, 'xlog of AppendToLog'),
+          toValue(entry, 'entry of AppendToLog')
+        )),
+      TruncateAndAppend: (xlog: Plain, last: Plain, entries: Plain): Plain =>
+        fromValue(truncateAndAppend(
+          iface,
+          toValue(xlog, 'xlog of TruncateAndAppend'),
+          toValue(last, 'last of TruncateAndAppend'),
+          toValue(entries, 'entries of TruncateAndAppend')
+        )),
+      Compact: (xlog: Plain, index: Plain): Plain =>
+        fromValue(compact(iface, toValue(xlog, 'xlog of Compact'), toValue(index, 'index of Compact'))),
+      IsUpToDate: (request: Plain, xlog: Plain): boolean =>
+        fromValue(isUpToDate(
+          iface,
+          toValue(request, 'request of IsUpToDate'),
+          toValue(xlog, 'xlog of IsUpToDate')
+        )) as boolean,
+      HasEntry: (xlog: Plain, index: Plain, term: Plain): boolean =>
+        fromValue(hasEntry(
+          iface,
+          toValue(xlog, 'xlog of HasEntry'),
+          toValue(index, 'index of HasEntry'),
+          toValue(term, 'term of HasEntry')
+        )) as boolean,
+      CommonIndices: (a: Plain, b: Plain, last: Plain): Plain =>
+        fromValue(commonIndices(
+          iface,
+          toValue(a, 'a of CommonIndices'),
+          toValue(b, 'b of CommonIndices'),
+          toValue(last, 'last of CommonIndices')
+        )),
+      SameUpTo: (a: Plain, b: Plain, last: Plain): boolean =>
+        fromValue(sameUpTo(
+          iface,
+          toValue(a, 'a of SameUpTo'),
+          toValue(b, 'b of SameUpTo'),
+          toValue(last, 'last of SameUpTo')
+        )) as boolean,
+      RequestVoteRequest: (): string => fromValue(requestVoteRequest(iface)) as string,
+      RequestVoteResponse: (): string => fromValue(requestVoteResponse(iface)) as string,
+      AppendEntriesRequest: (): string => fromValue(appendEntriesRequest(iface)) as string,
+      AppendEntriesResponse: (): string => fromValue(appendEntriesResponse(iface)) as string,
+      ClientPutRequest: (): string => fromValue(clientPutRequest(iface)) as string,
+      ClientPutResponse: (): string => fromValue(clientPutResponse(iface)) as string,
+      ClientGetRequest: (): string => fromValue(clientGetRequest(iface)) as string,
+      ClientGetResponse: (): string => fromValue(clientGetResponse(iface)) as string,
+      ReadIndexRequest: (): string => fromValue(readIndexRequest(iface)) as string,
+      ReadIndexResponse: (): string => fromValue(readIndexResponse(iface)) as string,
+      ClientCommandRequest: (): string => fromValue(clientCommandRequest(iface)) as string,
+      ClientCommandResponse: (): string => fromValue(clientCommandResponse(iface)) as string,
+      PreVoteRequest: (): string => fromValue(preVoteRequest(iface)) as string,
+      PreVoteResponse: (): string => fromValue(preVoteResponse(iface)) as string,
+      InstallSnapshotRequest: (): string => fromValue(installSnapshotRequest(iface)) as string,
+      InstallSnapshotResponse: (): string => fromValue(installSnapshotResponse(iface)) as string,
+      JoinRequest: (): string => fromValue(joinRequest(iface)) as string,
+      JoinResponse: (): string => fromValue(joinResponse(iface)) as string,
+      ClientRequests: (): Plain => fromValue(clientRequests(iface)),
+      LeaderRequests: (): Plain => fromValue(leaderRequests(iface)),
+      FollowerResponses: (): Plain => fromValue(followerResponses(iface)),
+      WithIdentity: (message: Plain, cluster: Plain, learner: Plain): Plain =>
+        fromValue(withIdentity(
+          iface,
+          toValue(message, 'message of WithIdentity'),
+          toValue(cluster, 'cluster of WithIdentity'),
+          toValue(learner, 'learner of WithIdentity')
+        )),
+      LearnerOf: (message: Plain): Plain =>
+        fromValue(learnerOf(iface, toValue(message, 'message of LearnerOf'))),
+      ClusterOf: (message: Plain): Plain =>
+        fromValue(clusterOf(iface, toValue(message, 'message of ClusterOf'))),
+      IsForeign: (message: Plain, cluster: Plain): boolean =>
+        fromValue(isForeign(
+          iface,
+          toValue(message, 'message of IsForeign'),
+          toValue(cluster, 'cluster of IsForeign')
+        )) as boolean,
+      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(requestVote(
+          iface,
+          toValue(term, 'term of RequestVote'),
+          toValue(xlog, 'xlog of RequestVote'),
+          toValue(source, 'source of RequestVote'),
+          toValue(dest, 'dest of RequestVote')
+        )),
+      RequestVoteReply: (term: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(requestVoteReply(
+          iface,
+          toValue(term, 'term of RequestVoteReply'),
+          toValue(granted, 'granted of RequestVoteReply'),
+          toValue(source, 'source of RequestVoteReply'),
+          toValue(dest, 'dest of RequestVoteReply')
+        )),
+      PreVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(preVote(
+          iface,
+          toValue(term, 'term of PreVote'),
+          toValue(xlog, 'xlog of PreVote'),
+          toValue(source, 'source of PreVote'),
+          toValue(dest, 'dest of PreVote')
+        )),
+      PreVoteReply: (term: Plain, asked: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(preVoteReply(
+          iface,
+          toValue(term, 'term of PreVoteReply'),
+          toValue(asked, 'asked of PreVoteReply'),
+          toValue(granted, 'granted of PreVoteReply'),
+          toValue(source, 'source of PreVoteReply'),
+          toValue(dest, 'dest of PreVoteReply')
+        )),
+      AppendEntries: (
+        term: Plain,
+        xlog: Plain,
+        prev: Plain,
+        entries: Plain,
+        committed: Plain,
+        source: Plain,
+        dest: Plain
+      ): Plain =>
+        fromValue(appendEntries(
+          iface,
+          toValue(term, 'term of AppendEntries'),
+          toValue(xlog, 'xlog of AppendEntries'),
+          toValue(prev, 'prev of AppendEntries'),
+          toValue(entries, 'entries of AppendEntries'),
+          toValue(committed, 'committed of AppendEntries'),
+          toValue(source, 'source of AppendEntries'),
+          toValue(dest, 'dest of AppendEntries')
+        )),
+      AppendEntriesReply: (term: Plain, success: Plain, match: Plain, prev: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(appendEntriesReply(
+          iface,
+          toValue(term, 'term of AppendEntriesReply'),
+          toValue(success, 'success of AppendEntriesReply'),
+          toValue(match, 'match of AppendEntriesReply'),
+          toValue(prev, 'prev of AppendEntriesReply'),
+          toValue(source, 'source of AppendEntriesReply'),
+          toValue(dest, 'dest of AppendEntriesReply')
+        )),
+      InstallSnapshot: (term: Plain, snapshot: Plain, part: Plain, content: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(installSnapshot(
+          iface,
+          toValue(term, 'term of InstallSnapshot'),
+          toValue(snapshot, 'snapshot of InstallSnapshot'),
+          toValue(part, 'part of InstallSnapshot'),
+          toValue(content, 'content of InstallSnapshot'),
+          toValue(source, 'source of InstallSnapshot'),
+          toValue(dest, 'dest of InstallSnapshot')
+        )),
+      InstallSnapshotReply: (term: Plain, request: Plain, part: Plain): Plain =>
+        fromValue(installSnapshotReply(
+          iface,
+          toValue(term, 'term of InstallSnapshotReply'),
+          toValue(request, 'request of InstallSnapshotReply'),
+          toValue(part, 'part of InstallSnapshotReply')
+        )),
+      Join: (source: Plain, dest: Plain): Plain =>
+        fromValue(join(iface, toValue(source, 'source of Join'), toValue(dest, 'dest of Join'))),
+      JoinReply: (term: Plain, incarnation: Plain, isEmpty: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(joinReply(
+          iface,
+          toValue(term, 'term of JoinReply'),
+          toValue(incarnation, 'incarnation of JoinReply'),
+          toValue(isEmpty, 'isEmpty of JoinReply'),
+          toValue(source, 'source of JoinReply'),
+          toValue(dest, 'dest of JoinReply')
+        )),
+      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(readIndex(
+          iface,
+          toValue(term, 'term of ReadIndex'),
+          toValue(round, 'round of ReadIndex'),
+          toValue(source, 'source of ReadIndex'),
+          toValue(dest, 'dest of ReadIndex')
+        )),
+      ReadIndexReply: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(readIndexReply(
+          iface,
+          toValue(term, 'term of ReadIndexReply'),
+          toValue(round, 'round of ReadIndexReply'),
+          toValue(source, 'source of ReadIndexReply'),
+          toValue(dest, 'dest of ReadIndexReply')
+        )),
+      ServerSet: (): Plain => fromValue(serverSet(iface)),
+      ServerRequestVoteSet: (): Plain => fromValue(serverRequestVoteSet(iface)),
+      ServerAppendEntriesSet: (): Plain => fromValue(serverAppendEntriesSet(iface)),
+      ServerAdvanceCommitIndexSet: (): Plain => fromValue(serverAdvanceCommitIndexSet(iface)),
+      ServerBecomeLeaderSet: (): Plain => fromValue(serverBecomeLeaderSet(iface)),
+      ServerCrasherSet: (): Plain => fromValue(serverCrasherSet(iface)),
+      ClientSet: (): Plain => fromValue(clientSet(iface)),
+      GuestSet: (): Plain => fromValue(guestSet(iface)),
+      ServerReconfigureSet: (): Plain => fromValue(serverReconfigureSet(iface)),
+      ServerTakeSnapshotSet: (): Plain => fromValue(serverTakeSnapshotSet(iface)),
+      ServerJoinSet: (): Plain => fromValue(serverJoinSet(iface)),
+      Founders: (): Plain => fromValue(founders(iface)),
+      Contacts: (): Plain => fromValue(contacts(iface)),
+      MaxServerId: (): number => fromValue(maxServerId(iface)) as number,
+      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      NextBatch: (xlog: Plain, prev: Plain): Plain =>
+        fromValue(nextBatch(iface, toValue(xlog, 'xlog of NextBatch'), toValue(prev, 'prev of NextBatch'))),
+      PersistAfter: (xlog: Plain, written: Plain): Plain =>
+        fromValue(persistAfter(
+          iface,
+          toValue(xlog, 'xlog of PersistAfter'),
+          toValue(written, 'written of PersistAfter')
+        )),
+      IsPending: (request: Plain, xlog: Plain, committed: Plain, term: Plain): boolean =>
+        fromValue(isPending(
+          iface,
+          toValue(request, 'request of IsPending'),
+          toValue(xlog, 'xlog of IsPending'),
+          toValue(committed, 'committed of IsPending'),
+          toValue(term, 'term of IsPending')
+        )) as boolean,
+      LongValue: (): number => fromValue(longValue(iface)) as number,
+      LastMatchingIndex: (xlog: Plain, prev: Plain, entries: Plain, known: Plain): Plain =>
+        fromValue(lastMatchingIndex(
+          iface,
+          toValue(xlog, 'xlog of LastMatchingIndex'),
+          toValue(prev, 'prev of LastMatchingIndex'),
+          toValue(entries, 'entries of LastMatchingIndex'),
+          toValue(known, 'known of LastMatchingIndex')
+        )),
+      LastOfOtherTerm: (xlog: Plain, index: Plain, term: Plain, low: Plain): Plain =>
+        fromValue(lastOfOtherTerm(
+          iface,
+          toValue(xlog, 'xlog of LastOfOtherTerm'),
+          toValue(index, 'index of LastOfOtherTerm'),
+          toValue(term, 'term of LastOfOtherTerm'),
+          toValue(low, 'low of LastOfOtherTerm')
+        )),
+      RejectHint: (xlog: Plain, prev: Plain, low: Plain): Plain =>
+        fromValue(rejectHint(
+          iface,
+          toValue(xlog, 'xlog of RejectHint'),
+          toValue(prev, 'prev of RejectHint'),
+          toValue(low, 'low of RejectHint')
+        )),
+      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
+      VoterMatchIndex: (voters: Plain, matched: Plain, joining: Plain): Plain =>
+        fromValue(voterMatchIndex(
+          iface,
+          toValue(voters, 'voters of VoterMatchIndex'),
+          toValue(matched, 'matched of VoterMatchIndex'),
+          toValue(joining, 'joining of VoterMatchIndex')
+        )),
+      FindMaxAgreeIndexRec: (logLocal: Plain, i: Plain, matchIndex: Plain, index: Plain): Plain =>
+        fromValue(findMaxAgreeIndexRec(
+          iface,
+          toValue(logLocal, 'logLocal of FindMaxAgreeIndexRec'),
+          toValue(i, 'i of FindMaxAgreeIndexRec'),
+          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndexRec'),
+          toValue(index, 'index of FindMaxAgreeIndexRec')
+        )),
+      FindMaxAgreeIndex: (logLocal: Plain, i: Plain, matchIndex: Plain): Plain =>
+        fromValue(findMaxAgreeIndex(
+          iface,
+          toValue(logLocal, 'logLocal of FindMaxAgreeIndex'),
+          toValue(i, 'i of FindMaxAgreeIndex'),
+          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
+        )),
+      Removed: (): string => fromValue(removed(iface)) as string,
+      NoIncarnation: (): Plain => fromValue(noIncarnation(iface)),
+      InitialMembers: (): Plain => fromValue(initialMembers(iface)),
+      IsMembersEntry: (entry: Plain): boolean =>
+        fromValue(isMembersEntry(iface, toValue(entry, 'entry of IsMembersEntry'))) as boolean,
+      HasMembers: (entries: Plain): boolean =>
+        fromValue(hasMembers(iface, toValue(entries, 'entries of HasMembers'))) as boolean,
+      LastMembers: (xlog: Plain, known: Plain): Plain =>
+        fromValue(lastMembers(
+          iface,
+          toValue(xlog, 'xlog of LastMembers'),
+          toValue(known, 'known of LastMembers')
+        )),
+      IsMember: (members_2: Plain, server: Plain): boolean =>
+        fromValue(isMember(
+          iface,
+          toValue(members_2, 'members of IsMember'),
+          toValue(server, 'server of IsMember')
+        )) as boolean,
+      IsRemoved: (members_2: Plain, server: Plain): boolean =>
+        fromValue(isRemoved(
+          iface,
+          toValue(members_2, 'members of IsRemoved'),
+          toValue(server, 'server of IsRemoved')
+        )) as boolean,
+      HasQuorum: (members_2: Plain, s: Plain): boolean =>
+        fromValue(hasQuorum(iface, toValue(members_2, 'members of HasQuorum'), toValue(s, 's of HasQuorum'))) as boolean,
+      Electorate: (members_2: Plain): Plain =>
+        fromValue(electorate(iface, toValue(members_2, 'members of Electorate'))),
+      WinsElection: (members_2: Plain, granted: Plain, learners: Plain): boolean =>
+        fromValue(winsElection(
+          iface,
+          toValue(members_2, 'members of WinsElection'),
+          toValue(granted, 'granted of WinsElection'),
+          toValue(learners, 'learners of WinsElection')
+        )) as boolean,
+      InitialLearnerVotes: (members_2: Plain, server: Plain, isLearner: Plain): Plain =>
+        fromValue(initialLearnerVotes(
+          iface,
+          toValue(members_2, 'members of InitialLearnerVotes'),
+          toValue(server, 'server of InitialLearnerVotes'),
+          toValue(isLearner, 'isLearner of InitialLearnerVotes')
+        )),
+      MayFound: (new_: Plain): boolean =>
+        fromValue(mayFound(iface, toValue(new_, 'new of MayFound'))) as boolean,
+      WithServer: (members_2: Plain, server: Plain, address: Plain): Plain =>
+        fromValue(withServer(
+          iface,
+          toValue(members_2, 'members of WithServer'),
+          toValue(server, 'server of WithServer'),
+          toValue(address, 'address of WithServer')
+        )),
+      Working: (members_2: Plain, learners: Plain, live: Plain): Plain =>
+        fromValue(working(
+          iface,
+          toValue(members_2, 'members of Working'),
+          toValue(learners, 'learners of Working'),
+          toValue(live, 'live of Working')
+        )),
+      Refusal: (members_2: Plain, server: Plain, address: Plain, working_2: Plain): Plain =>
+        fromValue(refusal(
+          iface,
+          toValue(members_2, 'members of Refusal'),
+          toValue(server, 'server of Refusal'),
+          toValue(address, 'address of Refusal'),
+          toValue(working_2, 'working of Refusal')
+        )),
+      IsUpgraded: (versions: Plain, server: Plain): boolean =>
+        fromValue(isUpgraded(
+          iface,
+          toValue(versions, 'versions of IsUpgraded'),
+          toValue(server, 'server of IsUpgraded')
+        )) as boolean,
+      EmptyStateMachine: (): Plain => fromValue(emptyStateMachine(iface)),
+      IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
+        fromValue(isNewRequest(
+          iface,
+          toValue(cmd, 'cmd of IsNewRequest'),
+          toValue(client, 'client of IsNewRequest'),
+          toValue(sessions, 'sessions of IsNewRequest')
+        )) as boolean,
+      OpenSessionCommand: (req: Plain): Plain =>
+        fromValue(openSessionCommand(iface, toValue(req, 'req of OpenSessionCommand'))),
+      WithSession: (cmd: Plain, client: Plain, xsm: Plain): Plain =>
+        fromValue(withSession(
+          iface,
+          toValue(cmd, 'cmd of WithSession'),
+          toValue(client, 'client of WithSession'),
+          toValue(xsm, 'xsm of WithSession')
+        )),
+      EndSessionsCommand: (before: Plain, now: Plain): Plain =>
+        fromValue(endSessionsCommand(
+          iface,
+          toValue(before, 'before of EndSessionsCommand'),
+          toValue(now, 'now of EndSessionsCommand')
+        )),
+      WithoutSessions: (unused: Plain, xsm: Plain): Plain =>
+        fromValue(withoutSessions(
+          iface,
+          toValue(unused, 'unused of WithoutSessions'),
+          toValue(xsm, 'xsm of WithoutSessions')
+        )),
+      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): Plain =>
+        fromValue(afterRequest(
+          iface,
+          toValue(xentry, 'xentry of AfterRequest'),
+          toValue(xsm, 'xsm of AfterRequest'),
+          toValue(data, 'data of AfterRequest'),
+          toValue(ok, 'ok of AfterRequest')
+        )),
+      IsAsExpected: (cmd: Plain, data: Plain): boolean =>
+        fromValue(isAsExpected(
+          iface,
+          toValue(cmd, 'cmd of IsAsExpected'),
+          toValue(data, 'data of IsAsExpected')
+        )) as boolean,
+      NeedsRoom: (cmd: Plain, client: Plain, xsm: Plain): boolean =>
+        fromValue(needsRoom(
+          iface,
+          toValue(cmd, 'cmd of NeedsRoom'),
+          toValue(client, 'client of NeedsRoom'),
+          toValue(xsm, 'xsm of NeedsRoom')
+        )) as boolean,
+      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(applyLogEntry(
+          iface,
+          toValue(xentry, 'xentry of ApplyLogEntry'),
+          toValue(xsm, 'xsm of ApplyLogEntry'),
+          toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
+        )),
+      ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(applyLog(
+          iface,
+          toValue(xlog, 'xlog of ApplyLog'),
+          toValue(start, 'start of ApplyLog'),
+          toValue(end, 'end of ApplyLog'),
+          toValue(xsm, 'xsm of ApplyLog'),
+          toValue(xsmDomain, 'xsmDomain of ApplyLog')
+        )),
+      NewSnapshot: (xlog: Plain, index: Plain, start: Plain, members_2: Plain, xsm: Plain): Plain =>
+        fromValue(newSnapshot(
+          iface,
+          toValue(xlog, 'xlog of NewSnapshot'),
+          toValue(index, 'index of NewSnapshot'),
+          toValue(start, 'start of NewSnapshot'),
+          toValue(members_2, 'members of NewSnapshot'),
+          toValue(xsm, 'xsm of NewSnapshot')
+        )),
+      EmptySnapshot: (): Plain => fromValue(emptySnapshot(iface)),
+      NewTransfer: (snapshot: Plain): Plain =>
+        fromValue(newTransfer(iface, toValue(snapshot, 'snapshot of NewTransfer'))),
+      Acknowledged: (transfer: Plain, part: Plain, fresh: Plain): Plain =>
+        fromValue(acknowledged(
+          iface,
+          toValue(transfer, 'transfer of Acknowledged'),
+          toValue(part, 'part of Acknowledged'),
+          toValue(fresh, 'fresh of Acknowledged')
+        )),
+      AfterSending: (transfer: Plain, content: Plain): Plain =>
+        fromValue(afterSending(
+          iface,
+          toValue(transfer, 'transfer of AfterSending'),
+          toValue(content, 'content of AfterSending')
+        )),
+      NoParts: (index: Plain, term: Plain): Plain =>
+        fromValue(noParts(iface, toValue(index, 'index of NoParts'), toValue(term, 'term of NoParts'))),
+      PartsSoFar: (incoming: Plain, request: Plain): Plain =>
+        fromValue(partsSoFar(
+          iface,
+          toValue(incoming, 'incoming of PartsSoFar'),
+          toValue(request, 'request of PartsSoFar')
+        )),
+      WithPart: (had: Plain, content: Plain, opened: Plain): Plain =>
+        fromValue(withPart(
+          iface,
+          toValue(had, 'had of WithPart'),
+          toValue(content, 'content of WithPart'),
+          toValue(opened, 'opened of WithPart')
+        )),
+      ClientRequest: (req: Plain, session: Plain, idx: Plain, cluster: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(clientRequest(
+          iface,
+          toValue(req, 'req of ClientRequest'),
+          toValue(session, 'session of ClientRequest'),
+          toValue(idx, 'idx of ClientRequest'),
+          toValue(cluster, 'cluster of ClientRequest'),
+          toValue(source, 'source of ClientRequest'),
+          toValue(dest, 'dest of ClientRequest')
+        )),
+      ResponseTag: (type_: Plain): Plain =>
+        fromValue(responseTag(iface, toValue(type_, 'type of ResponseTag'))),
+      ClientResponse: (
+        cmd: Plain,
+        success: Plain,
+        value: Plain,
+        ok: Plain,
+        hint: Plain,
+        source: Plain,
+        dest: Plain
+      ): Plain =>
+        fromValue(clientResponse(
+          iface,
+          toValue(cmd, 'cmd of ClientResponse'),
+          toValue(success, 'success of ClientResponse'),
+          toValue(value, 'value of ClientResponse'),
+          toValue(ok, 'ok of ClientResponse'),
+          toValue(hint, 'hint of ClientResponse'),
+          toValue(source, 'source of ClientResponse'),
+          toValue(dest, 'dest of ClientResponse')
+        )),
+      ReadResponse: (cmd: Plain, xsm: Plain, xsmDomain: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(readResponse(
+          iface,
+          toValue(cmd, 'cmd of ReadResponse'),
+          toValue(xsm, 'xsm of ReadResponse'),
+          toValue(xsmDomain, 'xsmDomain of ReadResponse'),
+          toValue(source, 'source of ReadResponse'),
+          toValue(dest, 'dest of ReadResponse')
+        )),
+      OpenedResponse: (cmd: Plain, session: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(openedResponse(
+          iface,
+          toValue(cmd, 'cmd of OpenedResponse'),
+          toValue(session, 'session of OpenedResponse'),
+          toValue(source, 'source of OpenedResponse'),
+          toValue(dest, 'dest of OpenedResponse')
+        )),
+      AppliedResponse: (entry: Plain, xsm: Plain, xsmDomain: Plain, source: Plain): Plain =>
+        fromValue(appliedResponse(
+          iface,
+          toValue(entry, 'entry of AppliedResponse'),
+          toValue(xsm, 'xsm of AppliedResponse'),
+          toValue(xsmDomain, 'xsmDomain of AppliedResponse'),
+          toValue(source, 'source of AppliedResponse')
+        )),
+      WithServers: (response: Plain, members_2: Plain): Plain =>
+        fromValue(withServers(
+          iface,
+          toValue(response, 'response of WithServers'),
+          toValue(members_2, 'members of WithServers')
+        )),
+      LeaderHints: (server: Plain, known: Plain, members_2: Plain): Plain =>
+        fromValue(leaderHints(
+          iface,
+          toValue(server, 'server of LeaderHints'),
+          toValue(known, 'known of LeaderHints'),
+          toValue(members_2, 'members of LeaderHints')
+        )),
+      Redirection: (request: Plain, hint: Plain, members_2: Plain): Plain =>
+        fromValue(redirection(
+          iface,
+          toValue(request, 'request of Redirection'),
+          toValue(hint, 'hint of Redirection'),
+          toValue(members_2, 'members of Redirection')
+        )),
+      Answer: (client: Plain, req: Plain, response: Plain): Plain =>
+        fromValue(answer(
+          iface,
+          toValue(client, 'client of Answer'),
+          toValue(req, 'req of Answer'),
+          toValue(response, 'response of Answer')
+        )),
+      StoreFull: (): string => fromValue(storeFull(iface)) as string,
+      SessionEnded: (): string => fromValue(sessionEnded(iface)) as string,
+      Abandoned: (): string => fromValue(abandoned(iface)) as string,
+      Failure: (client: Plain, idx: Plain, cause: Plain, isInDoubt: Plain): Plain =>
+        fromValue(failure(
+          iface,
+          toValue(client, 'client of Failure'),
+          toValue(idx, 'idx of Failure'),
+          toValue(cause, 'cause of Failure'),
+          toValue(isInDoubt, 'isInDoubt of Failure')
+        )),
+      IsFailure: (answer_2: Plain): boolean =>
+        fromValue(isFailure(iface, toValue(answer_2, 'answer of IsFailure'))) as boolean,
+      PerServer: (value: Plain): Plain => fromValue(perServer(iface, toValue(value, 'value of PerServer'))),
+      AllAreNew: (): boolean => fromValue(allAreNew(iface)) as boolean,
+      CompactUpTo: (): number => fromValue(compactUpTo(iface)) as number,
+      RequestsMayFail: (): boolean => fromValue(requestsMayFail(iface)) as boolean,
+      EmptiedServers: (): Plain => fromValue(emptiedServers(iface)),
+      InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
+      InitialLogs: (): Plain => fromValue(initialLogs(iface)),
+      Always: (): boolean => fromValue(always(iface)) as boolean,
+      FirstServer: (): Plain => fromValue(firstServer(iface)),
+      SecondServer: (): Plain => fromValue(secondServer(iface)),
+      AllServers: (): Plain => fromValue(allServers(iface)),
+      InitialPersistentLogs: (): Plain => fromValue(initialPersistentLogs(iface)),
+      InitialConfigurations: (): Plain => fromValue(initialConfigurations(iface)),
+      InitialIncarnations: (): Plain => fromValue(initialIncarnations(iface)),
+      InitialVersions: (): Plain => fromValue(initialVersions(iface)),
+      InitialKnownServers: (): Plain => fromValue(initialKnownServers(iface)),
+      Key1: (): string => fromValue(key1(iface)) as string,
+      Key2: (): string => fromValue(key2(iface)) as string,
+      KeySet: (): Plain => fromValue(keySet(iface)),
+      Value1: (): string => fromValue(value1(iface)) as string,
+      ModelRequest: (type_: Plain, key: Plain, n: Plain): Plain =>
+        fromValue(modelRequest(
+          iface,
+          toValue(type_, 'type of ModelRequest'),
+          toValue(key, 'key of ModelRequest'),
+          toValue(n, 'n of ModelRequest')
+        )),
+      AsGuest: (request: Plain): Plain => fromValue(asGuest(iface, toValue(request, 'request of AsGuest'))),
+      Sent: (link: Plain, message: Plain): Plain =>
+        fromValue(sent(iface, toValue(link, 'link of Sent'), toValue(message, 'message of Sent'))),
+      Received: (link: Plain, message: Plain): Plain =>
+        fromValue(received(iface, toValue(link, 'link of Received'), toValue(message, 'message of Received'))),
+      Persisted: (disk: Plain, command_2: Plain): Plain =>
+        fromValue(persisted(
+          iface,
+          toValue(disk, 'disk of Persisted'),
+          toValue(command_2, 'command of Persisted')
+        )),
+      ModelFitting: (entries: Plain): number =>
+        fromValue(modelFitting(iface, toValue(entries, 'entries of ModelFitting'))) as number,
+      ModelPart: (xsm: Plain, after: Plain): Plain =>
+        fromValue(modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart'))),
+      ModelListing: (cmd: Plain, data: Plain, xsmDomain: Plain): Plain =>
+        fromValue(modelListing(
+          iface,
+          toValue(cmd, 'cmd of ModelListing'),
+          toValue(data, 'data of ModelListing'),
+          toValue(xsmDomain, 'xsmDomain of ModelListing')
+        )),
+      ModelWithoutKey: (f: Plain, key: Plain): Plain =>
+        fromValue(modelWithoutKey(
+          iface,
+          toValue(f, 'f of ModelWithoutKey'),
+          toValue(key, 'key of ModelWithoutKey')
+        )),
+      DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
+      DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
+      LogsAfterLoss: (): Plain => fromValue(logsAfterLoss(iface)),
+      LogsAfterGrowth: (): Plain => fromValue(logsAfterGrowth(iface)),
+      ValueOf: (key: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(valueOf(
+          iface,
+          toValue(key, 'key of ValueOf'),
+          toValue(xsm, 'xsm of ValueOf'),
+          toValue(xsmDomain, 'xsmDomain of ValueOf')
+        )),
+    },
+    initial: {
+      get currentTerm(): Plain {
+        return fromValue(perServer(iface, initialTerm(iface)));
+      },
+      get votedFor(): Plain {
+        return fromValue(perServer(iface, nil(iface)));
+      },
+      get log(): Plain {
+        return fromValue(initialLogs(iface));
+      },
+      get plog(): Plain {
+        return fromValue(initialPersistentLogs(iface));
+      },
+      get state(): Plain {
+        return fromValue(perServer(iface, follower(iface)));
+      },
+      get commitIndex(): Plain {
+        return fromValue(perServer(iface, 0));
+      },
+      get nextIndex(): Plain {
+        return fromValue(perServer$lazy(iface, lazy(() => perServer(iface, 1))));
+      },
+      get matchIndex(): Plain {
+        return fromValue(perServer$lazy(iface, lazy(() => perServer(iface, 0))));
+      },
+      get knownLeader(): Plain {
+        return fromValue(perServer(iface, nil(iface)));
+      },
+      get sm(): Plain {
+        return fromValue(perServer(iface, emptyStateMachine(iface)));
+      },
+      get smDomain(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get votesResponded(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get votesGranted(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get preVotes(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get heard(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get reachable(): Plain {
+        return fromValue(perServer$lazy(iface, lazy(() => founders(iface))));
+      },
+      get becomeLeaderCh(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get appendEntriesCh(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get spare(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get isAnswering(): Plain {
+        return fromValue(perServer(iface, false));
+      },
+      get snapshot(): Plain {
+        return fromValue(perServer$lazy(iface, lazy(() => emptySnapshot(iface))));
+      },
+      get transfers(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get members(): Plain {
+        return fromValue(initialConfigurations(iface));
+      },
+      get changesCh(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get cluster(): Plain {
+        return fromValue(perServer(iface, unknown_(iface)));
+      },
+      get incarnation(): Plain {
+        return fromValue(initialIncarnations(iface));
+      },
+      get isLearner(): Plain {
+        return fromValue(makeFunction(
+          serverSet(iface),
+          (i) => memberOf(i, emptiedServers(iface), $75_42),
+          $75_21
+        ));
+      },
+      get joining(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get learnerVotes(): Plain {
+        return fromValue(perServer(iface, emptySet));
+      },
+      get origins(): Plain {
+        return fromValue(perServer(iface, emptyTuple));
+      },
+      get network(): Plain {
+        return fromValue(makeFunction(
+          nodeSet(iface),
+          () => record$47(/* bag: */ emptyBag, /* enabled: */ true),
+          $80_13
+        ));
+      },
+      get fd(): Plain {
+        return fromValue(makeFunction(nodeSet(iface), () => false, $80_77));
+      },
+      get elections(): number {
+        return fromValue(0) as number;
+      },
+      get leaseTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
+      get quorumTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
+      get bulkTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
+      get joinTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
+      get foundingTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
+      get compaction(): Plain {
+        return fromValue(perServer(iface, compactUpTo(iface)));
+      },
+      get isFull(): Plain {
+        return fromValue(perServer(iface, requestsMayFail(iface)));
+      },
+      get isVouchedFor(): Plain {
+        return fromValue(perServer(iface, false));
+      },
+      get versions(): Plain {
+        return fromValue(initialVersions(iface));
+      },
+      get knownServers(): Plain {
+        return fromValue(initialKnownServers(iface));
+      },
+      get requests(): number {
+        return fromValue(0) as number;
+      },
+      get responses(): Plain {
+        return fromValue(emptySet);
+      },
+      get clientTimeouts(): number {
+        return fromValue(0) as number;
+      },
+      get isAbandoned(): boolean {
+        return fromValue(requestsMayFail(iface)) as boolean;
+      },
+    },
+    schemas,
+  };
 }
 
 const $RaftReplication_7_33 = site('RaftReplication.tla', 7, 33, 'prev + 1');
@@ -9316,11 +10160,15 @@ const $ModelEnvironment_122_42 = site('ModelEnvironment.tla', 122, 42, '6 * NumS
 const $ModelEnvironment_122_42b = site('ModelEnvironment.tla', 122, 42, '6 * NumServers + 1');
 const $ModelEnvironment_124_22 = site('ModelEnvironment.tla', 124, 22, 'i = 1');
 const $ModelEnvironment_124_43 = site('ModelEnvironment.tla', 124, 43, 'i = 2');
+const $75_21 = site('raftkvs.tla', 75, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
+const $75_42 = site('raftkvs.tla', 75, 42, 'i \\in EmptiedServers');
 const $ModelEnvironment_128_72 = site('ModelEnvironment.tla', 128, 72, '[i \\in ServerSet |-> Unknown]');
 const $ModelEnvironment_129_34 = site('ModelEnvironment.tla', 129, 34, '[i \\in ServerSet |-> NoIncarnation]');
 const $ModelEnvironment_130_6 = site('ModelEnvironment.tla', 130, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $ModelEnvironment_131_12 = site('ModelEnvironment.tla', 131, 12, 'i = 1');
 const $ModelEnvironment_131_76 = site('ModelEnvironment.tla', 131, 76, 'Command(Members) @@ [members |-> grown]');
+const $80_13 = site('raftkvs.tla', 80, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $80_77 = site('raftkvs.tla', 80, 77, '[n \\in NodeSet |-> FALSE]');
 const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
 const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
 const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');

@@ -1,3 +1,4 @@
+import type { Schema } from '../schema/index.ts';
 import { isValue } from '../tla/host/refusal.ts';
 import { TlaValueError, toValue } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
@@ -38,10 +39,17 @@ function bindAll<T>(
 }
 
 /** Converts plain data, or throws a ContextConfigError with a TlaValueError as its cause. */
-export function boundValue(archetype: MPCalArchetype, place: string, given: Plain): Value {
+export function boundValue(
+  archetype: Pick<MPCalArchetype, 'name'>,
+  place: string,
+  given: Plain,
+  schema?: Schema<unknown>,
+): Value {
   try {
-    return toValue(given, place);
+    return schema === undefined ? toValue(given, place) : schema.toValue(given, place);
   } catch (cause) {
+    // A schema may read another constant, which may be missing or wrong.
+    if (cause instanceof ContextConfigError) throw cause;
     throw new ContextConfigError(`${archetype.name}: ${reasonOf(cause)}`, { cause });
   }
 }
@@ -103,8 +111,8 @@ export function missingConstants(
 }
 
 /** Checks each result, and converts it if it is plain data. */
-function bindOperator(
-  archetype: MPCalArchetype,
+export function bindOperator(
+  archetype: Pick<MPCalArchetype, 'name'>,
   name: string,
   operator: PlainOperator | undefined,
 ): ConstantOperator {

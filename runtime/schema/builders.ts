@@ -2,6 +2,7 @@
  * The schemas of TLA+ type sets, as generated code builds them. Modules compiled earlier must still run, so never remove
  * or change an export.
  */
+import { Any, elements, setFilter } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
 import type { CheckedType } from './checked-type.ts';
 import { FunctionType, SequenceType, SubsetType, TupleType } from './collection-types.ts';
@@ -81,4 +82,35 @@ export function map<K, T>(key: Schema<K>, result: Schema<T>, domain?: LateSet): 
 /** The elements of `base` that are in `set`, which may depend on constants. Errors call the set `name`. */
 export function within<T>(base: Schema<T>, set: LateSet, name?: string): Schema<T> {
   return new MemberType(typeOf(base), set, name);
+}
+
+/** `{x \in Base : test}`. */
+export function where<T>(base: Schema<T>, test: (value: Value) => boolean, name: string): Schema<T> {
+  return within(base, () => setFilter(Any, test), name);
+}
+
+/** `Base \cap Other`. */
+export function intersection<T>(base: Schema<T>, other: Schema<unknown>, name: string): Schema<T> {
+  return where(base, (value) => other.accepts(value), name);
+}
+
+/** `Base \ Other`. */
+export function difference<T>(base: Schema<T>, other: Schema<unknown>, name: string): Schema<T> {
+  return where(base, (value) => !other.accepts(value), name);
+}
+
+/** `UNION {member(x) : x \in set}`. `base` contains all members. */
+export function unionOver<T>(
+  base: Schema<T>,
+  set: () => Value,
+  member: (element: Value) => Schema<unknown>,
+  name: string,
+): Schema<T> {
+  let members: readonly Schema<unknown>[] = [];
+  const test = (value: Value): boolean => members.some((each) => each.accepts(value));
+  const late = (): Value => {
+    members = elements(set()).map(member);
+    return setFilter(Any, test);
+  };
+  return within(base, late, name);
 }

@@ -2,7 +2,7 @@
  * The values and operators that generated code uses. They trust their arguments. Every operator that can fail takes the
  * Site of its expression as an optional last parameter. A file that also exports helpers has its operators listed.
  */
-export { asBoolean, tupleComponents } from './coerce.ts';
+export { asBoolean, asSet, tupleComponents } from './coerce.ts';
 export * from './equality.ts';
 export { fail, failAssertion } from './errors.ts';
 export * from './fused.ts';

@@ -3,13 +3,13 @@
 
 import {
   Nat, add, applyFunction, cardinality, countWhere, difference, divide, emptySet, emptyTuple, equals,
-  except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, functionSet, greaterOrEqual, greaterThan,
-  head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany, makeRecord,
-  makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply, notEquals,
-  powerSet, recordMaker, recordShape, setFilter, setMapMany, site, sortSeq, subSeq, subtract, tail,
-  tupleComponents, union,
+  except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, fromValue, functionSet, greaterOrEqual,
+  greaterThan, head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany,
+  makeRecord, makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply,
+  notEquals, powerSet, recordMaker, recordShape, setFilter, setMapMany, site, sortSeq, subSeq,
+  subtract, tail, toValue, tupleComponents, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
-import type { ArchetypeInterface, MPCalModule, Value } from 'mpcal-ts/runtime/generated';
+import type { ArchetypeInterface, MPCalModule, Plain, Value } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {
@@ -301,6 +301,73 @@ export function ring(iface: ArchetypeInterface, n: Value): Value {
 /** First, with arguments that are evaluated only when needed. */
 function first$lazy(_iface: ArchetypeInterface, s: Value, default_: () => Value): Value {
   return equals(s, emptyTuple, $36_25) ? default_() : head(s, $36_52);
+}
+
+// -------- typed factories --------
+
+/** The spec's constants. Those that no archetype reads are optional. */
+export interface Constants {
+  readonly Nodes?: Plain;
+  readonly Threshold?: Plain;
+  readonly Weight?: (x1: Value) => Plain;
+}
+
+/** The operators, initial values and schemas of Expressions. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      Nil: (): number => fromValue(nil(iface)) as number,
+      Kinds: (): Plain => fromValue(kinds(iface)),
+      Origin: (): Plain => fromValue(origin(iface)),
+      Majority: (): number => fromValue(majority(iface)) as number,
+      Heavy: (): Plain => fromValue(heavy(iface)),
+      Pairs: (): Plain => fromValue(pairs(iface)),
+      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
+      Fits: (s: Plain, limit: Plain): boolean =>
+        fromValue(fits(iface, toValue(s, 's of Fits'), toValue(limit, 'limit of Fits'))) as boolean,
+      Same: (p: Plain, q: Plain): boolean =>
+        fromValue(same(iface, toValue(p, 'p of Same'), toValue(q, 'q of Same'))) as boolean,
+      Related: (edges: Plain): boolean =>
+        fromValue(related(iface, toValue(edges, 'edges of Related'))) as boolean,
+      Point: (x: Plain, y: Plain): Plain =>
+        fromValue(point(iface, toValue(x, 'x of Point'), toValue(y, 'y of Point'))),
+      Moved: (p: Plain, dx: Plain): Plain =>
+        fromValue(moved(iface, toValue(p, 'p of Moved'), toValue(dx, 'dx of Moved'))),
+      Deep: (f: Plain, i: Plain): Plain =>
+        fromValue(deep(iface, toValue(f, 'f of Deep'), toValue(i, 'i of Deep'))),
+      Squares: (): Plain => fromValue(squares(iface)),
+      Table: (): Plain => fromValue(table(iface)),
+      Factorial: (): Plain => fromValue(factorial(iface)),
+      Points: (): Plain => fromValue(points(iface)),
+      Moves: (): Plain => fromValue(moves(iface)),
+      First: (s: Plain, default_: Plain): Plain =>
+        fromValue(first(iface, toValue(s, 's of First'), toValue(default_, 'default of First'))),
+      Last2: (s: Plain): Plain => fromValue(last2(iface, toValue(s, 's of Last2'))),
+      Guarded: (q: Plain): Plain => fromValue(guarded(iface, toValue(q, 'q of Guarded'))),
+      Sign: (n: Plain): Plain => fromValue(sign(iface, toValue(n, 'n of Sign'))),
+      Strict: (n: Plain): Plain => fromValue(strict(iface, toValue(n, 'n of Strict'))),
+      Sum: (s: Plain): Plain => fromValue(sum(iface, toValue(s, 's of Sum'))),
+      SumTo: (s: Plain, acc: Plain): Plain =>
+        fromValue(sumTo(iface, toValue(s, 's of SumTo'), toValue(acc, 'acc of SumTo'))),
+      Even: (n: Plain): Plain => fromValue(even(iface, toValue(n, 'n of Even'))),
+      Odd: (n: Plain): Plain => fromValue(odd(iface, toValue(n, 'n of Odd'))),
+      Twice: (Op: (x: Plain) => Plain, x_2: Plain): Plain =>
+        fromValue(twice(iface, (x) => toValue(Op(fromValue(x)), 'Op of Twice'), toValue(x_2, 'x of Twice'))),
+      Quadruple: (n: Plain): number => fromValue(quadruple(iface, toValue(n, 'n of Quadruple'))) as number,
+      Total: (s: Plain): Plain => fromValue(total(iface, toValue(s, 's of Total'))),
+      Sorted: (s: Plain): Plain => fromValue(sorted(iface, toValue(s, 's of Sorted'))),
+      Count: (s: Plain, Test: (x: Plain) => Plain): number =>
+        fromValue(count(iface, toValue(s, 's of Count'), (x) => toValue(Test(fromValue(x)), 'Test of Count'))) as number,
+      Quorums: (): number => fromValue(quorums(iface)) as number,
+      '(+)': (a: Plain, b: Plain): number =>
+        fromValue(infixCirclePlus(iface, toValue(a, 'a of (+)'), toValue(b, 'b of (+)'))) as number,
+      Ring: (n: Plain): number => fromValue(ring(iface, toValue(n, 'n of Ring'))) as number,
+    },
+    initial: {},
+    schemas,
+  };
 }
 
 const $12_13 = site('Expressions.tla', 12, 13, 'Cardinality(Nodes)');

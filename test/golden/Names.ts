@@ -2,13 +2,12 @@
 // Comments and the names of sites ($line_column) give positions in Names.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, emptyTuple,
-  ensureArchetypeRefParam, ensureArchetypeValueParam, head as head$, len, makeSet, makeTuple, multiply,
-  newMPCalContext, site as site$,
+  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fromValue, head as head$, len, makeSet,
+  makeTuple, multiply, newBoundContext, site as site$, toValue, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface as ArchetypeInterface$, MPCalArchetype, MPCalContext, MPCalContextConfig,
-  MPCalJumpTable, MPCalModule, MPCalProcTable, Resource, Value,
+  ArchetypeInterface as ArchetypeInterface$, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig,
+  MPCalJumpTable, MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Names. */
@@ -272,60 +271,78 @@ export const Frame_: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly default: Value;
-  readonly iface: Value;
-  readonly class: Value;
+  readonly default: Plain;
+  readonly iface: Plain;
+  readonly class: Plain;
 }
 
+/** The labels of ArchetypeInterface and of its procedures, as `currentLabel` gives them. */
+export type ArchetypeInterfaceLabel =
+  'ArchetypeInterface.import'
+  | 'ArchetypeInterface.export'
+  | 'ArchetypeInterface.async'
+  | 'delete.function';
+
 export interface ArchetypeInterfaceBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly constructor: Resource;
-    readonly toString: Resource;
-    readonly new: Value;
-    readonly caller: Value;
+    readonly net: Writable;
+    readonly constructor: Indexed<never, Writable>;
+    readonly toString: Readable & Writable;
+    readonly new: Plain;
+    readonly caller: Plain;
   };
 }
 
 /** Creates a context that runs ArchetypeInterface. */
 export function newArchetypeInterface(bindings: ArchetypeInterfaceBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(ArchetypeInterface, bindings, configs);
+  return newBoundContext(ArchetypeInterface, bindings, configs);
 }
 
+/** The labels of Frame_ and of its procedures, as `currentLabel` gives them. */
+export type Frame_Label = 'Frame_.frame';
+
 export interface Frame_Bindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly iface_: Resource;
+    readonly iface_: Writable;
   };
 }
 
 /** Creates a context that runs Frame_. */
 export function newFrame_(bindings: Frame_Bindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Frame_, bindings, configs);
+  return newBoundContext(Frame_, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of Names. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      Nil: (): string => fromValue(nil(iface)) as string,
+      nil: (): string => fromValue(nil_2(iface)) as string,
+      NULL: (): number => fromValue(null_(iface)) as number,
+      Value: (): number => fromValue(value(iface)) as number,
+      Resource: (): number => fromValue(resource(iface)) as number,
+      Frame: (frame_3: Plain): number =>
+        fromValue(frame_2(iface, toValue(frame_3, 'frame of Frame'))) as number,
+      head: (s: Plain): Plain => fromValue(head(iface, toValue(s, 's of head'))),
+      site: (): string => fromValue(site(iface)) as string,
+      string: (constructor_: Plain): Plain =>
+        fromValue(string_(iface, toValue(constructor_, 'constructor of string'))),
+      undefined: (arguments_: Plain, this_: Plain): Plain =>
+        fromValue(undefined_(
+          iface,
+          toValue(arguments_, 'arguments of undefined'),
+          toValue(this_, 'this of undefined')
+        )),
+    },
+    initial: {},
+    schemas,
+  };
 }
 
 const $11_17 = site$('Names.tla', 11, 17, 'frame + iface');

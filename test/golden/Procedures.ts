@@ -2,13 +2,12 @@
 // Comments and the names of sites ($line_column) give positions in Procedures.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, defineConstantOperator, defineConstantValue, elementAt,
-  elementCount, ensureArchetypeRefParam, ensureArchetypeValueParam, fail, greaterThan, interval,
-  lessThan, newMPCalContext, site, subtract,
+  BLOCKED, DONE, Frame, add, defaultInitValue, elementAt, elementCount, fail, greaterThan, interval,
+  lessThan, newBoundContext, site, subtract, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Procedures. */
@@ -243,39 +242,42 @@ export const Bank: MPCalArchetype = {
 
 // -------- typed factories --------
 
+/** The labels of Bank and of its procedures, as `currentLabel` gives them. */
+export type BankLabel =
+  'Bank.first'
+  | 'Bank.second'
+  | 'Bank.third'
+  | 'Transfer.check'
+  | 'Transfer.move'
+  | 'Twice.once'
+  | 'Twice.again'
+  | 'Twice.done'
+  | 'Countdown.down'
+  | 'Countdown.up';
+
 export interface BankBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly params: {
-    readonly accounts: Resource;
-    readonly total: Resource;
-    readonly share: Value;
+    readonly accounts: Indexed<never, Readable & Writable>;
+    readonly total: Readable & Writable;
+    readonly share: Plain;
   };
 }
 
 /** Creates a context that runs Bank. */
 export function newBank(bindings: BankBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Bank, bindings, configs);
+  return newBoundContext(Bank, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of Procedures. Give it the constants that they read. */
+export function model() {
+  withConstants(mpcalModule, {});
+  const schemas = {};
+  return {
+    operators: {},
+    initial: {},
+    schemas,
+  };
 }
 
 const $9_16 = site('Procedures.tla', 9, 16, 'from[self] < amount');

@@ -2,15 +2,14 @@
 // Comments and the names of sites ($line_column) give positions in Statements.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue,
-  defineConstantOperator, defineConstantValue, differenceWith, elementAt, elementCount, emptyTuple,
-  ensureArchetypeRefParam, ensureArchetypeValueParam, equals, except, exceptPath, failAssertion,
-  fieldOf, greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newMPCalContext,
-  notEquals, recordMaker, site, subtract, tail,
+  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
+  elementAt, elementCount, emptyTuple, equals, except, exceptPath, failAssertion, fieldOf,
+  greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newBoundContext,
+  notEquals, recordMaker, site, subtract, tail, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Statements. */
@@ -433,98 +432,108 @@ export const Guards: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly Nodes: Value;
-  readonly Limit: Value;
-  readonly Cost: (x1: Value, x2: Value) => Value;
+  readonly Nodes: Plain;
+  readonly Limit: Plain;
+  readonly Cost: (x1: Value, x2: Value) => Plain;
 }
 
+/** The labels of Assignments and of its procedures, as `currentLabel` gives them. */
+export type AssignmentsLabel = 'Assignments.whole' | 'Assignments.element' | 'Assignments.swap';
+
 export interface AssignmentsBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly x: Resource;
-    readonly table: Resource;
-    readonly board: Resource;
+    readonly x: Readable & Writable;
+    readonly table: Indexed<never, Readable & Writable>;
+    readonly board: Indexed<never, Indexed<never, Writable>>;
   };
 }
 
 /** Creates a context that runs Assignments. */
 export function newAssignments(bindings: AssignmentsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Assignments, bindings, configs);
+  return newBoundContext(Assignments, bindings, configs);
 }
 
+/** The labels of Branches and of its procedures, as `currentLabel` gives them. */
+export type BranchesLabel =
+  'Branches.choose'
+  | 'Branches.jump'
+  | 'Branches.inner'
+  | 'Branches.decide'
+  | 'Branches.rest';
+
 export interface BranchesBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly out: Resource;
+    readonly out: Writable;
   };
 }
 
 /** Creates a context that runs Branches. */
 export function newBranches(bindings: BranchesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Branches, bindings, configs);
+  return newBoundContext(Branches, bindings, configs);
 }
 
+/** The labels of Loops and of its procedures, as `currentLabel` gives them. */
+export type LoopsLabel = 'Loops.loop' | 'Loops.get' | 'Loops.after';
+
 export interface LoopsBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly timer: Resource;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly timer: Readable;
   };
 }
 
 /** Creates a context that runs Loops. */
 export function newLoops(bindings: LoopsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Loops, bindings, configs);
+  return newBoundContext(Loops, bindings, configs);
 }
 
+/** The labels of Checks and of its procedures, as `currentLabel` gives them. */
+export type ChecksLabel = 'Checks.check' | 'Checks.wait';
+
 export interface ChecksBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly state: Resource;
+    readonly state: Readable;
   };
 }
 
 /** Creates a context that runs Checks. */
 export function newChecks(bindings: ChecksBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Checks, bindings, configs);
+  return newBoundContext(Checks, bindings, configs);
 }
 
+/** The labels of Guards and of its procedures, as `currentLabel` gives them. */
+export type GuardsLabel = 'Guards.guarded';
+
 export interface GuardsBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly out: Resource;
+    readonly out: Writable;
   };
 }
 
 /** Creates a context that runs Guards. */
 export function newGuards(bindings: GuardsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(Guards, bindings, configs);
+  return newBoundContext(Guards, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of Statements. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {},
+    initial: {},
+    schemas,
+  };
 }
 
 const $8_11 = site('Statements.tla', 8, 11, 'net[to] = <<>>');

@@ -17,22 +17,22 @@ import type { Script } from './script.ts';
 class ScriptedReference implements Reference {
   private readonly reference: Reference;
   private readonly script: Script;
-  private readonly variable: string;
+  readonly parameter: string;
   private readonly hasEffects: boolean;
 
   constructor(reference: Reference, script: Script, variable: string, hasEffects: boolean) {
     this.reference = reference;
     this.script = script;
-    this.variable = variable;
+    this.parameter = variable;
     this.hasEffects = hasEffects;
   }
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
-    return this.script.read(machine, this.reference, this.variable, indices, this.hasEffects);
+    return this.script.read(machine, this.reference, this.parameter, indices, this.hasEffects);
   }
 
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
-    return this.script.write(machine, this.reference, this.variable, indices, value, site);
+    return this.script.write(machine, this.reference, this.parameter, indices, value, site);
   }
 }
 

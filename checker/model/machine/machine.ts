@@ -27,6 +27,8 @@ import type { Initialisation } from './program.ts';
 import type { Reference } from './reference.ts';
 import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
+import { TypeChecks } from './type-checks.ts';
+import type { TypeSets } from './type-checks.ts';
 
 /** A per-process variable: its owners in canonical order, and their slots. */
 export interface OwnedVariable {
@@ -92,6 +94,7 @@ export class Machine {
   private readonly runtime: Runtime;
   private readonly calls: Calls;
   private readonly oracle: () => StepOracle;
+  private checks: TypeChecks | undefined;
   private labels: readonly string[] = [];
   private initCalled: readonly Initialisation[] = [];
   private owned: readonly (OwnedVariable | undefined)[] = [];
@@ -277,6 +280,11 @@ export class Machine {
   }
 
   // --- references ---
+
+  /** Generated code accesses annotated parameters through these. */
+  typeChecks(code: TypeSets): TypeChecks {
+    return this.checks?.code === code ? this.checks : (this.checks = new TypeChecks(this, code));
+  }
 
   read(reference: Reference): Value | undefined {
     return reference.read(this, []);

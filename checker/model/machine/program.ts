@@ -4,6 +4,7 @@ import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { Target } from './reference.ts';
 import type { Runtime } from './runtime.ts';
+import type { TypeSets } from './type-checks.ts';
 
 /** Generated code that returns a value. */
 export type Evaluation = (machine: Machine) => Value;
@@ -35,6 +36,8 @@ export interface Program {
   readonly initProcedures: Initialisation;
   readonly initOwn: readonly Initialisation[];
   readonly initCalled: readonly Initialisation[];
+  /** Undefined if the spec has no annotations. */
+  readonly typeSets: TypeSets | undefined;
   readonly sections: readonly SectionBody[];
   readonly mappings: readonly MappingBodies[];
 }

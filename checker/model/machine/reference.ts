@@ -5,6 +5,8 @@ import type { MappingBodies } from './program.ts';
 
 /** The target of a ref parameter in a model. Reads see the step's earlier writes. */
 export interface Reference {
+  /** The name under which annotations know it, such as `ABroker.net`. */
+  parameter?: string;
   /** Returns undefined if the read blocks. */
   read(machine: Machine, indices: readonly Value[]): Value | undefined;
   /** Returns false if the write blocks. A warning about an index outside the domain points to `site`. */

@@ -50,6 +50,7 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
     byName.set(parameter.name, reference);
     return reference;
   });
+  for (const [name, reference] of byName) reference.parameter = `${body?.name}.${String(name)}`;
   return { references, referencesByName: byName };
 }
 

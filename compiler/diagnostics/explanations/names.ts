@@ -116,4 +116,27 @@ export const nameExplanations = {
       right: "VARIABLE n\nStep == n' = 1\nAlways == [][Step]_n",
     },
   },
+  MP214: {
+    meaning:
+      'An annotation names a constant, or `self` or a parameter of an archetype. @reads and @writes apply only to ref parameters, and @indices only to those with indices. Each has at most one type.',
+    examples: {
+      kind: 'mpcal',
+      wrong: '\\* @values Node.count: Nat\narchetype Node(ref n) { a: n := 1 }',
+      right: '\\* @values Node.n: Nat\narchetype Node(ref n) { a: n := 1 }',
+    },
+  },
+  MP215: {
+    meaning:
+      'The right side of an annotation must be a constant set whose elements can be tested. The indices of a parameter such as m[_][_] are a product of two sets.',
+    examples: {
+      kind: 'mpcal',
+      wrong: '\\* @values Node.n: [id |-> Nat]\narchetype Node(ref n) { a: n := [id |-> 1] }',
+      right: '\\* @values Node.n: [id: Nat]\narchetype Node(ref n) { a: n := [id |-> 1] }',
+    },
+  },
+  MP216: {
+    meaning:
+      'The model gives a constant or a process identity a value that its annotation does not allow. Change the configuration or the annotation.',
+    examples: undefined,
+  },
 } as const satisfies Readonly<Record<string, Explanation>>;

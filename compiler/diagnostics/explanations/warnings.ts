@@ -116,4 +116,13 @@ Few == cooked <= 5 /\\ washed <= 1
       right: '\\* mpcal-ts-allow MP901: the host binds limit\narchetype Node(ref n, limit) { a: n := 1 }',
     },
   },
+  MP912: {
+    meaning:
+      'This comment looks like an annotation, but it may be prose, so it has no effect. An annotation is @values, @reads, @writes or @indices, then a constant or Archetype.parameter, a colon and a set.',
+    examples: {
+      kind: 'mpcal',
+      wrong: '\\* @value Node.n: Nat\narchetype Node(ref n) { a: n := 1 }',
+      right: '\\* @values Node.n: Nat\narchetype Node(ref n) { a: n := 1 }',
+    },
+  },
 } as const satisfies Readonly<Record<string, Explanation>>;

@@ -2,6 +2,7 @@ import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Core, CoreBound, CoreExcept, CoreName, CorePattern } from '../../lower/index.ts';
 import { anyCore } from '../../lower/index.ts';
 import { Block, specialNames } from './block.ts';
+import { checkedCall } from '../types/checked-accesses.ts';
 import { CallEmitter } from './calls.ts';
 import { ClosureEmitter } from './closures.ts';
 import { atLeast, atom, level } from './emitted.ts';
@@ -135,11 +136,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
         return this.bound(core.temporary, block, core.temporary.hint);
       case 'nestedRead': {
         const resource = this.bound(core.parameter, block, core.parameter.name).doc;
+        const args = [resource, list('[', this.values(core.indices, block), ']')];
         return atom(
-          callOf(`${block.use('iface')}.readNested`, [
-            resource,
-            list('[', this.values(core.indices, block), ']'),
-          ]),
+          module.checked.has(core.parameter)
+            ? checkedCall('readNested', args, core.span, block, module)
+            : callOf(`${block.use('iface')}.readNested`, args),
         );
       }
       case 'apply':

@@ -1,6 +1,7 @@
 import { isExpression, passesOn } from '../../lower/index.ts';
 import type { OperatorDefinitionSymbol } from '../../resolve/index.ts';
 import type { Core, CoreApply, CoreDefinition, LoweredOperator } from '../../lower/index.ts';
+import type { Span } from '../../source/index.ts';
 import { Block } from './block.ts';
 import { definesInside } from './expressions.ts';
 import type { ExpressionEmitting } from './emitted.ts';
@@ -39,7 +40,8 @@ export class OperatorEmitter {
       definition.kind === 'operator' && definition.params.length > 0
         ? this.withParameters(definition, false, isExported)
         : this.withoutParameters(definition, isExported, operator.dependsOn === undefined);
-    return [docComment(operator), text];
+    const { symbol, comment } = operator;
+    return [docComment(symbol.name, symbol.definition.span, comment), text];
   }
 
   /** Emits the lazy variants that the code so far calls. Emitting one may ask for another. */
@@ -251,19 +253,18 @@ function tailCallsOf(symbol: OperatorDefinitionSymbol, body: Core): readonly Cor
   }
 }
 
-function docComment(operator: LoweredOperator): Doc {
-  const { symbol, comment } = operator;
-  const { definition } = symbol;
-  const { line: lineNumber } = definition.span.source.positionAt(definition.span.start);
-  const where = `${definition.span.source.name.replace(/^.*[\\/]/, '')}:${lineNumber}`;
+/** The comment above the code for a definition. */
+export function docComment(name: string, span: Span, comment: string | undefined): Doc {
+  const { line: lineNumber } = span.source.positionAt(span.start);
+  const where = `${span.source.name.replace(/^.*[\\/]/, '')}:${lineNumber}`;
   const lines = (comment ?? '')
     .replaceAll('*/', '* /')
     .split('\n')
     .map((text) => text.trim())
     .filter((text) => text !== '');
-  if (lines.length === 0) return [`/** ${symbol.name}, ${where} */`, hardLine];
+  if (lines.length === 0) return [`/** ${name}, ${where} */`, hardLine];
   return [
-    join(['/**', ` * ${symbol.name}, ${where}`, ...lines.map((text) => ` * ${text}`), ' */'], hardLine),
+    join(['/**', ` * ${name}, ${where}`, ...lines.map((text) => ` * ${text}`), ' */'], hardLine),
     hardLine,
   ];
 }

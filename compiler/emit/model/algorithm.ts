@@ -12,6 +12,7 @@ import type { ModuleContext } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 import { emitMappingBody, emitSection } from '../program/sections.ts';
 import type { BodyContext, SectionPlaces } from '../program/section-context.ts';
+import { checkedValue } from '../types/checked-accesses.ts';
 import { expressionFunction, lines } from './fragments.ts';
 
 /** Callbacks that number the choices, waits and refusals that sections report. */
@@ -215,7 +216,11 @@ export class AlgorithmEmitter {
       const variable = this.layout.bySymbol.get(symbol);
       if (variable === undefined) continue;
       const place = slotAccess(variable, 'next', block);
-      block.add([`${place} = `, this.initialValue(variable, initial, block), ';']);
+      const value = this.initialValue(variable, initial, block);
+      // A ref parameter that is given an expression is tested at each access instead.
+      const isTested = initial !== undefined && !('ref' in symbol && symbol.ref === true);
+      const tested = isTested ? checkedValue(symbol, value, initial.value.span, block, this.module) : value;
+      block.add([`${place} = `, tested, ';']);
       block.bind(symbol, place);
     }
   }

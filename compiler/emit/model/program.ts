@@ -23,6 +23,9 @@ import type { ChoiceRecording, Transition } from './transitions.ts';
 import type { SectionNotes } from './algorithm.ts';
 import { AlgorithmEmitter } from './algorithm.ts';
 import { expressionFunction, lines, objectOf, preamble } from './fragments.ts';
+import type { SpecTypes } from '../types/derive.ts';
+import { typesFunction } from '../types/checked-accesses.ts';
+import { checkedParameters, emitTypeSets, typeRoots } from './type-checks.ts';
 import { beginningRoots, bodyRoots, initialRoots, stepRoots, transitionRoots } from './roots.ts';
 
 export interface ModelProgramRequest {
@@ -38,6 +41,8 @@ export interface ModelProgramRequest {
   readonly transitions?: readonly Transition[];
   /** True to emit the algorithm as well as the expressions. */
   readonly withBodies: boolean;
+  /** The annotations that the algorithm tests. Undefined if there are none. */
+  readonly types?: SpecTypes | undefined;
   /** True if sections report their choices to `iface.noteChoice` and their waits to `iface.noteWait`. */
   readonly notesChoices?: boolean;
   /** True if sections also report blocked reads and writes to `iface.noteRefusal`. */
@@ -95,10 +100,12 @@ export function emitModelProgram(request: ModelProgramRequest): PhaseResult<Mode
     ...request.expressions.map(({ core }) => core),
     ...transitionRoots(request.transitions),
     ...(request.withBodies ? bodyRoots(request.layout) : []),
+    ...(request.types === undefined ? [] : typeRoots(request.types)),
   ];
   const operators = reachableOperators(roots, request.operators);
   const diagnostics: readonly Diagnostic[] = [
     ...modelObstacles(roots, operators),
+    ...(request.types?.diagnostics ?? []),
     ...(request.withBodies ? foreignWrites(request.layout) : []),
     ...(request.withBodies ? initialReadsBeside(beginningRoots(request.layout), operators) : []),
   ];
@@ -136,6 +143,7 @@ class ProgramEmitter {
     this.operatorEmitter = new OperatorEmitter(this.emitter);
     this.state = new StateEmitter(request.layout, this.emitter);
     this.module.state = this.state;
+    if (request.types !== undefined) this.module.checked = checkedParameters(request.types, request.layout);
   }
 
   emit(): ModelProgram {
@@ -151,6 +159,8 @@ class ProgramEmitter {
       ? new AlgorithmEmitter(this.request.layout, this.emitter, this.state, this.notes())
       : undefined;
     const algorithmProperties = algorithm?.emit() ?? [];
+    const { types, layout } = this.request;
+    const typeSets = types === undefined ? [] : [emitTypeSets(types, layout, this.emitter)];
     const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, false));
     operators.push(...this.operatorEmitter.emitLazyVariants());
     const analysis = this.analysis();
@@ -165,6 +175,7 @@ class ProgramEmitter {
         ],
         ['transitions', lines(transitions)],
         ...algorithmProperties,
+        ['typeSets', types === undefined ? 'undefined' : typesFunction],
       ]),
       ';',
     ];
@@ -173,6 +184,7 @@ class ProgramEmitter {
       ...(algorithm?.labels() ?? []),
       ...this.accessors(),
       ...operators,
+      ...typeSets,
       result,
     ];
     return {

@@ -6,57 +6,71 @@
  * Factories pass on exactly the properties they receive, so the kernel still reports mistakes in programs that run without a type check.
  */
 import type { LoweredArchetype } from '../../lower/index.ts';
-import type { ConstantSymbol } from '../../resolve/index.ts';
+import type { ArchetypeParameterSymbol, ConstantSymbol } from '../../resolve/index.ts';
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, hardLine, join } from '../../layout/index.ts';
+import { blockOf, group, hardLine, indent, join, line, list } from '../../layout/index.ts';
+import { withCalled } from './called-procedures.ts';
 import type { ModuleContext } from './module-context.ts';
-import { quote, uniqueName } from '../text/names.ts';
+import { capitalised, quote, uniqueName } from '../text/names.ts';
+import { keyText } from '../types/declarations.ts';
+import { directionsIn } from '../types/directions.ts';
+import type { Directions } from '../types/directions.ts';
+import type { ExportedTypes } from '../types/exported-types.ts';
 
-/**
- * Call this after emitting the rest of the module, so that the spec's own names win any clash. `archetypes` maps each archetype to its
- * exported name. Constants outside `required` are optional.
- */
-export function emitFactories(
-  archetypes: ReadonlyMap<LoweredArchetype, string>,
-  required: ReadonlySet<object>,
-  module: ModuleContext,
-): readonly Doc[] {
-  if (archetypes.size === 0) return [];
-  const emitter = new FactoryEmitter(required, module);
-  return [
-    '// -------- typed factories --------',
-    ...emitter.constantsInterface(),
-    ...[...archetypes].flatMap(([archetype, name]) => emitter.factory(archetype, name)),
-    emitter.contextMaker(),
-  ];
+/** The names that the factories export, unless the spec has taken them. `archetypes` are exported names too. */
+export function factoryNames(archetypes: Iterable<string>): readonly string[] {
+  const ofArchetypes = Array.from(archetypes, capitalised).flatMap((name) => [
+    `new${name}`,
+    `${name}Bindings`,
+  ]);
+  return ['Constants', ...ofArchetypes];
 }
 
-/** TLA+ names contain no `$`, so this name is always free. */
-const contextMaker = 'new$context';
-
-class FactoryEmitter {
+/** Create it after emitting the rest of the module, so that the spec's own names win any clash. */
+export class FactoryEmitter {
+  /** The name of the interface. Undefined if the spec has no constants. */
+  readonly constantsType: string | undefined;
   private readonly required: ReadonlySet<object>;
   private readonly module: ModuleContext;
+  private readonly exported: ExportedTypes;
   private readonly constants: readonly ConstantSymbol[];
-  private readonly constantsType: string;
-  private readonly contextType: string;
-  private readonly configType: string;
+  private readonly procedures: readonly LoweredArchetype[];
+  private readonly directions: Directions;
 
-  constructor(required: ReadonlySet<object>, module: ModuleContext) {
+  /** `bodies` are the archetypes and procedures. Constants outside `required` are optional. */
+  constructor(
+    bodies: readonly LoweredArchetype[],
+    required: ReadonlySet<object>,
+    exported: ExportedTypes,
+    module: ModuleContext,
+  ) {
     this.required = required;
     this.module = module;
+    this.exported = exported;
+    this.procedures = bodies.filter(({ kind }) => kind === 'procedure');
+    this.directions = directionsIn(bodies);
     this.constants = [...module.constants, ...module.constantOperators];
-    this.constantsType = module.declare('Constants');
-    this.contextType = this.importType('MPCalContext');
-    this.configType = this.importType('MPCalContextConfig');
+    this.constantsType = this.constants.length === 0 ? undefined : module.declare('Constants');
   }
 
-  constantsInterface(): readonly Doc[] {
-    if (this.constants.length === 0) return [];
-    const value = this.module.useType('Value');
+  /** `archetypes` maps each archetype to its exported name. */
+  emit(archetypes: ReadonlyMap<LoweredArchetype, string>): readonly Doc[] {
+    return [
+      '// -------- typed factories --------',
+      ...this.constantsInterface(),
+      ...[...archetypes].flatMap(([archetype, name]) => this.factory(archetype, name)),
+    ];
+  }
+
+  private constantsInterface(): readonly Doc[] {
+    if (this.constantsType === undefined) return [];
     const members = this.constants.map((constant) => {
-      const args = Array.from({ length: constant.arity }, (_, index) => `x${index + 1}: ${value}`);
-      const type = args.length === 0 ? value : `(${args.join(', ')}) => ${value}`;
+      const value = (): string => this.module.useType('Value');
+      const args = Array.from({ length: constant.arity }, (_, index) => `x${index + 1}: ${value()}`);
+      const type =
+        args.length === 0
+          ? this.valueType(constant.name)
+          : `(${args.join(', ')}) => ${this.exported.plain()}`;
       return member(constant.name, type, this.required.has(constant));
     });
     return [
@@ -69,71 +83,82 @@ class FactoryEmitter {
     ];
   }
 
-  factory(archetype: LoweredArchetype, exported: string): readonly Doc[] {
-    const capitalised = exported.charAt(0).toUpperCase() + exported.slice(1);
-    const name = this.module.declare(`new${capitalised}`);
-    const type = this.module.declare(`${capitalised}Bindings`);
+  private factory(archetype: LoweredArchetype, exported: string): readonly Doc[] {
+    const { module } = this;
+    const name = module.declare(`new${capitalised(exported)}`);
+    const type = module.declare(`${capitalised(exported)}Bindings`);
     const bindings = uniqueName('bindings', (candidate) => candidate === exported);
     const configs = uniqueName('configs', (candidate) => candidate === exported);
+    const args = [exported, bindings, configs, this.exported.bindingSchemas ?? []].flat();
     return [
+      this.labelType(archetype, exported),
       [`export interface ${type} `, blockOf(this.bindingMembers(archetype))],
       [
         `/** Creates a context that runs ${archetype.name}. */`,
         hardLine,
         `export function ${name}`,
-        `(${bindings}: ${type}, ...${configs}: ${this.configType}[])`,
-        `: ${this.contextType} `,
-        blockOf([`return ${contextMaker}(${exported}, ${bindings}, ${configs});`]),
+        `(${bindings}: ${type}, ...${configs}: ${module.useType('MPCalContextConfig')}[])`,
+        `: ${module.useType('MPCalContext')} `,
+        blockOf([`return ${module.useStandard('newBoundContext')}(${args.join(', ')});`]),
       ],
     ];
   }
 
-  /** The function that every factory calls. It turns bindings into the kernel's configurations. */
-  contextMaker(): Doc {
-    const { module } = this;
-    const use = (name: string): string => module.useStandard(name);
-    const text = `function ${contextMaker}(
-  archetype: ${module.useType('MPCalArchetype')},
-  { self, constants = {}, params = {} }: { self: ${module.useType('Value')}; constants?: object; params?: object },
-  configs: ${this.configType}[],
-): ${this.contextType} {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return ${use('newMPCalContext')}(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? ${use('defineConstantOperator')}(name, value) : ${use('defineConstantValue')}(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ${use('ensureArchetypeRefParam')}(name, value)
-        : ${use('ensureArchetypeValueParam')}(name, value),
-    ),
-    ...configs,
-  );
-}`;
-    return join(text.split('\n'), hardLine);
+  private labelType(archetype: LoweredArchetype, exported: string): Doc {
+    const labels = [...withCalled([archetype], this.procedures)].flatMap(({ name, sections }) =>
+      sections.map(({ label }) => quote(`${name}.${label}`)),
+    );
+    return [
+      `/** The labels of ${archetype.name} and of its procedures, as \`currentLabel\` gives them. */`,
+      hardLine,
+      `export type ${this.module.declare(`${capitalised(exported)}Label`)} =`,
+      group(indent([line, join(labels, [line, '| '])])),
+      ';',
+    ];
   }
 
-  private bindingMembers({ params }: LoweredArchetype): readonly Doc[] {
-    const { module, constants } = this;
-    const needsConstants = constants.some((constant) => this.required.has(constant));
-    const members = params.map(({ name, ref }) => member(name, module.useType(ref ? 'Resource' : 'Value')));
+  private bindingMembers({ name: owner, params }: LoweredArchetype): readonly Doc[] {
+    const needsConstants = this.constants.some((constant) => this.required.has(constant));
+    const members = params.map((parameter) => {
+      const name = `${owner}.${parameter.name}`;
+      return member(
+        parameter.name,
+        parameter.ref ? this.resourceType(name, parameter) : this.valueType(name),
+      );
+    });
     return [
-      member('self', module.useType('Value')),
-      ...(constants.length === 0 ? [] : [member('constants', this.constantsType, needsConstants)]),
+      member('self', this.valueType(`${owner}.self`)),
+      ...(this.constantsType === undefined ? [] : [member('constants', this.constantsType, needsConstants)]),
       ...(members.length === 0 ? [] : [member('params', blockOf(members))]),
     ];
   }
 
-  private importType(name: string): string {
-    const local = this.module.declare(name);
-    this.module.typeImports.set(name, local);
-    return local;
+  private valueType(name: string): Doc {
+    return this.exported.typeOf(this.exported.types.of(name));
+  }
+
+  private resourceType(name: string, parameter: ArchetypeParameterSymbol): Doc {
+    const { module, exported } = this;
+    const uses = (['reads', 'writes'] as const).flatMap((role): readonly Doc[] => {
+      if (!this.directions[role].has(parameter)) return [];
+      const direction = module.useType(role === 'reads' ? 'Readable' : 'Writable');
+      const type = exported.types.of(name, role);
+      return [type === undefined ? direction : [direction, '<', exported.typeOf(type), '>']];
+    });
+    if (uses.length === 0) return module.useType('Resource');
+    const indices = exported.types.indicesOf(name, parameter.arity);
+    return Array.from({ length: parameter.arity }, (_, position) => indices?.[position]).reduceRight<Doc>(
+      (element, index) =>
+        list(
+          `${module.useType('Indexed')}<`,
+          [index === undefined ? 'never' : exported.typeOf(index), element],
+          '>',
+        ),
+      join(uses, ' & '),
+    );
   }
 }
 
 function member(name: string, type: Doc, isRequired = true): Doc {
-  const key = /^[A-Za-z_]\w*$/.test(name) ? name : quote(name);
-  return [`readonly ${key}${isRequired ? '' : '?'}: `, type, ';'];
+  return [`readonly ${keyText(name)}${isRequired ? '' : '?'}: `, type, ';'];
 }

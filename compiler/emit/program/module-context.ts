@@ -14,17 +14,22 @@ import { StaticTypes } from '../expressions/types.ts';
 
 /** Names of the runtime that the emitter itself uses. */
 const runtimeValues = [
-  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'countWhere',
+  'BLOCKED', 'DONE', 'applyFunction', 'asBoolean', 'asSet', 'bigUnion', 'Bool', 'cartesianProduct', 'choose', 'countWhere',
   'defaultInitValue', 'difference', 'differenceWith', 'domain', 'elementAt', 'elementCount', 'elements', 'emptySet', 'emptyTuple', 'environmentVariable', 'equals',
   'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
   'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
   'makeTuple', 'memberOf', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
   'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
+  'fromValue', 'schema', 'toValue', 'withConstants',
 ] as const; // prettier-ignore
 const runtimeTypes = [
   'ArchetypeInterface', 'MPCalArchetype', 'MPCalJumpTable', 'MPCalModule', 'MPCalProcTable', 'Resource', 'Value',
 ] as const; // prettier-ignore
+
+/** Only factories and types need these, so other code may use their names. */
+type BindingType =
+  'Indexed' | 'MPCalContext' | 'MPCalContextConfig' | 'Plain' | 'Readable' | 'Schema' | 'Writable';
 
 export type RuntimeValue = (typeof runtimeValues)[number];
 export type RuntimeType = (typeof runtimeTypes)[number];
@@ -50,6 +55,8 @@ export class ModuleContext {
   readonly typeImports = new Map<string, string>();
   /** Emits variables, primes and the names of the translation. Without it they are unsupported. */
   state: StateEmitting | undefined;
+  /** In a model, the parameters whose values are tested against annotations, with their names there. */
+  checked: ReadonlyMap<object, string> = new Map();
   /** Hoisted values and record makers by key, in order of first use. */
   readonly hoisted = new Map<string, { readonly name: string; readonly initializer: Doc }>();
   readonly usedConstants = new Set<ConstantSymbol>();
@@ -146,7 +153,7 @@ export class ModuleContext {
     return this.import(this.imports, name);
   }
 
-  useType(name: RuntimeType): string {
+  useType(name: RuntimeType | BindingType): string {
     return this.import(this.typeImports, name);
   }
 

@@ -24,6 +24,7 @@ import { isSamePlace } from '../../source/index.ts';
 import type { Core, CoreArgument, IfStep, JumpTarget, Section, Step } from '../../lower/index.ts';
 import { anyCore, coreChildren, coreNodes, endsPath } from '../../lower/index.ts';
 import { Block, specialNames } from '../expressions/block.ts';
+import { checkedCall, checkedValue } from '../types/checked-accesses.ts';
 import { expressionsIn, stepsWithin } from '../definitions.ts';
 import { atLeast, level } from '../expressions/emitted.ts';
 import type { ExpressionEmitting } from '../expressions/emitted.ts';
@@ -268,7 +269,7 @@ class SectionEmitter implements Caller {
     const { emitter, module } = this;
     switch (step.kind) {
       case 'read': {
-        const call = this.access('read', step.parameter, step.indices, undefined, block);
+        const call = this.access('read', step.parameter, step.indices, undefined, block, step.access);
         const name = block.declare(step.temporary.hint);
         block.bind(step.temporary, name);
         block.add([`const ${name} = `, mark(step.access, call), ';']);
@@ -294,7 +295,8 @@ class SectionEmitter implements Caller {
         if (local === undefined) throw new Error(`emitting: ${step.target.name} is not in scope`);
         this.settled(step.value, block, () => {
           emitter.emitTo(step.value, block, (leaf, place) => {
-            place.add([`${local} = `, emitter.value(leaf, place), ';']);
+            const value = checkedValue(step.target, emitter.value(leaf, place), step.span, place, module);
+            place.add([`${local} = `, value, ';']);
           });
         });
         assigned.add(step.target);
@@ -353,7 +355,7 @@ class SectionEmitter implements Caller {
     indices: readonly Core[],
     value: Core | undefined,
     block: Block,
-    span?: Span,
+    span: Span,
   ): Doc {
     const keys = indices.map((index) => this.emitter.value(index, block));
     const [only] = keys;
@@ -361,8 +363,16 @@ class SectionEmitter implements Caller {
     const at: readonly Doc[] =
       keys.length === 0 ? [] : keys.length === 1 ? [only ?? ''] : [list('[', keys, ']')];
     const written = value === undefined ? [] : [this.emitter.value(value, block)];
+    if (this.module.checked.has(parameter))
+      return checkedCall(
+        verb,
+        [this.field(parameter), list('[', keys, ']'), ...written],
+        span,
+        block,
+        this.module,
+      );
     // A model needs the site to warn about a missing index. A resource handles bad indices itself.
-    const passesSite = span !== undefined && keys.length > 0 && this.context.places !== undefined;
+    const passesSite = verb === 'write' && keys.length > 0 && this.context.places !== undefined;
     const site = passesSite ? [this.module.site(span)] : [];
     return callOf(`${block.use('iface')}.${verb}${suffix}`, [
       this.field(parameter),

@@ -70,6 +70,10 @@ export function functionNameFor(name: string): string {
   return identifierFor(lowered);
 }
 
+export function capitalised(name: string): string {
+  return name.charAt(0).toUpperCase() + name.slice(1);
+}
+
 /** A quoted TypeScript string. */
 export function quote(text: string): string {
   const inside = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'");

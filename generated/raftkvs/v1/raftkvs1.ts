@@ -3,16 +3,16 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, cardinality, choose, concat,
-  defaultInitValue, defineConstantOperator, defineConstantValue, differenceWith, elementAt,
-  elementCount, emptySet, emptyTuple, ensureArchetypeRefParam, ensureArchetypeValueParam, equals,
-  except, exists, fail, failAssertion, fieldOf, greaterOrEqual, greaterThan, head, inDomain, interval,
-  lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
-  mergeFunctions, multiply, newMPCalContext, notEquals, notMemberOf, recordMaker, recordShape,
-  setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, union, unionWith,
+  defaultInitValue, differenceWith, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
+  except, exists, fail, failAssertion, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain,
+  interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
+  mergeFunctions, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape,
+  setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, toValue, union,
+  unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
-  ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
-  MPCalProcTable, Resource, Value,
+  ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs1. */
@@ -165,6 +165,8 @@ const record$15 = (
   value: Value,
   ok: Value
 ): Value => makeRecord(shape$15, [client, idx, key, ok, session, type_, value]);
+const shape$16 = recordShape(['bag', 'enabled']);
+const record$16 = (bag: Value, enabled: Value): Value => makeRecord(shape$16, [bag, enabled]);
 
 const label$AServer_serverLoop = 0;
 const label$AServer_askLoop = 1;
@@ -3239,109 +3241,122 @@ export const AClient: MPCalArchetype = {
 
 /** The spec's constants. Those that no archetype reads are optional. */
 export interface Constants {
-  readonly NumServers: Value;
-  readonly NumClients?: Value;
-  readonly MaxAppendEntries: Value;
-  readonly MaxApply: Value;
-  readonly Debug: Value;
-  readonly LeaderTimeoutReset: Value;
-  readonly LogConcat: Value;
-  readonly LogPop: Value;
-  readonly ExploreFail: Value;
-  readonly PerfectDetector?: Value;
-  readonly NumRequests?: Value;
-  readonly RequestTypes?: Value;
-  readonly RequestKeys?: Value;
-  readonly MaxClientTimeouts?: Value;
-  readonly MaxElections?: Value;
-  readonly MaxTerm?: Value;
-  readonly MaxCommitIndex?: Value;
-  readonly MaxNodeFail?: Value;
-  readonly BufferSize?: Value;
+  readonly NumServers: Plain;
+  readonly NumClients?: Plain;
+  readonly MaxAppendEntries: Plain;
+  readonly MaxApply: Plain;
+  readonly Debug: Plain;
+  readonly LeaderTimeoutReset: Plain;
+  readonly LogConcat: Plain;
+  readonly LogPop: Plain;
+  readonly ExploreFail: Plain;
+  readonly PerfectDetector?: Plain;
+  readonly NumRequests?: Plain;
+  readonly RequestTypes?: Plain;
+  readonly RequestKeys?: Plain;
+  readonly MaxClientTimeouts?: Plain;
+  readonly MaxElections?: Plain;
+  readonly MaxTerm?: Plain;
+  readonly MaxCommitIndex?: Plain;
+  readonly MaxNodeFail?: Plain;
+  readonly BufferSize?: Plain;
 }
 
+/** The labels of AServer and of its procedures, as `currentLabel` gives them. */
+export type AServerLabel = 'AServer.serverLoop' | 'AServer.askLoop' | 'AServer.answerLoop';
+
 export interface AServerBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable & Writable>;
+    readonly log: Indexed<never, Readable & Writable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly commitIndex: Indexed<never, Readable & Writable>;
+    readonly nextIndex: Indexed<never, Readable & Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
+    readonly votedFor: Indexed<never, Readable & Writable>;
+    readonly votesResponded: Indexed<never, Readable & Writable>;
+    readonly votesGranted: Indexed<never, Readable & Writable>;
+    readonly leader: Indexed<never, Readable & Writable>;
+    readonly sm: Indexed<never, Readable & Writable>;
+    readonly smDomain: Indexed<never, Readable & Writable>;
+    readonly leaderTimeout: Writable;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly becomeLeaderCh: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServer. */
 export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServer, bindings, configs);
+  return newBoundContext(AServer, bindings, configs);
 }
 
+/** The labels of AServerRequestVote and of its procedures, as `currentLabel` gives them. */
+export type AServerRequestVoteLabel =
+  'AServerRequestVote.serverRequestVoteLoop'
+  | 'AServerRequestVote.requestVoteLoop';
+
 export interface AServerRequestVoteBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable & Writable>;
+    readonly log: Indexed<never, Readable>;
     readonly plog: Resource;
     readonly commitIndex: Resource;
     readonly nextIndex: Resource;
     readonly matchIndex: Resource;
-    readonly votedFor: Resource;
-    readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
+    readonly votedFor: Indexed<never, Writable>;
+    readonly votesResponded: Indexed<never, Writable>;
+    readonly votesGranted: Indexed<never, Writable>;
+    readonly leader: Indexed<never, Writable>;
     readonly sm: Resource;
     readonly smDomain: Resource;
-    readonly leaderTimeout: Resource;
+    readonly leaderTimeout: Readable & Writable;
     readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
+    readonly becomeLeaderCh: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerRequestVote. */
 export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerRequestVote, bindings, configs);
+  return newBoundContext(AServerRequestVote, bindings, configs);
 }
 
+/** The labels of AServerAppendEntries and of its procedures, as `currentLabel` gives them. */
+export type AServerAppendEntriesLabel =
+  'AServerAppendEntries.serverAppendEntriesLoop'
+  | 'AServerAppendEntries.appendEntriesLoop';
+
 export interface AServerAppendEntriesBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
-    readonly plog: Resource;
-    readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly netEnabled: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable>;
+    readonly plog: Indexed<never, Writable>;
+    readonly commitIndex: Indexed<never, Readable>;
+    readonly nextIndex: Indexed<never, Readable & Writable>;
+    readonly matchIndex: Indexed<never, Readable & Writable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
     readonly votesGranted: Resource;
@@ -3349,38 +3364,43 @@ export interface AServerAppendEntriesBindings {
     readonly sm: Resource;
     readonly smDomain: Resource;
     readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
+    readonly appendEntriesCh: Indexed<never, Readable>;
     readonly becomeLeaderCh: Resource;
   };
 }
 
 /** Creates a context that runs AServerAppendEntries. */
 export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerAppendEntries, bindings, configs);
+  return newBoundContext(AServerAppendEntries, bindings, configs);
 }
 
+/** The labels of AServerAdvanceCommitIndex and of its procedures, as `currentLabel` gives them. */
+export type AServerAdvanceCommitIndexLabel =
+  'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop'
+  | 'AServerAdvanceCommitIndex.applyLoop';
+
 export interface AServerAdvanceCommitIndexBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly net: Resource;
+    readonly srvId: Plain;
+    readonly net: Indexed<never, Writable>;
     readonly netLen: Resource;
-    readonly netEnabled: Resource;
+    readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly state: Indexed<never, Readable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable>;
     readonly plog: Resource;
-    readonly commitIndex: Resource;
+    readonly commitIndex: Indexed<never, Readable & Writable>;
     readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly matchIndex: Indexed<never, Readable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
     readonly votesGranted: Resource;
     readonly leader: Resource;
-    readonly sm: Resource;
-    readonly smDomain: Resource;
+    readonly sm: Indexed<never, Readable & Writable>;
+    readonly smDomain: Indexed<never, Readable & Writable>;
     readonly leaderTimeout: Resource;
     readonly appendEntriesCh: Resource;
     readonly becomeLeaderCh: Resource;
@@ -3389,94 +3409,387 @@ export interface AServerAdvanceCommitIndexBindings {
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
 export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerAdvanceCommitIndex, bindings, configs);
+  return newBoundContext(AServerAdvanceCommitIndex, bindings, configs);
 }
 
+/** The labels of AServerBecomeLeader and of its procedures, as `currentLabel` gives them. */
+export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLoop';
+
 export interface AServerBecomeLeaderBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
+    readonly srvId: Plain;
     readonly net: Resource;
     readonly netLen: Resource;
-    readonly netEnabled: Resource;
+    readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Resource;
-    readonly state: Resource;
-    readonly currentTerm: Resource;
-    readonly log: Resource;
+    readonly state: Indexed<never, Readable & Writable>;
+    readonly currentTerm: Indexed<never, Readable>;
+    readonly log: Indexed<never, Readable>;
     readonly plog: Resource;
     readonly commitIndex: Resource;
-    readonly nextIndex: Resource;
-    readonly matchIndex: Resource;
+    readonly nextIndex: Indexed<never, Writable>;
+    readonly matchIndex: Indexed<never, Writable>;
     readonly votedFor: Resource;
     readonly votesResponded: Resource;
-    readonly votesGranted: Resource;
-    readonly leader: Resource;
+    readonly votesGranted: Indexed<never, Readable>;
+    readonly leader: Indexed<never, Writable>;
     readonly sm: Resource;
     readonly smDomain: Resource;
     readonly leaderTimeout: Resource;
-    readonly appendEntriesCh: Resource;
-    readonly becomeLeaderCh: Resource;
+    readonly appendEntriesCh: Indexed<never, Writable>;
+    readonly becomeLeaderCh: Indexed<never, Readable>;
   };
 }
 
 /** Creates a context that runs AServerBecomeLeader. */
 export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerBecomeLeader, bindings, configs);
+  return newBoundContext(AServerBecomeLeader, bindings, configs);
 }
 
+/** The labels of AServerCrasher and of its procedures, as `currentLabel` gives them. */
+export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher.detectCrash';
+
 export interface AServerCrasherBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly srvId: Value;
-    readonly netEnabled: Resource;
-    readonly fd: Resource;
+    readonly srvId: Plain;
+    readonly netEnabled: Indexed<never, Writable>;
+    readonly fd: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerCrasher. */
 export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AServerCrasher, bindings, configs);
+  return newBoundContext(AServerCrasher, bindings, configs);
 }
 
+/** The labels of AClient and of its procedures, as `currentLabel` gives them. */
+export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClient.receiveResponse';
+
 export interface AClientBindings {
-  readonly self: Value;
+  readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly net: Resource;
-    readonly netLen: Resource;
-    readonly fd: Resource;
-    readonly reqCh: Resource;
-    readonly respCh: Resource;
-    readonly timeout: Resource;
+    readonly net: Indexed<never, Readable & Writable>;
+    readonly netLen: Indexed<never, Readable>;
+    readonly fd: Indexed<never, Readable>;
+    readonly reqCh: Readable;
+    readonly respCh: Writable;
+    readonly timeout: Readable & Writable;
   };
 }
 
 /** Creates a context that runs AClient. */
 export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
-  return new$context(AClient, bindings, configs);
+  return newBoundContext(AClient, bindings, configs);
 }
 
-function new$context(
-  archetype: MPCalArchetype,
-  { self, constants = {}, params = {} }: { self: Value; constants?: object; params?: object },
-  configs: MPCalContextConfig[],
-): MPCalContext {
-  const given = (record: object) => Object.entries(record).filter(([, value]) => value !== undefined);
-  return newMPCalContext(
-    self,
-    archetype,
-    ...given(constants).map(([name, value]) =>
-      typeof value === 'function' ? defineConstantOperator(name, value) : defineConstantValue(name, value),
-    ),
-    ...given(params).map(([name, value]) =>
-      archetype.requiredRefParams.includes(archetype.name + '.' + name)
-        ? ensureArchetypeRefParam(name, value)
-        : ensureArchetypeValueParam(name, value),
-    ),
-    ...configs,
-  );
+/** The operators, initial values and schemas of raftkvs1. Give it the constants that they read. */
+export function model(constants: Partial<Constants> = {}) {
+  const iface = withConstants(mpcalModule, constants);
+  const schemas = {};
+  return {
+    operators: {
+      Nil: (): number => fromValue(nil(iface)) as number,
+      ServerSet: (): Plain => fromValue(serverSet(iface)),
+      ServerRequestVoteSet: (): Plain => fromValue(serverRequestVoteSet(iface)),
+      ServerAppendEntriesSet: (): Plain => fromValue(serverAppendEntriesSet(iface)),
+      ServerAdvanceCommitIndexSet: (): Plain => fromValue(serverAdvanceCommitIndexSet(iface)),
+      ServerBecomeLeaderSet: (): Plain => fromValue(serverBecomeLeaderSet(iface)),
+      ServerCrasherSet: (): Plain => fromValue(serverCrasherSet(iface)),
+      ClientSet: (): Plain => fromValue(clientSet(iface)),
+      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      Follower: (): string => fromValue(follower(iface)) as string,
+      Candidate: (): string => fromValue(candidate(iface)) as string,
+      Leader: (): string => fromValue(leader(iface)) as string,
+      RequestVoteRequest: (): string => fromValue(requestVoteRequest(iface)) as string,
+      RequestVoteResponse: (): string => fromValue(requestVoteResponse(iface)) as string,
+      AppendEntriesRequest: (): string => fromValue(appendEntriesRequest(iface)) as string,
+      AppendEntriesResponse: (): string => fromValue(appendEntriesResponse(iface)) as string,
+      ClientPutRequest: (): string => fromValue(clientPutRequest(iface)) as string,
+      ClientPutResponse: (): string => fromValue(clientPutResponse(iface)) as string,
+      ClientGetRequest: (): string => fromValue(clientGetRequest(iface)) as string,
+      ClientGetResponse: (): string => fromValue(clientGetResponse(iface)) as string,
+      ReadIndexRequest: (): string => fromValue(readIndexRequest(iface)) as string,
+      ReadIndexResponse: (): string => fromValue(readIndexResponse(iface)) as string,
+      Get: (): string => fromValue(get_(iface)) as string,
+      Put: (): string => fromValue(put(iface)) as string,
+      Key1: (): string => fromValue(key1(iface)) as string,
+      Key2: (): string => fromValue(key2(iface)) as string,
+      KeySet: (): Plain => fromValue(keySet(iface)),
+      Value1: (): string => fromValue(value1(iface)) as string,
+      NoValue: (): string => fromValue(noValue(iface)) as string,
+      Lesser: (a: Plain, b: Plain): Plain =>
+        fromValue(lesser(iface, toValue(a, 'a of Lesser'), toValue(b, 'b of Lesser'))),
+      Greater: (a: Plain, b: Plain): Plain =>
+        fromValue(greater(iface, toValue(a, 'a of Greater'), toValue(b, 'b of Greater'))),
+      MinAcc: (s: Plain, e1: Plain): Plain =>
+        fromValue(minAcc(iface, toValue(s, 's of MinAcc'), toValue(e1, 'e1 of MinAcc'))),
+      MaxAcc: (s: Plain, e1: Plain): Plain =>
+        fromValue(maxAcc(iface, toValue(s, 's of MaxAcc'), toValue(e1, 'e1 of MaxAcc'))),
+      Min: (s: Plain): Plain => fromValue(min(iface, toValue(s, 's of Min'))),
+      Max: (s: Plain): Plain => fromValue(max(iface, toValue(s, 's of Max'))),
+      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
+      LastTerm: (xlog: Plain): Plain => fromValue(lastTerm(iface, toValue(xlog, 'xlog of LastTerm'))),
+      TermAt: (xlog: Plain, index: Plain): Plain =>
+        fromValue(termAt(iface, toValue(xlog, 'xlog of TermAt'), toValue(index, 'index of TermAt'))),
+      EntriesAfter: (xlog: Plain, prev: Plain): Plain =>
+        fromValue(entriesAfter(
+          iface,
+          toValue(xlog, 'xlog of EntriesAfter'),
+          toValue(prev, 'prev of EntriesAfter')
+        )),
+      InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
+      InitialLogs: (): Plain => fromValue(initialLogs(iface)),
+      LastAgreed: (xlog: Plain, prev: Plain, entries: Plain, known: Plain): Plain =>
+        fromValue(lastAgreed(
+          iface,
+          toValue(xlog, 'xlog of LastAgreed'),
+          toValue(prev, 'prev of LastAgreed'),
+          toValue(entries, 'entries of LastAgreed'),
+          toValue(known, 'known of LastAgreed')
+        )),
+      LastOfOtherTerm: (xlog: Plain, index: Plain, term: Plain, low: Plain): Plain =>
+        fromValue(lastOfOtherTerm(
+          iface,
+          toValue(xlog, 'xlog of LastOfOtherTerm'),
+          toValue(index, 'index of LastOfOtherTerm'),
+          toValue(term, 'term of LastOfOtherTerm'),
+          toValue(low, 'low of LastOfOtherTerm')
+        )),
+      AgreementHint: (xlog: Plain, prev: Plain, low: Plain): Plain =>
+        fromValue(agreementHint(
+          iface,
+          toValue(xlog, 'xlog of AgreementHint'),
+          toValue(prev, 'prev of AgreementHint'),
+          toValue(low, 'low of AgreementHint')
+        )),
+      FindMaxAgreeIndexRec: (logLocal: Plain, i: Plain, matchIndex: Plain, index: Plain): Plain =>
+        fromValue(findMaxAgreeIndexRec(
+          iface,
+          toValue(logLocal, 'logLocal of FindMaxAgreeIndexRec'),
+          toValue(i, 'i of FindMaxAgreeIndexRec'),
+          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndexRec'),
+          toValue(index, 'index of FindMaxAgreeIndexRec')
+        )),
+      FindMaxAgreeIndex: (logLocal: Plain, i: Plain, matchIndex: Plain): Plain =>
+        fromValue(findMaxAgreeIndex(
+          iface,
+          toValue(logLocal, 'logLocal of FindMaxAgreeIndex'),
+          toValue(i, 'i of FindMaxAgreeIndex'),
+          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
+        )),
+      EmptyStateMachine: (): Plain => fromValue(emptyStateMachine(iface)),
+      IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
+        fromValue(isNewRequest(
+          iface,
+          toValue(cmd, 'cmd of IsNewRequest'),
+          toValue(client, 'client of IsNewRequest'),
+          toValue(sessions, 'sessions of IsNewRequest')
+        )) as boolean,
+      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(applyLogEntry(
+          iface,
+          toValue(xentry, 'xentry of ApplyLogEntry'),
+          toValue(xsm, 'xsm of ApplyLogEntry'),
+          toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
+        )),
+      ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(applyLog(
+          iface,
+          toValue(xlog, 'xlog of ApplyLog'),
+          toValue(start, 'start of ApplyLog'),
+          toValue(end, 'end of ApplyLog'),
+          toValue(xsm, 'xsm of ApplyLog'),
+          toValue(xsmDomain, 'xsmDomain of ApplyLog')
+        )),
+      ValueOf: (key: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
+        fromValue(valueOf(
+          iface,
+          toValue(key, 'key of ValueOf'),
+          toValue(xsm, 'xsm of ValueOf'),
+          toValue(xsmDomain, 'xsmDomain of ValueOf')
+        )),
+      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(requestVote(
+          iface,
+          toValue(term, 'term of RequestVote'),
+          toValue(xlog, 'xlog of RequestVote'),
+          toValue(source, 'source of RequestVote'),
+          toValue(dest, 'dest of RequestVote')
+        )),
+      Vote: (term: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(vote(
+          iface,
+          toValue(term, 'term of Vote'),
+          toValue(granted, 'granted of Vote'),
+          toValue(source, 'source of Vote'),
+          toValue(dest, 'dest of Vote')
+        )),
+      AppendEntries: (
+        term: Plain,
+        xlog: Plain,
+        prev: Plain,
+        entries: Plain,
+        committed: Plain,
+        source: Plain,
+        dest: Plain
+      ): Plain =>
+        fromValue(appendEntries(
+          iface,
+          toValue(term, 'term of AppendEntries'),
+          toValue(xlog, 'xlog of AppendEntries'),
+          toValue(prev, 'prev of AppendEntries'),
+          toValue(entries, 'entries of AppendEntries'),
+          toValue(committed, 'committed of AppendEntries'),
+          toValue(source, 'source of AppendEntries'),
+          toValue(dest, 'dest of AppendEntries')
+        )),
+      AppendEntriesAnswer: (
+        term: Plain,
+        success: Plain,
+        match: Plain,
+        prev: Plain,
+        source: Plain,
+        dest: Plain
+      ): Plain =>
+        fromValue(appendEntriesAnswer(
+          iface,
+          toValue(term, 'term of AppendEntriesAnswer'),
+          toValue(success, 'success of AppendEntriesAnswer'),
+          toValue(match, 'match of AppendEntriesAnswer'),
+          toValue(prev, 'prev of AppendEntriesAnswer'),
+          toValue(source, 'source of AppendEntriesAnswer'),
+          toValue(dest, 'dest of AppendEntriesAnswer')
+        )),
+      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(readIndex(
+          iface,
+          toValue(term, 'term of ReadIndex'),
+          toValue(round, 'round of ReadIndex'),
+          toValue(source, 'source of ReadIndex'),
+          toValue(dest, 'dest of ReadIndex')
+        )),
+      ReadIndexAnswer: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(readIndexAnswer(
+          iface,
+          toValue(term, 'term of ReadIndexAnswer'),
+          toValue(round, 'round of ReadIndexAnswer'),
+          toValue(source, 'source of ReadIndexAnswer'),
+          toValue(dest, 'dest of ReadIndexAnswer')
+        )),
+      ClientRequest: (req: Plain, idx: Plain, source: Plain, dest: Plain): Plain =>
+        fromValue(clientRequest(
+          iface,
+          toValue(req, 'req of ClientRequest'),
+          toValue(idx, 'idx of ClientRequest'),
+          toValue(source, 'source of ClientRequest'),
+          toValue(dest, 'dest of ClientRequest')
+        )),
+      ClientResponse: (
+        cmd: Plain,
+        success: Plain,
+        value: Plain,
+        ok: Plain,
+        hint: Plain,
+        source: Plain,
+        dest: Plain
+      ): Plain =>
+        fromValue(clientResponse(
+          iface,
+          toValue(cmd, 'cmd of ClientResponse'),
+          toValue(success, 'success of ClientResponse'),
+          toValue(value, 'value of ClientResponse'),
+          toValue(ok, 'ok of ClientResponse'),
+          toValue(hint, 'hint of ClientResponse'),
+          toValue(source, 'source of ClientResponse'),
+          toValue(dest, 'dest of ClientResponse')
+        )),
+      DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
+      DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
+    },
+    initial: {
+      get network(): Plain {
+        return fromValue(makeFunction(
+          nodeSet(iface),
+          () => record$16(/* bag: */ emptyBag, /* enabled: */ true),
+          $958_26
+        ));
+      },
+      get fd(): Plain {
+        return fromValue(makeFunction(nodeSet(iface), () => false, $959_26));
+      },
+      get state(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => follower(iface), $960_26));
+      },
+      get currentTerm(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => initialTerm(iface), $961_26));
+      },
+      get log(): Plain {
+        return fromValue(initialLogs(iface));
+      },
+      get plog(): Plain {
+        return fromValue(initialLogs(iface));
+      },
+      get commitIndex(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => 0, $964_26));
+      },
+      get nextIndex(): Plain {
+        return fromValue(makeFunction(
+          serverSet(iface),
+          () => makeFunction(serverSet(iface), () => 1, $965_47),
+          $965_26
+        ));
+      },
+      get matchIndex(): Plain {
+        return fromValue(makeFunction(
+          serverSet(iface),
+          () => makeFunction(serverSet(iface), () => 0, $966_47),
+          $966_26
+        ));
+      },
+      get votedFor(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => nil(iface), $967_26));
+      },
+      get votesResponded(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptySet, $968_26));
+      },
+      get votesGranted(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptySet, $969_26));
+      },
+      get knownLeader(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => nil(iface), $970_26));
+      },
+      get sm(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptyStateMachine(iface), $971_26));
+      },
+      get smDomain(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptySet, $972_26));
+      },
+      get elections(): number {
+        return fromValue(0) as number;
+      },
+      get appendEntriesCh(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptyTuple, $974_27));
+      },
+      get becomeLeaderCh(): Plain {
+        return fromValue(makeFunction(serverSet(iface), () => emptyTuple, $975_27));
+      },
+      get requests(): number {
+        return fromValue(0) as number;
+      },
+      get responses(): Plain {
+        return fromValue(emptySet);
+      },
+      get clientTimeouts(): number {
+        return fromValue(0) as number;
+      },
+    },
+    schemas,
+  };
 }
 
 const $41_32 = site('raftkvs1.tla', 41, 32, '1..NumServers');
@@ -3949,6 +4262,23 @@ const $936_75b = site('raftkvs1.tla', 936, 75, 'resp.mresponse.ok');
 const $945_23 = site('raftkvs1.tla', 945, 23, 'fd[leader]');
 const $946_23 = site('raftkvs1.tla', 946, 23, 'netLen[self] = 0');
 const $950_23 = site('raftkvs1.tla', 950, 23, 'timeout');
+const $958_26 = site('raftkvs1.tla', 958, 26, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $959_26 = site('raftkvs1.tla', 959, 26, '[i \\in NodeSet |-> FALSE]');
+const $960_26 = site('raftkvs1.tla', 960, 26, '[i \\in ServerSet |-> Follower]');
+const $961_26 = site('raftkvs1.tla', 961, 26, '[i \\in ServerSet |-> InitialTerm]');
+const $964_26 = site('raftkvs1.tla', 964, 26, '[i \\in ServerSet |-> 0]');
+const $965_26 = site('raftkvs1.tla', 965, 26, '[i \\in ServerSet |-> [j \\in ServerSet |-> 1]]');
+const $965_47 = site('raftkvs1.tla', 965, 47, '[j \\in ServerSet |-> 1]');
+const $966_26 = site('raftkvs1.tla', 966, 26, '[i \\in ServerSet |-> [j \\in ServerSet |-> 0]]');
+const $966_47 = site('raftkvs1.tla', 966, 47, '[j \\in ServerSet |-> 0]');
+const $967_26 = site('raftkvs1.tla', 967, 26, '[i \\in ServerSet |-> Nil]');
+const $968_26 = site('raftkvs1.tla', 968, 26, '[i \\in ServerSet |-> {}]');
+const $969_26 = site('raftkvs1.tla', 969, 26, '[i \\in ServerSet |-> {}]');
+const $970_26 = site('raftkvs1.tla', 970, 26, '[i \\in ServerSet |-> Nil]');
+const $971_26 = site('raftkvs1.tla', 971, 26, '[i \\in ServerSet |-> EmptyStateMachine]');
+const $972_26 = site('raftkvs1.tla', 972, 26, '[i \\in ServerSet |-> {}]');
+const $974_27 = site('raftkvs1.tla', 974, 27, '[i \\in ServerSet |-> <<>>]');
+const $975_27 = site('raftkvs1.tla', 975, 27, '[i \\in ServerSet |-> <<>>]');
 const $1269_40 = site('raftkvs1.tla', 1269, 40, '6 * NumServers');
 const $1269_40b = site('raftkvs1.tla', 1269, 40, '6 * NumServers + 1');
 const $1271_33 = site('raftkvs1.tla', 1271, 33, '"old" \\o ToString(number)');

@@ -61,6 +61,7 @@ describe('the explanation of a diagnostic', () => {
       'MP110',
       'MP210',
       'MP211',
+      'MP216',
       'MP905',
       'MP907',
     ]);

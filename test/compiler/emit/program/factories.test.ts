@@ -30,7 +30,7 @@ describe('a typed factory', () => {
       ['constants: { N: 4, F: (x) => x }, ', ''],
       ['N: 4, ', ''],
       ['N: 4', 'N: 4, M: 5'],
-      ['N: 4', 'N: [4]'],
+      ['N: 4', 'N: null'],
       ['(x) => x', '7'],
       ['(x) => x', '(x: Value, _y: Value) => x'],
       ['out, ', ''],

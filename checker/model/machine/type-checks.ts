@@ -1,0 +1,176 @@
+/** Tests the values of a model against the spec's annotations, with the schemas that programs use. */
+import * as builders from '../../../runtime/schema/builders.ts';
+import { CheckedType } from '../../../runtime/schema/checked-type.ts';
+import type { Schema } from '../../../runtime/schema/index.ts';
+import { abbreviate } from '../../../runtime/tla/errors.ts';
+import { isListable } from '../../../runtime/tla/value.ts';
+import { Mismatch } from '../../../runtime/tla/host/mismatch.ts';
+import type { Site, Value } from '../../../runtime/tla/index.ts';
+import { ModelValue, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, defaultInitValue, makeTupleFrom } from '../../../runtime/tla/index.ts';
+import type { Machine } from './machine.ts';
+import type { Reference } from './reference.ts';
+
+type Role = 'reads' | 'writes' | 'indices';
+
+interface TypeSet {
+  /** `MaxAttempts`, `AWorker.self` or `ABroker.net` */
+  readonly name: string;
+  readonly roles: readonly Role[];
+  readonly schema: Schema<unknown>;
+  /** The set in the annotation. */
+  readonly site: Site;
+  /** The results of `typeof` that the set allows anywhere inside an element. */
+  readonly primitives: readonly string[];
+  /** The value of the constant, or the identities of the archetype's processes. */
+  given(): readonly Value[];
+}
+
+/** Generated code. The annotations are in the spec's order. */
+export type TypeSets = (
+  machine: Machine,
+  schemas: typeof builders,
+) => {
+  readonly annotations: readonly TypeSet[];
+  readonly ids: readonly (() => Value)[];
+  readonly constantNames: readonly string[];
+};
+
+export class TypeChecks {
+  readonly code: TypeSets;
+  private readonly machine: Machine;
+  private readonly sets: ReturnType<TypeSets>;
+  private readonly byName = new Map<string | undefined, Partial<Record<Role, TypeSet>>>();
+  private primitives: ReadonlyMap<ModelValue, readonly string[]> | undefined;
+
+  constructor(machine: Machine, code: TypeSets) {
+    this.machine = machine;
+    this.code = code;
+    const orStandIn = <T>(base: Schema<T>, primitive: string): Schema<T> =>
+      new WithStandIns(base as CheckedType<T>, (value) => this.standsFor(value).includes(primitive));
+    this.sets = code(machine, {
+      ...builders,
+      string: orStandIn(builders.string, 'string'),
+      natural: orStandIn(builders.natural, 'number'),
+      integer: orStandIn(builders.integer, 'number'),
+    });
+    for (const set of this.sets.annotations)
+      for (const role of set.roles) this.byName.set(set.name, { ...this.byName.get(set.name), [role]: set });
+  }
+
+  read(reference: Reference, indices: readonly Value[], site: Site): Value | undefined {
+    const sets = this.setsOf(reference, indices, site);
+    const value = reference.read(this.machine, indices);
+    return value === undefined ? undefined : required(sets?.reads, value, 'a read of', site);
+  }
+
+  readNested(reference: Reference, indices: readonly Value[], site: Site): Value {
+    const sets = this.setsOf(reference, indices, site);
+    return required(sets?.reads, this.machine.readNested(reference, indices), 'a read of', site);
+  }
+
+  write(reference: Reference, indices: readonly Value[], value: Value, site: Site): boolean {
+    required(this.setsOf(reference, indices, site)?.writes, value, 'a write to', site);
+    return reference.write(this.machine, indices, value, site);
+  }
+
+  /** Returns the new value of a value parameter. */
+  assigned(name: string, value: Value, site: Site): Value {
+    return required(this.byName.get(name)?.writes, value, 'the parameter', site);
+  }
+
+  /** Describes a value of a constant or of `self` that an annotation does not allow. Throws TlaEvaluationError. */
+  problemOfGiven(position: number): string | undefined {
+    const { schema, name, given } = this.sets.annotations[position] as TypeSet;
+    const wrong = given().find((value) => !schema.accepts(value));
+    return wrong === undefined ? undefined : schema.problemWith(wrong, name)?.message;
+  }
+
+  private setsOf(
+    { parameter }: Reference,
+    indices: readonly Value[],
+    site: Site,
+  ): Partial<Record<Role, TypeSet>> | undefined {
+    const sets = this.byName.get(parameter);
+    if (sets?.indices !== undefined)
+      required(
+        sets.indices,
+        indices.length === 1 ? (indices[0] as Value) : makeTupleFrom(indices),
+        'an index of',
+        site,
+      );
+    return sets;
+  }
+
+  /**
+   * A program has a string or an integer where a model has a model value. The annotations of the constants and identities
+   * that contain it say which. Without any it is a string, unless it is a marker such as `Nil = Nil`.
+   */
+  private standsFor(value: ModelValue): readonly string[] {
+    if (this.primitives === undefined) {
+      const found = new Map<ModelValue, readonly string[]>();
+      for (const { given, primitives } of this.sets.annotations)
+        for (const one of modelValuesIn(given())) found.set(one, [...(found.get(one) ?? []), ...primitives]);
+      for (const id of modelValuesIn(this.sets.ids.map((id) => id())))
+        if (!found.has(id)) found.set(id, ['string']);
+      this.primitives = found;
+    }
+    const annotated = this.primitives.get(value);
+    if (annotated !== undefined) return annotated;
+    return value === defaultInitValue || this.sets.constantNames.includes(value.name) ? [] : ['string'];
+  }
+}
+
+function required(set: TypeSet | undefined, value: Value, access: string, site: Site): Value {
+  if (set === undefined || set.schema.accepts(value)) return value;
+  const { name, schema, site: annotation } = set;
+  const problem = schema.problemWith(value, `Wrong type in ${access} ${name}`);
+  const message = [
+    problem?.message,
+    ...(typeof value === 'object' && !(value instanceof ModelValue) ? [`  value: ${abbreviate(value)}`] : []),
+    `  type: ${annotation.text} (${annotation.file}:${annotation.line})`,
+  ];
+  throw new TlaEvaluationError('wrong-type', message.join('\n'), [value], site);
+}
+
+function modelValuesIn(values: readonly Value[]): readonly ModelValue[] {
+  return values.flatMap((value) => {
+    if (value instanceof ModelValue) return [value];
+    if (value instanceof TlaSet) return isListable(value) ? modelValuesIn(value.toArray()) : [];
+    if (!(value instanceof TlaFunctionLike) || !isListable(value)) return [];
+    return modelValuesIn(
+      Array.from({ length: value.size }, (_, at) => [value.keyAt(at), value.valueAt(at)]).flat(),
+    );
+  });
+}
+
+/** STRING, Nat or Int, with the model values that stand for its elements. Models never convert, so the rest is the base's. */
+class WithStandIns<T> extends CheckedType<T> {
+  private readonly base: CheckedType<T>;
+  private readonly isStandIn: (value: ModelValue) => boolean;
+
+  constructor(base: CheckedType<T>, isStandIn: (value: ModelValue) => boolean) {
+    super();
+    this.base = base;
+    this.isStandIn = isStandIn;
+  }
+
+  override get expected(): string {
+    return this.base.expected;
+  }
+
+  override check(value: Value): Mismatch | undefined {
+    if (!(value instanceof ModelValue) || value === defaultInitValue) return this.base.check(value);
+    if (this.isStandIn(value)) return undefined;
+    const remedy = `If ${value.name} stands for one, annotate the constant that holds it.`;
+    return new Mismatch(() => `${this.mismatch(value).problem()} ${remedy}`);
+  }
+
+  override plainOf(value: Value): T {
+    return this.base.plainOf(value);
+  }
+
+  protected override convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
+    return this.base.convert(input, depth, allowsJson);
+  }
+}

@@ -1,0 +1,84 @@
+/** Emits the annotations of a spec for checker/model/machine/type-checks.ts, which applies them. */
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, callOf, list } from '../../layout/index.ts';
+import type { Core } from '../../lower/index.ts';
+import { Block } from '../expressions/block.ts';
+import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import { quote } from '../text/names.ts';
+import { typesFunction } from '../types/checked-accesses.ts';
+import type { SpecTypes } from '../types/derive.ts';
+import { SchemaEmitter } from '../types/schemas.ts';
+import { expressionsOf, primitiveOf, typesIn } from '../types/spec-type.ts';
+import { lines, objectOf } from './fragments.ts';
+import type { ModelLayout } from './layout.ts';
+
+/** The expressions that the checks evaluate. */
+export function typeRoots({ annotations }: SpecTypes): readonly Core[] {
+  const constants = annotations.flatMap(({ constant }) => constant ?? []);
+  return [...constants, ...expressionsOf(annotations.map(({ type }) => type))];
+}
+
+/** The annotated parameters, and the ref parameters of procedures, which may stand for them. */
+export function checkedParameters(
+  { annotations }: SpecTypes,
+  layout: ModelLayout,
+): ReadonlyMap<object, string> {
+  const annotated = annotations.flatMap(({ target }) =>
+    target.kind === 'parameter' ? [[target.symbol, target.name] as const] : [],
+  );
+  if (annotated.length === 0) return new Map();
+  const passedOn = layout.procedures.flatMap(({ params }) => params.filter(({ ref }) => ref));
+  return new Map([...annotated, ...passedOn.map((symbol) => [symbol, symbol.name] as const)]);
+}
+
+/** Declares `typesFunction`. See `TypeSets` in the checker for its result. */
+export function emitTypeSets(types: SpecTypes, layout: ModelLayout, emitter: ExpressionEmitter): Doc {
+  const { module } = emitter;
+  const block = new Block(undefined, module.isTaken);
+  const builders = block.declare('builders');
+  const names = new Map(types.named.map((type) => [type, block.declare(type.name)]));
+  const schemas = new SchemaEmitter(
+    emitter,
+    () => builders,
+    (type) => names.get(type) as string,
+  );
+  for (const [{ type }, name] of names) block.add([`const ${name} = `, schemas.schema(type, block), ';']);
+  const idsOf = (name: string): readonly Doc[] =>
+    layout.declarations.flatMap(({ id, relation, body }) => {
+      if (id === undefined || `${body.name}.self` !== name) return [];
+      const value = ['(', schemas.lateValue(id, block), ')()'];
+      return relation === '=' ? [value] : [['...', callOf(module.use('elements'), [value])]];
+    });
+  const annotations = types.annotations.map(({ target, roles, type, set, span, constant }) => {
+    const given =
+      constant === undefined ? idsOf(target.name) : [['(', schemas.lateValue(constant, block), ')()']];
+    const primitives = new Set(typesIn([type]).flatMap((part) => primitiveOf(part) ?? []));
+    return objectOf([
+      ['name', quote(target.name)],
+      ['roles', list('[', roles.map(quote), ']')],
+      ['schema', schemas.schema(type, block)],
+      ['site', module.site({ ...span, start: set.span.start })],
+      ['primitives', list('[', [...primitives].map(quote), ']')],
+      ['given', ['() => ', list('[', given, ']')]],
+    ]);
+  });
+  const ids = layout.declarations.flatMap(({ id }) =>
+    id === undefined ? [] : [schemas.lateValue(id, block)],
+  );
+  const result = objectOf([
+    ['annotations', lines(annotations)],
+    ['ids', lines(ids)],
+    [
+      'constantNames',
+      list(
+        '[',
+        module.constants.map(({ name }) => quote(name)),
+        ']',
+      ),
+    ],
+  ]);
+  return [
+    `function ${typesFunction}(iface, ${builders}) `,
+    blockOf([...block.statements, ['return ', result, ';']]),
+  ];
+}

@@ -1,0 +1,196 @@
+/** Emits `model(constants)`, which gives a host program the spec's operators, initial values and schemas on plain data. */
+import type { Doc } from '../../layout/index.ts';
+import { blockOf, callOf, group, hardLine, indent, line, list } from '../../layout/index.ts';
+import { coreNodes, mapCore } from '../../lower/index.ts';
+import type { Core, LoweredAlgorithm, LoweredOperator, LoweredSpec } from '../../lower/index.ts';
+import type { OperatorParameterSymbol, VariableSymbol } from '../../resolve/index.ts';
+import { stepsWithin } from '../definitions.ts';
+import { Block } from '../expressions/block.ts';
+import type { ExpressionEmitter } from '../expressions/expressions.ts';
+import { quote } from '../text/names.ts';
+import { keyText, propertyText } from '../types/declarations.ts';
+import { directionsIn } from '../types/directions.ts';
+import type { ExportedTypes } from '../types/exported-types.ts';
+import { primitiveOf, widened } from '../types/spec-type.ts';
+import type { SpecType } from '../types/spec-type.ts';
+import { unsupportedInExpression } from './availability.ts';
+import type { Unavailable } from './availability.ts';
+import type { ModuleContext } from './module-context.ts';
+
+/** The global variables that have one initial value, which a program can compute. */
+export function initialValuesOf(
+  { algorithm }: LoweredSpec,
+  unavailable: Unavailable,
+): ReadonlyMap<VariableSymbol, Core> {
+  const values = new Map<VariableSymbol, Core>();
+  for (const { symbol, initial } of algorithm?.globals ?? []) {
+    if (initial?.relation !== '=') continue;
+    const value = mapCore(initial.value, (node) =>
+      node.kind === 'name' && node.symbol.kind === 'variable' ? values.get(node.symbol) : undefined,
+    );
+    const isBounded = coreNodes([value]).every(({ kind }) => kind !== 'unbounded');
+    if (isBounded && unsupportedInExpression(value, unavailable).length === 0) values.set(symbol, value);
+  }
+  return values;
+}
+
+export interface ModelContents {
+  readonly spec: LoweredSpec;
+  /** The name of the function. */
+  readonly name: string;
+  readonly constantsType: string | undefined;
+  /** The operators that the module has functions for. */
+  readonly operators: readonly LoweredOperator[];
+  readonly initialValues: ReadonlyMap<VariableSymbol, Core>;
+}
+
+export class ModelFunctionEmitter {
+  private readonly emitter: ExpressionEmitter;
+  private readonly module: ModuleContext;
+  private readonly exported: ExportedTypes;
+  private readonly block: Block;
+  private readonly schemas: string;
+
+  constructor(emitter: ExpressionEmitter, exported: ExportedTypes) {
+    this.emitter = emitter;
+    this.module = emitter.module;
+    this.exported = exported;
+    this.block = new Block(undefined, this.module.isTaken);
+    this.schemas = this.block.declare('schemas');
+  }
+
+  emit({ spec, name, constantsType, operators, initialValues }: ModelContents): Doc {
+    const { module, block, exported } = this;
+    const constants = constantsType === undefined ? '{}' : block.declare('constants');
+    const visible = operators.filter(
+      ({ symbol, isVariant }) =>
+        isVariant !== true && (symbol.name.includes('!') || spec.outline.visible.get(symbol.name) === symbol),
+    );
+    const functions = new Map(visible.map((operator) => [operator.symbol.name, this.operator(operator)]));
+    const typed = spec.algorithm === undefined ? undefined : typesOfGlobals(spec.algorithm, exported);
+    const getters = [...initialValues]
+      .filter(([, value]) => !module.hasEffects(value))
+      .map(([symbol, value]) => this.getter(symbol.name, value, typed?.get(symbol)));
+    const schemas = exported.allSchemas(block);
+    const args = ['mpcalModule', constants, exported.bindingSchemas ?? []].flat().join(', ');
+    const scope = `${module.use('withConstants')}(${args});`;
+    const hasIface = block.parameterName('iface') === 'iface';
+    return [
+      `/** The operators, initial values and schemas of ${spec.moduleName}. Give it the constants that they read. */`,
+      hardLine,
+      `export function ${name}(${constantsType === undefined ? '' : `${constants}: Partial<${constantsType}> = {}`}) `,
+      blockOf([
+        hasIface ? `const iface = ${scope}` : scope,
+        [`const ${this.schemas} = `, schemas, ';'],
+        [
+          'return ',
+          blockOf([
+            ['operators: ', blockOf([...functions.values()]), ','],
+            ['initial: ', blockOf(getters), ','],
+            this.schemas === 'schemas' ? 'schemas,' : `schemas: ${this.schemas},`,
+          ]),
+          ';',
+        ],
+      ]),
+    ];
+  }
+
+  private operator({ symbol, params, definition }: LoweredOperator): Doc {
+    const { module } = this;
+    const block = new Block(this.block);
+    const parameters = params.map((parameter) => this.parameter(symbol.name, parameter, block));
+    const call = callOf(module.operator(symbol).name, [
+      block.use('iface'),
+      ...parameters.map(({ value }) => value),
+    ]);
+    const { type, value } = this.plain(call, definition.kind === 'operator' ? definition.body : undefined);
+    const head = list(
+      '(',
+      parameters.map(({ declaration }) => declaration),
+      ')',
+    );
+    return [`${propertyText(symbol.name)}: `, head, ': ', type, ' =>', group(indent([line, value])), ','];
+  }
+
+  private parameter(
+    owner: string,
+    parameter: OperatorParameterSymbol,
+    block: Block,
+  ): { readonly declaration: string; readonly value: string } {
+    const { module } = this;
+    const name = block.declare(parameter.name);
+    const plain = this.exported.plain();
+    const converted = (text: string): string =>
+      `${module.use('toValue')}(${text}, ${quote(`${parameter.name} of ${owner}`)})`;
+    if (parameter.arity === 0) return { declaration: `${name}: ${plain}`, value: converted(name) };
+    const inner = module.strictness
+      .ofParameter(parameter)
+      .map((isStrict) => ({ isStrict, x: block.declare('x') }));
+    const args = inner.map(({ x, isStrict }) => `${module.use('fromValue')}(${x}${isStrict ? '' : '()'})`);
+    return {
+      declaration: `${name}: (${inner.map(({ x }) => `${x}: ${plain}`).join(', ')}) => ${plain}`,
+      value: `(${inner.map(({ x }) => x).join(', ')}) => ${converted(`${name}(${args.join(', ')})`)}`,
+    };
+  }
+
+  /** A getter, because the value may read constants that only the model has. */
+  private getter(name: string, core: Core, annotated: SpecType | undefined): Doc {
+    const block = new Block(this.block);
+    const computed = this.emitter.value(core, block);
+    const schema = annotated && this.exported.schema(annotated, block, () => this.schemas);
+    const { type, value } =
+      schema === undefined
+        ? this.plain(computed, core)
+        : {
+            type: this.exported.typeOf(annotated),
+            value: callOf([schema, '.fromValue'], [computed, quote(`the initial value of ${name}`)]),
+          };
+    return [
+      `get ${keyText(name)}(): `,
+      type,
+      ' ',
+      blockOf([...block.statements, ['return ', value, ';']]),
+      ',',
+    ];
+  }
+
+  private plain(value: Doc, core: Core | undefined): { readonly type: string; readonly value: Doc } {
+    const type = core && primitiveOf(this.exported.types.ofValue(core));
+    const converted = [this.module.use('fromValue'), '(', value, ')'];
+    return type === undefined
+      ? { type: this.exported.plain(), value: converted }
+      : { type, value: [converted, ` as ${type}`] };
+  }
+}
+
+/** A variable has the type of a parameter that reads it, unless a mapping macro yields something else. */
+function typesOfGlobals(
+  algorithm: LoweredAlgorithm,
+  { types }: ExportedTypes,
+): ReadonlyMap<object, SpecType> {
+  const found = new Map<object, SpecType>();
+  if (types.annotations.length === 0) return found;
+  const { reads } = directionsIn([...algorithm.archetypes, ...algorithm.procedures]);
+  for (const { archetype, args, mappings } of algorithm.instances) {
+    const { params = [] } = algorithm.archetypes.find(({ name }) => name === archetype) ?? {};
+    params.forEach((parameter, position) => {
+      const [argument, name] = [args[position], `${archetype}.${parameter.name}`];
+      const macro = algorithm.mappingMacros.find((one) => one.name === mappings[position]);
+      const isAsStored = stepsWithin(macro?.read ?? []).every(
+        (step) => step.kind !== 'yield' || step.value.kind === 'special',
+      );
+      const element = types.of(name);
+      if (argument?.kind !== 'variable' || element === undefined || !isAsStored || !reads.has(parameter))
+        return;
+      const keys = types.indicesOf(name, parameter.arity) ?? [];
+      if (keys.length < parameter.arity) return;
+      const wrap = (result: SpecType, key: SpecType): SpecType => ({
+        kind: 'function',
+        key: widened(key),
+        result,
+      });
+      found.set(argument.variable, keys.reduceRight(wrap, element));
+    });
+  }
+  return found;
+}

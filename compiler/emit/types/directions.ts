@@ -1,0 +1,35 @@
+import { coreNodes } from '../../lower/index.ts';
+import type { LoweredArchetype } from '../../lower/index.ts';
+import { bodyExpressions, stepsWithin } from '../definitions.ts';
+
+/** The ref parameters that are read and that are written, also by the procedures that they are passed to. */
+export interface Directions {
+  readonly reads: ReadonlySet<object>;
+  readonly writes: ReadonlySet<object>;
+}
+
+/** `bodies` are all archetypes and procedures. */
+export function directionsIn(bodies: readonly LoweredArchetype[]): Directions {
+  const [reads, writes] = [new Set<object>(), new Set<object>()];
+  /** For each parameter of a procedure, those that are passed to it. */
+  const sources = new Map<object | undefined, object[]>();
+  const named = new Map(bodies.flatMap((body) => (body.kind === 'procedure' ? [[body.name, body]] : [])));
+  for (const { variables, sections } of bodies) {
+    for (const node of coreNodes(bodyExpressions(variables, sections)))
+      if (node.kind === 'nestedRead') reads.add(node.parameter);
+    for (const step of sections.flatMap(({ body }) => stepsWithin(body))) {
+      if (step.kind === 'read' || step.kind === 'write')
+        (step.kind === 'read' ? reads : writes).add(step.parameter);
+      if (step.kind !== 'call') continue;
+      step.args.forEach((argument, position) => {
+        const target = named.get(step.procedure)?.params[position];
+        if (argument.kind === 'reference')
+          sources.set(target, [...(sources.get(target) ?? []), argument.parameter]);
+      });
+    }
+  }
+  // Iterating over a Set also visits the elements added on the way.
+  for (const used of [reads, writes])
+    for (const parameter of used) for (const source of sources.get(parameter) ?? []) used.add(source);
+  return { reads, writes };
+}

@@ -1,0 +1,151 @@
+/**
+ * Binds annotations to their parameters and constants. A comment that may be prose gets at most a warning, because any
+ * comment is valid TLA+.
+ */
+import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics/index.ts';
+import type { Span } from '../source/index.ts';
+import type { Algorithm, AnnotationComment, Expression, Name } from '../syntax/index.ts';
+import type { Findings } from './naming.ts';
+import type { Annotation, AnnotationRole, AnnotationTarget, ConstantSymbol } from './symbols.ts';
+
+const rolesOfTags: ReadonlyMap<string, readonly AnnotationRole[]> = new Map([
+  ['values', ['reads', 'writes']],
+  ['reads', ['reads']],
+  ['writes', ['writes']],
+  ['indices', ['indices']],
+] as const);
+
+const otherSpellings: ReadonlyMap<string, string> = new Map([
+  ['type', 'values'],
+  ['index', 'indices'],
+  ['indexes', 'indices'],
+]);
+
+export class AnnotationResolver {
+  readonly annotations: Annotation[] = [];
+  private readonly findings: Findings;
+  private readonly algorithm: Algorithm | undefined;
+  private readonly constants: readonly ConstantSymbol[];
+
+  constructor(findings: Findings, algorithm: Algorithm | undefined, constants: readonly ConstantSymbol[]) {
+    this.findings = findings;
+    this.algorithm = algorithm;
+    this.constants = constants;
+  }
+
+  /** `resolveSet` binds the names in an expression. */
+  add(comment: AnnotationComment, resolveSet: (set: Expression) => void): void {
+    const { tag, owner, set } = comment;
+    // A module of types may be used without the module that has the archetypes.
+    if (owner !== undefined && (this.algorithm?.archetypes.length ?? 0) === 0) return;
+    const roles = rolesOfTags.get(tag.text);
+    if (roles === undefined) return this.reportTag(comment);
+    if (!this.isMeant(comment) || set === undefined) return;
+    const target = owner === undefined ? this.constant(comment) : this.parameter(owner, comment.name);
+    this.findings.report(...set.diagnostics);
+    if (target === undefined || hasErrors(set.diagnostics)) return;
+    resolveSet(set.value);
+    const span = { ...set.value.span, start: tag.span.start - 1 };
+    const annotation = { target, roles, set: set.value, span };
+    if (this.fits(annotation, tag) && this.isNew(annotation)) this.annotations.push(annotation);
+  }
+
+  private constantNamed({ text }: Name): ConstantSymbol | undefined {
+    return this.constants.find(({ name }) => name === text);
+  }
+
+  private reportTag({ tag, owner, name, set, isProse }: AnnotationComment): void {
+    const meant = otherSpellings.get(tag.text) ?? closest(tag.text, rolesOfTags.keys());
+    if (meant === undefined || set === undefined || isProse) return;
+    if (owner !== undefined || this.constantNamed(name) !== undefined)
+      this.ignore(tag.span, `there is no tag @${tag.text}`, `Did you mean @${meant}?`);
+  }
+
+  /** False for a comment that may be prose. */
+  private isMeant(comment: AnnotationComment): boolean {
+    const { tag, owner, name, set, isProse } = comment;
+    const isNamed = owner !== undefined || this.constantNamed(name) !== undefined;
+    const form = `@${tag.text} ${owner === undefined ? '' : `${owner.text}.`}${name.text}: Set`;
+    if (set === undefined) {
+      if (isNamed && !isProse) this.ignore(name.span, `no colon follows ${name.text}`, `Write ${form}.`);
+    } else if (isProse) {
+      if (isNamed) this.ignore(name.span, 'no TLA+ set follows the colon', `Write ${form}, or remove the @.`);
+    } else if (!isNamed) {
+      if (!hasErrors(set.diagnostics))
+        this.ignore(name.span, `the spec has no constant ${name.text}`, this.hintFor(name));
+    } else return true;
+    return false;
+  }
+
+  private hintFor({ text }: Name): string {
+    const archetypes = this.algorithm?.archetypes ?? [];
+    const owner = archetypes.find(({ params }) => params.some(({ name }) => name.text === text));
+    const names = this.constants.map(({ name }) => name);
+    const near = owner === undefined ? closest(text, names) : `${owner.name.text}.${text}`;
+    return nameHint(near, 'Name a constant, or a parameter as Archetype.parameter.').hint;
+  }
+
+  private constant({ name }: AnnotationComment): AnnotationTarget | undefined {
+    const symbol = this.constantNamed(name);
+    if (symbol?.arity === 0) return { kind: 'constant', name: name.text, symbol };
+    this.error(name.span, `${name.text} has parameters, so it cannot have a type.`, 'Remove the annotation.');
+    return undefined;
+  }
+
+  private parameter(owner: Name, name: Name): AnnotationTarget | undefined {
+    const { archetypes = [], procedures = [] } = this.algorithm ?? {};
+    const archetype = archetypes.find((one) => one.name.text === owner.text);
+    if (archetype === undefined) {
+      const names = archetypes.map((one) => one.name.text);
+      const { hint } = procedures.some((one) => one.name.text === owner.text)
+        ? { hint: 'Name the archetype that calls this procedure, and its parameter.' }
+        : nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);
+      this.error(owner.span, `There is no archetype ${owner.text}.`, hint);
+      return undefined;
+    }
+    const qualified = `${owner.text}.${name.text}`;
+    if (name.text === 'self') return { kind: 'self', name: qualified };
+    const parameter = archetype.params.find((one) => one.name.text === name.text);
+    const symbol = parameter && this.findings.declarations.get(parameter.name);
+    if (symbol?.kind === 'archetypeParameter') return { kind: 'parameter', name: qualified, symbol };
+    const names = [...archetype.params.map((one) => one.name.text), 'self'];
+    const { hint } = nameHint(closest(name.text, names), `Name one of these: ${names.join(', ')}.`);
+    this.error(name.span, `Archetype ${owner.text} has no parameter ${name.text}.`, hint);
+    return undefined;
+  }
+
+  private fits({ target }: Annotation, tag: Name): boolean {
+    if (tag.text === 'values') return true;
+    const reference = target.kind === 'parameter' && target.symbol.ref ? target.symbol : undefined;
+    if (reference !== undefined && (tag.text !== 'indices' || reference.arity > 0)) return true;
+    const cause = reference === undefined ? 'is not a ref parameter' : 'has no indices';
+    this.error(
+      tag.span,
+      `${target.name} ${cause}, so @${tag.text} does not apply.`,
+      'Write @values instead.',
+    );
+    return false;
+  }
+
+  private isNew({ target, roles, span }: Annotation): boolean {
+    const earlier = this.annotations.find(
+      (other) => other.target.name === target.name && other.roles.some((role) => roles.includes(role)),
+    );
+    if (earlier === undefined) return true;
+    this.findings.report(
+      errorAt('MP214', span, `${target.name} already has a type.`, {
+        related: [{ span: earlier.span, message: 'annotated here' }],
+        hint: 'Remove one annotation. @values includes both @reads and @writes.',
+      }),
+    );
+    return false;
+  }
+
+  private ignore(span: Span, cause: string, hint: string): void {
+    this.findings.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, { hint }));
+  }
+
+  private error(span: Span, message: string, hint: string): void {
+    this.findings.report(errorAt('MP214', span, message, { hint }));
+  }
+}

@@ -1,0 +1,102 @@
+/** Finds comments such as `\* @values ADesk.seats: Nat`. The resolver decides which of them are annotations, and which prose. */
+import type { PhaseResult } from '../diagnostics/index.ts';
+import type { Source, Span } from '../source/index.ts';
+import { spanText } from '../source/index.ts';
+import type { Expression, Name } from './expressions.ts';
+import type { Comment, Window } from './lexer.ts';
+
+/** A line of a comment that starts with `@tag Name` or `@tag Archetype.name`. */
+export interface AnnotationComment {
+  /** The span of the module that contains it. */
+  readonly module: Span;
+  /** Without the `@`. */
+  readonly tag: Name;
+  readonly owner: Name | undefined;
+  readonly name: Name;
+  /** Undefined if no colon follows the name. */
+  readonly set: PhaseResult<Expression> | undefined;
+  /** True if the text after the name starts like a sentence. */
+  readonly isProse: boolean;
+}
+
+const head = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
+const sentence = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
+const continuation = /^\\(?:cup|union|cap|intersect|X|times)?[ \t]/;
+
+/** `comments` may include the one that holds the algorithm. Only its text outside `algorithm` counts. */
+export function annotationsIn(
+  module: Span,
+  comments: readonly Comment[],
+  algorithm: Span | undefined,
+  parse: (window: Window) => PhaseResult<Expression>,
+): readonly AnnotationComment[] {
+  const { source } = module;
+  if (!/@\w+[ \t]+\w/.test(source.text)) return [];
+  const lines = comments
+    .flatMap((comment) => partsOf(comment, algorithm))
+    .flatMap((part) => linesOf(source, part))
+    .sort((a, b) => a.start - b.start);
+  return lines.flatMap((line, position): readonly AnnotationComment[] => {
+    const match = head.exec(spanText(line));
+    if (match === null) return [];
+    const nameAt = (group: number): Name => {
+      const [start = 0, end = 0] = match.indices?.[group] ?? [];
+      const span = { source, start: line.start + start, end: line.start + end };
+      return { kind: 'name', text: spanText(span), span };
+    };
+    const rest = { ...line, start: line.start + match[0].length };
+    return [
+      {
+        module,
+        tag: nameAt(1),
+        owner: match[2] === undefined ? undefined : nameAt(2),
+        name: nameAt(3),
+        set: match[4] === undefined ? undefined : parse(windowFrom(rest, lines, position + 1)),
+        isProse: sentence.test(spanText(rest)),
+      },
+    ];
+  });
+}
+
+type Range = Pick<Span, 'start' | 'end'>;
+
+/** The text between a comment's delimiters. */
+function partsOf(comment: Comment, algorithm: Span | undefined): readonly Range[] {
+  const [start, end] = [comment.start + 2, comment.end - (comment.block && comment.closed ? 2 : 0)];
+  if (algorithm === undefined || algorithm.start < start || algorithm.start >= end) return [{ start, end }];
+  return [
+    { start, end: algorithm.start },
+    { start: algorithm.end, end },
+  ];
+}
+
+/** The lines that are not blank, without the stars of a box and without a leading `\*`. */
+function linesOf(source: Source, { start, end }: Range): readonly Span[] {
+  return Array.from(source.text.slice(start, end).matchAll(/[^\r\n]+/g)).flatMap((line) => {
+    const text = line[0].replace(/(?<![\s*])[\s*]+$/, '');
+    const margin = (line.index === 0 ? /^[\s*]*/ : /^[\s*]*(?:\\\*[\s*]*)?/).exec(text)?.[0].length ?? 0;
+    const at = start + line.index;
+    return margin === text.length ? [] : [{ source, start: at + margin, end: at + text.length }];
+  });
+}
+
+/** A set goes on in the next line of comment if it is unfinished, or if that line starts with an operator on sets. */
+function windowFrom(first: Span, lines: readonly Span[], position: number): Window {
+  const { source, start } = first;
+  let text = spanText(first);
+  let end = first.end;
+  for (let next = lines[position]; next !== undefined; next = lines[(position += 1)]) {
+    const gap = source.text.slice(end, next.start);
+    const isAdjacent = /^[ \t*)]*(?:\r\n|\n|\r)[ \t*(\\]*$/.test(gap) && !spanText(next).startsWith('@');
+    if (!isAdjacent || !(isUnfinished(text) || continuation.test(spanText(next)))) break;
+    text += gap.replace(/\S/g, ' ') + spanText(next);
+    end = next.end;
+  }
+  return { text: ' '.repeat(start) + text, start, end };
+}
+
+function isUnfinished(text: string): boolean {
+  const code = text.replace(/"(?:[^"\\\n]|\\.)*"/g, '""').replace(/\\\*.*/g, '');
+  const depth = code.split(/[([{]/).length - code.split(/[)\]}]/).length;
+  return depth > 0 || /(?:^|\\\w*)$/.test(code.trim());
+}

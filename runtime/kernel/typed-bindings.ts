@@ -1,0 +1,121 @@
+/** Checks the plain data that a host gives to a generated factory, or to `model`, against the spec's annotations. */
+import type { Schema } from '../schema/index.ts';
+import { lazy } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
+import type { ArchetypeInterface, MPCalArchetype, MPCalModule } from './archetype.ts';
+import { bindOperator, boundValue } from './binding.ts';
+import { defineConstantOperator, defineConstantValue, settingsOf } from './config.ts';
+import { ensureArchetypeRefParam, ensureArchetypeValueParam } from './config.ts';
+import type { ContextSettings, MPCalContextConfig, PlainOperator } from './config.ts';
+import type { MPCalContext } from './context.ts';
+import { ContextConfigError } from './errors.ts';
+import { newMPCalContext } from './new-context.ts';
+import type { Resource } from './resource.ts';
+
+/** The schemas of annotated constants and parameters, under names such as `MaxAttempts` and `AWorker.self`. */
+type BindingSchemas = (iface: ArchetypeInterface) => Readonly<Record<string, Schema<unknown>>>;
+
+/** The type of one constant may mention another, so each is converted at its first use. */
+class ConstantScope {
+  /** It has only the members that operators use. */
+  readonly iface: ArchetypeInterface;
+  readonly schemas: ReadonlyMap<string, Schema<unknown>>;
+  private readonly owner: { readonly name: string };
+
+  /** Checks the constants, and replaces them in `settings` by their values. */
+  constructor(name: string, module: MPCalModule, settings: ContextSettings, schemas?: BindingSchemas) {
+    const owner = (this.owner = { name });
+    const lazily = <T>(
+      names: readonly string[],
+      given: ReadonlyMap<string, T>,
+      make: (name: string, input: T) => () => unknown,
+    ): unknown => {
+      const getters = names.map((constant, position) => {
+        const missing = (): never => {
+          throw new ContextConfigError(
+            `${name}: no value for constant ${constant} of ${module.name}: add it to the constants`,
+          );
+        };
+        return [position, { get: given.has(constant) ? make(constant, given.get(constant) as T) : missing }];
+      });
+      return Object.defineProperties([], Object.fromEntries(getters) as PropertyDescriptorMap);
+    };
+    this.iface = {
+      constants: lazily(module.constantNames, settings.constants, (constant, input) =>
+        this.constant(constant, input),
+      ),
+      constantOperators: lazily(
+        module.constantOperatorNames,
+        settings.constantOperators,
+        (constant, operator) => lazy(() => bindOperator(owner, constant, operator)),
+      ),
+      memo: [] as ArchetypeInterface['memo'],
+    } as ArchetypeInterface;
+    this.schemas = new Map(Object.entries(schemas?.(this.iface) ?? {}));
+    for (const [position, constant] of module.constantNames.entries())
+      if (settings.constants.has(constant))
+        settings.constants.set(constant, this.iface.constants[position] as Value);
+  }
+
+  private constant(name: string, input: Plain): () => Value {
+    const place = `the constant ${name}`;
+    let value: Value | undefined;
+    let isChecking = false;
+    return () => {
+      if (value !== undefined) return value;
+      // Its own type has led back to it.
+      if (isChecking) return boundValue(this.owner, place, input);
+      isChecking = true;
+      return (value = boundValue(this.owner, place, input, this.schemas.get(name)));
+    };
+  }
+}
+
+function entriesOf(record: object | undefined): readonly (readonly [string, unknown])[] {
+  return Object.entries(record ?? {}).filter(([, value]) => value !== undefined);
+}
+
+function constantConfigs(constants: object | undefined): readonly MPCalContextConfig[] {
+  return entriesOf(constants).map(([name, input]) =>
+    typeof input === 'function'
+      ? defineConstantOperator(name, input as PlainOperator)
+      : defineConstantValue(name, input as Plain),
+  );
+}
+
+/** The first argument of a module's operators. An operator throws a ContextConfigError if it reads a missing constant. */
+export function withConstants(
+  module: MPCalModule,
+  constants: object,
+  schemas?: BindingSchemas,
+): ArchetypeInterface {
+  return new ConstantScope('model', module, settingsOf(constantConfigs(constants)), schemas).iface;
+}
+
+/** The body of every generated factory. It also checks the constants and value parameters that `configs` give. */
+export function newBoundContext(
+  archetype: MPCalArchetype,
+  bindings: { readonly self: Plain; readonly constants?: object; readonly params?: object },
+  configs: readonly MPCalContextConfig[],
+  schemas?: BindingSchemas,
+): MPCalContext {
+  const { name: owner, module, requiredRefParams } = archetype;
+  const params = entriesOf(bindings.params).map(([name, input]) =>
+    requiredRefParams.includes(`${owner}.${name}`)
+      ? ensureArchetypeRefParam(name, input as Resource)
+      : ensureArchetypeValueParam(name, input as Plain),
+  );
+  const all = [...constantConfigs(bindings.constants), ...params, ...configs];
+  if (schemas === undefined) return newMPCalContext(bindings.self, archetype, ...all);
+  const settings = settingsOf(all);
+  const scope = new ConstantScope(owner, module, settings, schemas);
+  const checked = (name: string, place: string, input: Plain): Plain => {
+    const schema = scope.schemas.get(`${owner}.${name}`);
+    return schema === undefined ? input : boundValue(archetype, place, input, schema);
+  };
+  for (const [name, input] of settings.valueParams)
+    settings.valueParams.set(name, checked(name, `the parameter ${name}`, input));
+  return newMPCalContext(checked('self', 'self', bindings.self), archetype, (target) =>
+    Object.assign(target, settings),
+  );
+}
