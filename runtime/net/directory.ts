@@ -6,9 +6,11 @@ import type { Inbox } from './mail.ts';
 import { MailboxSlot } from './mailbox-slot.ts';
 import type { Deliverer, SlotContext } from './mailbox-slot.ts';
 import type { NetEnvironment } from './transport.ts';
+import { Warnings } from './warnings.ts';
 
 /** A hub's mailboxes by id. An id is kept only while it is in use. */
 export class Directory {
+  readonly warnings: Warnings;
   private readonly slots = new ValueMap<MailboxSlot>();
   private readonly context: SlotContext;
   private readonly keptLimitBytes: number;
@@ -23,6 +25,7 @@ export class Directory {
     keptLimitBytes: number = 64 * 1024 * 1024,
   ) {
     this.keptLimitBytes = keptLimitBytes;
+    this.warnings = new Warnings(environment, () => this.mailboxes());
     this.context = {
       counters,
       environment,
@@ -40,6 +43,7 @@ export class Directory {
         `this hub has a mailbox ${String(id)} already: give one of the mailbox sets a \`name\``,
       );
     }
+    this.warnings.mailboxOpened(id);
     slot.change(inbox);
     return slot;
   }
@@ -48,6 +52,7 @@ export class Directory {
   attach(id: Value, deliverer: Deliverer): MailboxSlot {
     const slot = this.slotOf(id);
     slot.deliverers.add(deliverer);
+    if (slot.inbox === undefined) this.warnings.mailboxWanted(id);
     return slot;
   }
 

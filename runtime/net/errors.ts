@@ -8,6 +8,8 @@ import { numberFault } from '../number-option.ts';
  * - `MAILBOX_TAKEN`: the hub already has a mailbox with this id.
  * - `MESSAGE_REFUSED` (a warning): a mailbox rejected an incoming message.
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
+ * - `PEER_UNREACHABLE` (a warning): attempts to connect to a peer have failed for five seconds.
+ * - `MAILBOX_MISSING` (a warning): a message was sent to a mailbox that this hub does not have.
  * - `OPTION_INVALID`: an option has an invalid value.
  * - `CLOSED`: the hub was used after `close`.
  */
@@ -22,6 +24,8 @@ export type NetworkErrorCode =
   | 'MAILBOX_TAKEN'
   | 'MESSAGE_REFUSED'
   | 'MESSAGES_UNDELIVERED'
+  | 'PEER_UNREACHABLE'
+  | 'MAILBOX_MISSING'
   | 'OPTION_INVALID'
   | 'CLOSED';
 

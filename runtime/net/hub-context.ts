@@ -4,11 +4,13 @@ import type { Duplex } from './wire/duplex.ts';
 import type { Introduction } from './wire/introduction.ts';
 import type { Peers } from './peers.ts';
 import type { Routes } from './relaxed/routes.ts';
+import type { Warnings } from './warnings.ts';
 import type { NetContext } from './wire/wire.ts';
 
 /** State shared by all connections of a hub. */
 export interface HubContext extends NetContext {
   readonly directory: Directory;
+  readonly warnings: Warnings;
   readonly peers: Peers;
   readonly announcements: Announcements;
   /** Routes to the mailboxes that peers have announced on relaxed connections. */

@@ -117,6 +117,7 @@ export class Hub {
       counters,
       frameLimitBytes,
       directory: this.directory,
+      warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
@@ -306,6 +307,7 @@ export class Hub {
   }
 
   private async shutDown(): Promise<void> {
+    this.context.warnings.close();
     this.acceptor.stopAccepting();
     await this.listener?.close();
     await this.linger();

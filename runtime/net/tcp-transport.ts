@@ -81,6 +81,7 @@ class TcpListener implements Listener {
 }
 
 class TcpConnection implements Connection {
+  failure: string | undefined = undefined;
   private readonly socket: Socket;
   private readonly accepted: boolean;
   private silent = false;
@@ -96,7 +97,7 @@ class TcpConnection implements Connection {
     this.socket = socket;
     this.accepted = accepted;
     // A socket can fail before `start`, and an error without a listener would crash the process.
-    socket.on('error', () => undefined);
+    socket.on('error', (error: NodeJS.ErrnoException) => (this.failure = error.code));
   }
 
   start(handler: ConnectionHandler): void {

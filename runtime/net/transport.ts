@@ -28,6 +28,8 @@ export interface Connection {
   readonly remoteHost?: string | undefined;
   /** The number of bytes queued but not yet sent, if known. */
   readonly waitingBytes?: number;
+  /** The system's code for the error that ended the connection, such as `ECONNREFUSED`, if known. */
+  readonly failure?: string | undefined;
   /** Flushes queued bytes, then closes. */
   end(): void;
   /** Closes immediately and discards queued bytes. `onClose` is not called. */

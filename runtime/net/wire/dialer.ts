@@ -4,7 +4,7 @@ import type { Address } from '../address.ts';
 import type { DropCause } from '../counters.ts';
 import { Duplex } from './duplex.ts';
 import type { HubContext } from '../hub-context.ts';
-import type { NetTimer } from '../transport.ts';
+import type { Connection, NetTimer } from '../transport.ts';
 import { protocols } from './wire.ts';
 import type { Protocol, Wire } from './wire.ts';
 
@@ -59,6 +59,8 @@ export class Dialer {
   private current: Duplex | undefined = undefined;
   /** The peer's latest incoming connection, while it is open and we are not sending on it. */
   private offered: Duplex | undefined = undefined;
+  /** The connection that we dialled last, which may know why it failed. */
+  private dialled: Connection | undefined = undefined;
   /** `isGreeting` is set when our handshake starts, and `ready` when it finishes. */
   private isGreeting = false;
   private ready = false;
@@ -166,6 +168,7 @@ export class Dialer {
     if (this.current === undefined) return;
     this.ready = true;
     this.wantedMilliseconds = undefined;
+    if (this.address !== undefined) this.context.warnings.connected(formatAddress(this.address));
     this.establishedMilliseconds = this.context.environment.clock.nowMilliseconds();
     this.current.wire.clearDeadline();
     this.current.wire.acceptLargeFrames();
@@ -204,6 +207,7 @@ export class Dialer {
 
   private dial(address: Address): void {
     const connection = this.context.transport.connect(address);
+    this.dialled = connection;
     const duplex: Duplex = new Duplex(this.context, connection, this.protocol, formatAddress(address), () => {
       this.isGreeting = true;
       this.context.receive(duplex);
@@ -235,6 +239,11 @@ export class Dialer {
 
   private lost(duplex: Duplex, cause: DropCause): void {
     if (this.current !== duplex) return;
+    // Without senders, a peer's absence holds up nothing. Discarding its messages has a warning of its own.
+    if (this.address !== undefined && !this.isUnattended) {
+      const address = formatAddress(this.address);
+      this.context.warnings.dialFailed(address, this.outageMilliseconds, cause, this.dialled?.failure);
+    }
     this.current = undefined;
     this.isGreeting = false;
     this.ready = false;

@@ -2,6 +2,7 @@ import { asFunction, fieldOf, newRelaxedMailboxes, Scheduler, startHub } from 'm
 import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
+import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
 import { mailboxesOptions } from '../protocol/links.ts';
@@ -62,12 +63,20 @@ export class ClientLanes {
     listen: OwnClients | undefined,
     options: ClientLanesOptions,
   ): Promise<ClientLanes> {
-    const { environment } = options;
     const place = listen === undefined ? {} : { listenAddress: listen.address };
-    const hub = await startHub({ ...place, environment, frameLimitBytes }).catch((error: unknown) => {
+    const hub = await startHub({
+      ...place,
+      environment: hubEnvironment(options.environment),
+      frameLimitBytes,
+    }).catch((error: unknown) => {
       throw startFailure(error, `the address ${listen?.address} of ${listen?.owner}`);
     });
-    return new ClientLanes(config, hub, listen?.identities[0]?.node ?? newGuest(environment), options);
+    return new ClientLanes(
+      config,
+      hub,
+      listen?.identities[0]?.node ?? newGuest(options.environment),
+      options,
+    );
   }
 
   get length(): number {

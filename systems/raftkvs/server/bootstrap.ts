@@ -4,6 +4,7 @@ import type { Logger } from '../../shared/log.ts';
 import { serversInWords } from '../config/config.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
 import { versionFeature } from '../protocol/peer-versions.ts';
@@ -61,7 +62,7 @@ export async function startServer(
       throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
     }
     const hubOptions = {
-      environment,
+      environment: hubEnvironment(environment),
       frameLimitBytes,
       connectionLimit,
       features: [versionFeature, descriptionFeature],

@@ -436,6 +436,7 @@ describe('a peer that is unreachable for a long time', () => {
     world.time.run(() => channel.hasRoom());
     expect([a.counters.messagesUndelivered, ...warnings]).toEqual([
       2,
+      expect.stringContaining('b:1 has been unreachable'),
       '2 messages to b:1 may not have arrived: it has been out of reach for too long',
     ]);
     const before = world.network.dials;

@@ -1,0 +1,96 @@
+import { abbreviate } from '../tla/errors.ts';
+import { ValueMap } from '../tla/index.ts';
+import type { Value } from '../tla/index.ts';
+import type { DropCause } from './counters.ts';
+import { NetworkError } from './errors.ts';
+import type { NetEnvironment, NetTimer } from './transport.ts';
+
+/** Processes start in any order, and open their mailboxes after they listen. A shorter wait is no sign of a mistake. */
+const patienceMilliseconds = 5_000;
+/** Peers choose the ids, so they could otherwise fill the log. */
+const mostMissingIds = 8;
+const mostShownIds = 8;
+
+/** Explains, once each, the two mistakes that leave a sender waiting without an error. */
+export class Warnings {
+  private readonly environment: NetEnvironment;
+  private readonly mailboxes: () => Iterable<Value>;
+  /** The addresses whose present outage has been reported. Several links may lead to one address. */
+  private readonly unreachable = new Set<string>();
+  /** The ids that senders want and this hub lacks. Each timer is pending, or has reported its id. */
+  private readonly missing = new ValueMap<NetTimer>();
+  private missingCount = 0;
+
+  /** @param mailboxes Lists the ids that this hub has. */
+  constructor(environment: NetEnvironment, mailboxes: () => Iterable<Value>) {
+    this.environment = environment;
+    this.mailboxes = mailboxes;
+  }
+
+  /** An attempt to connect has failed. `failure` is the system's error code, if there is one. */
+  dialFailed(
+    address: string,
+    outageMilliseconds: number,
+    cause: DropCause,
+    failure: string | undefined,
+  ): void {
+    if (outageMilliseconds < patienceMilliseconds || this.unreachable.has(address)) return;
+    this.unreachable.add(address);
+    const seconds = Math.round(outageMilliseconds / 1_000);
+    const message = `${address} has been unreachable for ${seconds} s: ${adviceFor(cause, failure)}`;
+    this.environment.warn?.(new NetworkError('PEER_UNREACHABLE', message));
+  }
+
+  connected(address: string): void {
+    this.unreachable.delete(address);
+  }
+
+  /** A sender has a message for a mailbox that does not exist. */
+  mailboxWanted(id: Value): void {
+    if (this.missingCount >= mostMissingIds || this.missing.get(id) !== undefined) return;
+    this.missingCount += 1;
+    this.missing.set(
+      id,
+      this.environment.clock.setTimer(patienceMilliseconds, () => this.reportMissing(id)),
+    );
+  }
+
+  mailboxOpened(id: Value): void {
+    const timer = this.missing.get(id);
+    if (timer === undefined) return;
+    timer.cancel();
+    this.missing.delete(id);
+    this.missingCount -= 1;
+  }
+
+  close(): void {
+    for (const timer of this.missing.values()) timer.cancel();
+    this.missingCount = Infinity;
+  }
+
+  private reportMissing(id: Value): void {
+    const ids = Array.from(this.mailboxes(), abbreviate);
+    if (ids.length > mostShownIds)
+      ids.splice(mostShownIds, Infinity, `and ${ids.length - mostShownIds} more`);
+    const own = ids.length === 0 ? 'has no mailboxes' : `has only ${ids.join(', ')}`;
+    const remedy =
+      'Use the same id and the same `name` on both sides, or correct the address that the sender uses.';
+    this.environment.warn?.(
+      new NetworkError(
+        'MAILBOX_MISSING',
+        `a message was sent to mailbox ${abbreviate(id)}, but this process ${own}. ${remedy}`,
+      ),
+    );
+  }
+}
+
+function adviceFor(cause: DropCause, failure: string | undefined): string {
+  if (failure === 'ECONNREFUSED') return 'nothing listens there. Start that process, or correct its address.';
+  if (failure === 'ENOTFOUND' || failure === 'EAI_AGAIN')
+    return 'the host name does not resolve. Correct the address.';
+  if (cause === 'garbage' || cause === 'version' || cause === 'malformed')
+    return 'the program there speaks another protocol. Correct the address.';
+  const problem =
+    cause === 'handshakeTimeout' ? 'it does not answer' : `the connection fails (${failure ?? cause})`;
+  return `${problem}. Check that the process runs, that the address is right, and that no firewall is in the way.`;
+}
