@@ -65,6 +65,7 @@ export function findModules(
   return (name) => {
     for (const folder of [own, ...others]) {
       const path = join(folder, `${name}.tla`);
+      terminal.noteInput?.(path);
       const text = readTextIfThere(path);
       if (text !== undefined) return new Source(shownPath(path, terminal), text);
     }
@@ -74,6 +75,7 @@ export function findModules(
 
 /** Reads a file, named as messages show it. Throws InputProblem. */
 export function readSource(path: string, terminal: Terminal): Source {
+  terminal.noteInput?.(path);
   return new Source(shownPath(path, terminal), readText(path));
 }
 

@@ -70,7 +70,7 @@ export async function runVerbs(
   return code;
 }
 
-function reportFailure(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {
+export function reportFailure(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {
   if (error instanceof UsageError) {
     terminal.error(
       `mpcal-ts: ${error.message}\nTry mpcal-ts ${verb === undefined ? '' : `${verb} `}--help.\n`,

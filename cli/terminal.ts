@@ -23,6 +23,8 @@ export interface Terminal {
    * SIGHUP count too, and repeated signals do not end the process.
    */
   readonly onInterrupt?: (callback: () => void, mustCleanUp?: boolean) => () => void;
+  /** Receives the path of each file that the result depends on, before it is read or looked for. See watch.ts. */
+  readonly noteInput?: (path: string) => void;
   readonly workingDirectory: string;
   /** Undefined means empty input. */
   readonly keyboard?: Keyboard;

@@ -56,16 +56,20 @@ function configOf(
   given: string | undefined,
   terminal: Terminal,
 ): string | undefined {
+  const exists = (path: string): boolean => {
+    terminal.noteInput?.(path);
+    return existsSync(path);
+  };
   if (given !== undefined) {
     const path = pathOf(given, terminal);
     const withEnding = `${path}.cfg`;
-    if (existsSync(path)) return path;
-    if (existsSync(withEnding)) return withEnding;
+    if (exists(path)) return path;
+    if (exists(withEnding)) return withEnding;
     throw new InputProblem(`cannot read ${given}: ${missing(given, '.cfg', terminal)}`);
   }
   const [beside, ...others] = configCandidates(specPath);
-  if (beside !== undefined && existsSync(beside)) return beside;
-  return hasOwnConfig(spec) ? specPath : others.find((path) => existsSync(path));
+  if (beside !== undefined && exists(beside)) return beside;
+  return hasOwnConfig(spec) ? specPath : others.find(exists);
 }
 
 function configCandidates(specPath: string): readonly string[] {

@@ -21,11 +21,13 @@ import { flag, withExamples, withModulePath, withSpec, withSwitchOff, withWarnin
 import type { ModulePathArgument, SpecArgument, WarningsArgument } from '../options.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
+import { watch } from '../watch.ts';
 
 interface CompileArguments extends SpecArgument, ModulePathArgument, WarningsArgument {
   readonly output: string | undefined;
   readonly json: boolean;
   readonly force: boolean;
+  readonly watch: boolean;
   readonly 'multiple-writes': boolean;
 }
 
@@ -44,7 +46,8 @@ export const compileCommand: Command<CompileArguments> = {
             describe: 'Output file or folder; by default <spec>.ts in the current folder',
           })
           .option('json', flag('Print problems, and the name of the file written, as JSON'))
-          .option('force', flag('Overwrite the file even if mpcal-ts did not generate it')),
+          .option('force', flag('Overwrite the file even if mpcal-ts did not generate it'))
+          .option('watch', flag('Compile again whenever the spec or one of its modules changes')),
         'multiple-writes',
         'Reject multiple assignments to a variable in one step',
       ),
@@ -54,7 +57,7 @@ export const compileCommand: Command<CompileArguments> = {
         ['$0 compile raftkvs.tla --json', 'Problems as JSON, for editors'],
       ],
     ),
-  run,
+  run: (args, terminal) => (args.watch ? watch(terminal, (each) => run(args, each)) : run(args, terminal)),
 };
 
 function run(args: ArgumentsCamelCase<CompileArguments>, terminal: Terminal): ExitCode {

@@ -28,7 +28,7 @@ describe('mpcal-ts', () => {
     ['no command', [], 'Name a command first'],
     ['a file for a command', ['x.tla'], 'mpcal-ts check x.tla'],
     ['an unknown option', ['compile', 'x.tla', '--fast'], '--fast is not an option of compile.'],
-    ['an unknown option before the file', ['compile', '--watch', 'x.tla'], '--watch is not an option'],
+    ['an unknown option before the file', ['compile', '--minify', 'x.tla'], '--minify is not an option'],
     ['a misspelt option', ['check', 'x.tla', '--worker', '2'], 'Did you mean --workers?'],
     ['an option as TLC has it', ['check', 'x.tla', '-config', 'x.cfg'], 'Did you mean --config?'],
     ['no spec', ['check'], 'check needs a spec'],

@@ -7,6 +7,7 @@ import type { Command } from '../../command.ts';
 import { UsageError } from '../../failures.ts';
 import { flag, numberOption, textOption, withExamples, withSwitchOff, workersOption } from '../../options.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
+import { watch } from '../../watch.ts';
 import { runCheck } from './run-check.ts';
 import type { TlcArguments } from './tlc/options.ts';
 import { distributedOf, withTlcOptions } from './tlc/options.ts';
@@ -24,6 +25,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
   readonly 'dump-to': string | undefined;
   readonly replay: string | undefined;
   readonly 'init-cfg': boolean;
+  readonly watch: boolean;
 }
 
 /** `mpcal-ts check SPEC`: explores every state of a spec. */
@@ -54,6 +56,7 @@ export const checkCommand: Command<CheckArguments> = {
         )
         .option('checkpoint-every', textOption('Save this often, such as 30s or 1h; by default 5min'))
         .option('resume', textOption('Resume the search saved in this file'))
+        .option('watch', flag('Start again whenever the spec, a module or the configuration changes'))
         .group(
           [
             'workers',
@@ -64,6 +67,7 @@ export const checkCommand: Command<CheckArguments> = {
             'checkpoint-every',
             'resume',
             'no-optimize',
+            'watch',
           ],
           'How to search:',
         )
@@ -106,15 +110,15 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
-  return runCheck(
-    {
-      ...args,
-      distributed: distributedOf(args),
-      workers: workersOf(args.workers, availableParallelism()),
-      depth: countOf('--depth', args.depth),
-      checkpointSeconds: secondsOf('--checkpoint-every', args.checkpointEvery ?? '5min'),
-      memory: args.memory === undefined ? undefined : bytesOf('--memory', args.memory),
-    },
-    terminal,
-  );
+  if (args.watch && (args.initCfg || args.checkpoint !== undefined || args.resume !== undefined))
+    throw new UsageError('--watch cannot be combined with --init-cfg, --checkpoint or --resume');
+  const request = {
+    ...args,
+    distributed: distributedOf(args),
+    workers: workersOf(args.workers, availableParallelism()),
+    depth: countOf('--depth', args.depth),
+    checkpointSeconds: secondsOf('--checkpoint-every', args.checkpointEvery ?? '5min'),
+    memory: args.memory === undefined ? undefined : bytesOf('--memory', args.memory),
+  };
+  return args.watch ? watch(terminal, (each) => runCheck(request, each)) : runCheck(request, terminal);
 }

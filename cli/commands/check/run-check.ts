@@ -248,7 +248,8 @@ function followTrace(
   file: string,
   terminal: Terminal,
 ): ExitCode {
-  const text = readText(resolve(terminal.workingDirectory, file));
+  terminal.noteInput?.(pathOf(file, terminal));
+  const text = readText(pathOf(file, terminal));
   try {
     const recorded = readTrace(text);
     const expressions = traceExpressions(model, config, request.traceExpr);
