@@ -44,9 +44,9 @@ export interface ArchetypeInterface {
   readNested(resource: Resource, indices: readonly Value[]): Value;
   /**
    * Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. `site` numbers the choice within its section,
-   * for traces.
+   * for traces. `isFair` is set for an `either` that is marked `@fair`.
    */
-  choose(site: number, ceiling: number): number;
+  choose(site: number, ceiling: number, isFair?: boolean): number;
   /** A reference to a variable of `frame`, for passing to a procedure. Each variable has exactly one reference. */
   localRef(frame: Frame, name: string): Resource;
   /** Enters a procedure and returns the label to jump to. The caller has set `callee`'s parameters and run its preamble. */

@@ -4,8 +4,8 @@ export interface Chooser {
   beginEvaluation(label: number): void;
   /** Called before each attempt. Choices start again from the first. */
   beginAttempt(): void;
-  /** Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. */
-  choose(site: number, ceiling: number): number;
+  /** Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. `isFair` marks an `either` with `@fair`. */
+  choose(site: number, ceiling: number, isFair?: boolean): number;
   /**
    * Called after a blocked attempt. Moves to an untried combination, or returns false if this evaluation has tried them
    * all.
@@ -15,22 +15,43 @@ export interface Chooser {
   committed(): void;
 }
 
+/** A branch of a fair `either`, with the digits of the choices that follow it. */
+interface Turn {
+  readonly branch: number;
+  readonly starts: number[];
+}
+
+/** A choice in the current attempt. */
+interface Digit {
+  /** The counter that it belongs to. */
+  starts: number[];
+  /** The alternative that is being tried. For a fair `either`, this is an index into `turns`. */
+  chosen: number;
+  ceiling: number;
+  tried: number;
+  turns: Turn[] | undefined;
+}
+
 /**
- * The default chooser. Each label has a counter with one digit per choice on the path, the deepest being least
- * significant. The counter starts at random and advances with every commit.
+ * The default chooser. A section counts as blocked only after every combination of its choices has been tried.
  *
- * So a combination that stays enabled is taken infinitely often, and two choices in a section never move in lockstep. A
- * section counts as blocked only after every combination has been tried.
+ * Each label has a counter with one digit per choice on the path, the deepest being least significant. The counter
+ * starts at random and advances with every commit. While a section keeps meeting the same choices, with sets of the same
+ * sizes, it therefore takes every combination that stays enabled. It promises nothing if these change.
+ *
+ * A fair `either` first tries the branch that has waited longest. So an enabled branch is passed over at most once for
+ * each other branch, whatever the other choices do.
  */
 export class FairChooser implements Chooser {
   private readonly random: () => number;
   /** For each label and depth, the digit that the next evaluation starts with. Unset until a choice is made there. */
   private readonly startsByLabel: number[][] = [];
+  /** For each label and site, the branches of a fair `either`. The one that was taken last is at the end. */
+  private readonly turnsByLabel: Turn[][][] = [];
+  private label = 0;
+  /** The counter of the next choice. */
   private starts: number[] = [];
-  /** For each choice in the current attempt: the alternative taken, the number of alternatives, and the number tried. */
-  private readonly chosen: number[] = [];
-  private readonly ceilings: number[] = [];
-  private readonly tried: number[] = [];
+  private readonly digits: Digit[] = [];
   /** The number of leading digits that are fixed for the current attempt. */
   private fixedDepth = 0;
   private depth = 0;
@@ -40,33 +61,46 @@ export class FairChooser implements Chooser {
   }
 
   beginEvaluation(label: number): void {
-    this.starts = this.startsByLabel[label] ??= [];
+    this.label = label;
     this.fixedDepth = 0;
   }
 
   beginAttempt(): void {
+    this.starts = this.startsByLabel[this.label] ??= [];
     this.depth = 0;
   }
 
-  choose(_site: number, ceiling: number): number {
-    const depth = this.depth;
+  choose(site: number, ceiling: number, isFair = false): number {
+    const { depth, starts } = this;
     this.depth = depth + 1;
-    if (depth < this.fixedDepth) return this.chosen[depth] as number;
-    const start = (this.starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
-    this.chosen[depth] = start;
-    this.ceilings[depth] = ceiling;
-    this.tried[depth] = 1;
-    this.fixedDepth = depth + 1;
-    return start;
+    const digit = (this.digits[depth] ??= { starts, chosen: 0, ceiling, tried: 1, turns: undefined });
+    if (depth >= this.fixedDepth) {
+      const start = (starts[depth] ??= Math.floor(this.random() * ceiling)) % ceiling;
+      digit.starts = starts;
+      digit.chosen = isFair ? 0 : start;
+      digit.ceiling = ceiling;
+      digit.tried = 1;
+      digit.turns = isFair ? this.turnsAt(site, ceiling) : undefined;
+      this.fixedDepth = depth + 1;
+    }
+    if (digit.turns === undefined) return digit.chosen;
+    const turn = digit.turns[digit.chosen] as Turn;
+    this.starts = turn.starts;
+    return turn.branch;
+  }
+
+  private turnsAt(site: number, ceiling: number): Turn[] {
+    const sites = (this.turnsByLabel[this.label] ??= []);
+    return (sites[site] ??= Array.from({ length: ceiling }, (_, branch) => ({ branch, starts: [] })));
   }
 
   advance(): boolean {
     // The state cannot change between attempts, so a blocked attempt has reached all its fixed choices.
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
-      const ceiling = this.ceilings[depth] as number;
-      if ((this.tried[depth] as number) < ceiling) {
-        this.tried[depth] = (this.tried[depth] as number) + 1;
-        this.chosen[depth] = ((this.chosen[depth] as number) + 1) % ceiling;
+      const digit = this.digits[depth] as Digit;
+      if (digit.tried < digit.ceiling) {
+        digit.tried += 1;
+        digit.chosen = (digit.chosen + 1) % digit.ceiling;
         this.fixedDepth = depth + 1;
         return true;
       }
@@ -77,9 +111,16 @@ export class FairChooser implements Chooser {
   committed(): void {
     let carry = true;
     for (let depth = this.depth - 1; depth >= 0; depth -= 1) {
-      const digit: number = (this.chosen[depth] as number) + (carry ? 1 : 0);
-      carry = digit === this.ceilings[depth];
-      this.starts[depth] = carry ? 0 : digit;
+      const { starts, chosen, ceiling, turns } = this.digits[depth] as Digit;
+      const start = (starts[depth] as number) % ceiling;
+      turns?.push(...turns.splice(chosen, 1));
+      // The digit of a fair `either` only counts commits, so that the choices before it advance too.
+      const digit: number = turns === undefined ? chosen + (carry ? 1 : 0) : start + 1;
+      // An inner digit also overflows if its last alternatives were blocked. Otherwise they would stop the outer ones.
+      const hasWrapped = depth > 0 && turns === undefined && chosen < start;
+      if (hasWrapped) starts.fill(0, depth);
+      else starts[depth] = digit % ceiling;
+      carry = hasWrapped || digit === ceiling;
     }
   }
 }

@@ -579,8 +579,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, indices, value);
   }
 
-  choose(site: number, ceiling: number): number {
-    return this.choices.note(this.chooser.choose(site, ceiling));
+  choose(site: number, ceiling: number, isFair?: boolean): number {
+    return this.choices.note(this.chooser.choose(site, ceiling, isFair));
   }
 
   /** @param _owner The archetype or procedure of `frame`, if it is not the one that is running. */

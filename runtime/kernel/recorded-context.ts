@@ -181,8 +181,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return this.wrote(name, indices, value, behind.writePath(this, indices, value));
   }
 
-  override choose(site: number, ceiling: number): number {
-    const chosen = super.choose(site, ceiling);
+  override choose(site: number, ceiling: number, isFair?: boolean): number {
+    const chosen = super.choose(site, ceiling, isFair);
     this.recorder.choice(chosen);
     return chosen;
   }

@@ -7,6 +7,7 @@ function evaluate(
   chooser: FairChooser,
   ceilingsAt: (path: readonly number[]) => number | undefined,
   allowed: (path: readonly number[]) => boolean,
+  fairDepth?: number,
 ): { readonly tried: readonly string[]; readonly committed: string | undefined } {
   const tried: string[] = [];
   chooser.beginEvaluation(0);
@@ -14,7 +15,7 @@ function evaluate(
     chooser.beginAttempt();
     const path: number[] = [];
     for (let ceiling = ceilingsAt(path); ceiling !== undefined; ceiling = ceilingsAt(path)) {
-      path.push(chooser.choose(path.length, ceiling));
+      path.push(chooser.choose(path.length, ceiling, path.length === fairDepth));
     }
     tried.push(path.join(','));
     if (allowed(path)) {
@@ -60,6 +61,58 @@ describe('the fair chooser', () => {
       ),
       { seed: 7, numRuns: 300 },
     );
+  });
+
+  it('takes every combination that stays enabled, whichever others are blocked', () => {
+    const ceilingsAt = (path: readonly number[]): number | undefined => [2, 3, 2][path.length];
+    const all = [0, 1].flatMap((a) => [0, 1, 2].flatMap((b) => [`${a},${b},0`, `${a},${b},1`]));
+    fc.assert(
+      fc.property(fc.subarray(all, { minLength: 1 }), fc.constantFrom(0, 0.4, 0.9), (enabled, start) => {
+        const chooser = new FairChooser(() => start);
+        const isEnabled = (path: readonly number[]): boolean => enabled.includes(path.join(','));
+        const committed = Array.from(
+          { length: 60 },
+          () => evaluate(chooser, ceilingsAt, isEnabled).committed,
+        );
+        expect([...new Set(committed.slice(30))].sort()).toEqual(enabled);
+      }),
+      { seed: 7, numRuns: 300 },
+    );
+  });
+
+  it('passes over an enabled branch of a fair either at most once for each other branch', () => {
+    const round = fc.record({ enabled: fc.subarray([0, 1, 2]), inner: fc.integer({ min: 1, max: 5 }) });
+    fc.assert(
+      fc.property(
+        fc.array(round, { minLength: 30, maxLength: 30 }),
+        fc.constantFrom(0, 1),
+        (rounds, depth) => {
+          const chooser = new FairChooser(() => 0.5);
+          const waited = [0, 0, 0];
+          for (const { enabled, inner } of rounds) {
+            const ceilings = depth === 0 ? [3, inner] : [inner, 3];
+            const isEnabled = (path: readonly number[]): boolean => enabled.includes(path[depth] ?? -1);
+            const { committed } = evaluate(chooser, (path) => ceilings[path.length], isEnabled, depth);
+            const taken = Number(committed?.split(',')[depth]);
+            for (const branch of enabled) waited[branch] = branch === taken ? 0 : (waited[branch] ?? 0) + 1;
+            expect(Math.max(...waited)).toBeLessThanOrEqual(2);
+          }
+        },
+      ),
+      { seed: 7, numRuns: 100 },
+    );
+  });
+
+  it.each([0, 1])('keeps a fair either at depth %i out of lockstep with another choice', (depth) => {
+    const chooser = new FairChooser(() => 0);
+    const next = (): unknown =>
+      evaluate(
+        chooser,
+        (path) => [2, 2][path.length],
+        () => true,
+        depth,
+      ).committed;
+    expect(new Set(Array.from({ length: 4 }, next)).size).toBe(4);
   });
 
   it('takes every combination in turn when all are possible', () => {
