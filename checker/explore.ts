@@ -7,6 +7,7 @@ import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.
 import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report/report.ts';
 import { findingOf, livenessFinding, livenessNotes } from './report/report.ts';
+import { starvationNotes } from './report/starvation.ts';
 import type {
   Checkpoint,
   SearchOptions,
@@ -223,14 +224,15 @@ function checkTemporal(
   }
   const notes = livenessNotes(result);
   const violation = livenessFinding(graph, result);
-  if (violation !== undefined) return { finding: violation, notes };
+  if (violation !== undefined)
+    return { finding: violation, notes: [...notes, ...starvationNotes(model, violation.path)] };
   const established = !result.warnings.includes('no-behaviour');
   return { finding: established ? finding : { ...finding, result: 'incomplete' }, notes };
 }
 
 /** The part of the model that liveness checking needs, with its properties replaced. */
 function checkedFor(model: Model, properties: readonly TemporalProperty[]): CheckedModel {
-  const { steps, fairness, assumedFormulas, hasSymmetry, hasView, context } = model;
+  const { steps, fairness, assumedFormulas, hasSymmetry, hasView, hasFairChoices, context } = model;
   return {
     steps,
     properties,
@@ -238,7 +240,9 @@ function checkedFor(model: Model, properties: readonly TemporalProperty[]): Chec
     assumedFormulas,
     hasSymmetry,
     hasView,
+    hasFairChoices,
     context,
+    alternativesOf: (before, step) => model.alternativesOf?.(before, step),
     successorsOf: (state, step, sink) => {
       model.successorsOf(state, step, sink);
     },

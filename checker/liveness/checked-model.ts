@@ -13,6 +13,8 @@ export type CheckedModel = Pick<
   | 'context'
   | 'successorsOf'
   | 'fingerprint'
+  | 'hasFairChoices'
+  | 'alternativesOf'
 >;
 
 /**

@@ -25,7 +25,7 @@ export class FairnessTable {
   /** For each fairness condition, one bit per state. */
   private readonly enabledBits: readonly Uint32Array[];
   /** One bit per edge, set if another edge connects the same two states. */
-  private readonly parallelBits: Uint32Array;
+  private readonly parallelBits: Uint32Array | undefined;
 
   constructor(graph: StateGraph, model: CheckedModel, isIncomplete: boolean) {
     const { fairness } = model;
@@ -54,7 +54,8 @@ export class FairnessTable {
       }
     }
     this.enabledBits = enabledBits;
-    this.parallelBits = parallelEdges(graph);
+    // Fair choices depend on who takes a step, so a process must then take its own, as it does in a program.
+    this.parallelBits = model.hasFairChoices === true ? undefined : parallelEdges(graph);
   }
 
   conditionsOn(product: Product): Condition[] {

@@ -8,6 +8,7 @@ import { FairComponents } from './components.ts';
 import { conditionsOfBranch, FairnessTable, holdsOnEdge } from './conditions.ts';
 import type { Counterexample } from './counterexample.ts';
 import { infiniteBehaviour } from './counterexample.ts';
+import { FairChoices } from './fair-choices.ts';
 import { shortLasso } from './lasso.ts';
 import { buildProduct } from './product.ts';
 import type { MemoryWatch } from './product.ts';
@@ -22,6 +23,7 @@ export class Emptiness {
   readonly propositions: Propositions;
   readonly paths: ShortestPaths;
   private readonly fairness: FairnessTable;
+  private readonly choices: FairChoices | undefined;
   private readonly watch: MemoryWatch | undefined;
 
   /** With `isIncomplete`, a state without edges may simply not have been expanded. */
@@ -38,6 +40,7 @@ export class Emptiness {
     this.propositions = new Propositions(graph, model);
     this.paths = new ShortestPaths(graph);
     this.fairness = new FairnessTable(graph, model, isIncomplete);
+    this.choices = model.hasFairChoices === true ? new FairChoices(graph, model) : undefined;
   }
 
   /** A fair behaviour that satisfies the formula; undefined if there is none. Throws LeafFailure. `maxBranches`: see branchesOf. */
@@ -73,8 +76,13 @@ export class Emptiness {
       const holds = holdsOnEdge(product, propositions);
       for (let edge = 0; edge < dead.length; edge += 1) if (!holds(branch.persisting, edge)) dead[edge] = 1;
     }
-    const components = new FairComponents(product, conditions, dead);
-    const fair = components.find();
+    let components = new FairComponents(product, conditions, dead);
+    let fair = components.find();
+    if (this.choices !== undefined && fair.length > 0) {
+      conditions.push(...this.choices.conditionsOn(product, components, fair));
+      components = new FairComponents(product, conditions, dead);
+      fair = components.find();
+    }
     if (fair.length === 0) return undefined;
     const lasso = shortLasso(product, conditions, components, fair, (state) => paths.depthOf(state));
     const before = paths.pathTo(product.states[lasso.start] ?? 0);

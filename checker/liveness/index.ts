@@ -3,7 +3,8 @@
  *
  * The negated property is normalised (terms.ts) and split into disjuncts (branches.ts). For each, emptiness.ts builds
  * the product of the graph and an automaton, finds a fair component and extracts a lasso. Add a temporal operator to
- * term-of.ts, a rewrite rule to terms.ts, and a kind of fairness to conditions.ts.
+ * term-of.ts, a rewrite rule to terms.ts, and a kind of fairness to conditions.ts. fair-choices.ts has that of
+ * `\* @fair`.
  */
 export { checkProperties } from './check-properties.ts';
 export type {

@@ -6,11 +6,13 @@ import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { engineOf, recorderOf } from './engine.ts';
 import type { Formula } from './formula.ts';
+import { Alternatives } from './machine/alternatives.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
 import type { SlotValuesSink } from './machine/section-runner.ts';
+import { sameStates } from './machine/step-oracle.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
@@ -31,6 +33,7 @@ import type {
   StatePredicate,
   StateReceiver,
   StateSender,
+  StepAlternatives,
   StepFairness,
   SuccessorSink,
   TemporalProperty,
@@ -75,6 +78,7 @@ export class ExecutableModel implements Model {
   private readonly view: RowFormula | undefined;
   private readonly symmetry: RowSymmetry | undefined;
   private recorder: Recorder | undefined;
+  private alternatives: Alternatives | undefined;
 
   /** May throw TlaEvaluationError and SymmetryProblem. */
   constructor(parts: ModelParts) {
@@ -241,6 +245,39 @@ export class ExecutableModel implements Model {
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[] {
     if (this.engine.ownSteps?.isOwn(step) === true) return [];
     return recordChoices(this.recording(), this.valuesOf(before), step, this.valuesOf(after));
+  }
+
+  get hasFairChoices(): boolean {
+    return this.parts.layout.fairMark !== undefined;
+  }
+
+  alternativesOf(before: State, step: number): ((after: State) => StepAlternatives) | undefined {
+    const { instances, stepping, ownSteps } = this.engine;
+    if (instances !== undefined || step >= stepping.steps.length) return undefined;
+    const { layout } = this.parts;
+    // A specification that restricts the algorithm's steps may exclude an alternative.
+    const allowed: SlotValues[] | undefined =
+      ownSteps === undefined && this.stepFilters.length === 0 ? undefined : [];
+    if (allowed !== undefined) this.successorsOf(before, step, (next) => allowed.push(this.valuesOf(next)));
+    const among = (this.alternatives ??= new Alternatives(this.recording())).of(
+      this.valuesOf(before),
+      step,
+      (next) => allowed?.some((one) => sameStates(one, next, layout)) ?? true,
+    );
+    const identity = (state: State): string => {
+      const print = { low: 0, high: 0 };
+      this.fingerprint(state, print);
+      return `${print.low} ${print.high}`;
+    };
+    return (after) => {
+      const values = this.valuesOf(after);
+      const merged = this.hasSymmetry || this.hasView ? identity(after) : undefined;
+      return among(
+        (next) =>
+          sameStates(next, values, layout) ||
+          (merged !== undefined && identity(this.stateOf(next)) === merged),
+      );
+    };
   }
 
   falseGuard(state: State, steps: readonly number[]): Span | undefined {

@@ -2,6 +2,7 @@
 export { StepFailure, unlessStepFails } from './model.ts';
 export type {
   ActionPredicate,
+  Alternative,
   Fingerprint,
   Model,
   ModelProcess,
@@ -12,6 +13,8 @@ export type {
   StateCollector,
   StateMessage,
   StatePredicate,
+  Offer,
+  StepAlternatives,
   StepFairness,
   ViolatedAssumption,
   SuccessorSink,

@@ -42,6 +42,8 @@ export interface ModelStep {
   /** The archetype or procedure the label belongs to; the process's own name, or the action's, otherwise. */
   readonly owner: string;
   readonly span: Span;
+  /** True if the process is an instance of an archetype. */
+  readonly isOfArchetype?: boolean;
   /**
    * Successors are attributed to the algorithm's steps that this action contains. The action itself gets only failures,
    * and changes to other variables after the algorithm has terminated.
@@ -134,6 +136,25 @@ export interface ChoiceTaken {
   readonly value: Value;
 }
 
+/** A branch of an `either` in one step, or an event that the operator `M_Fair` of a mapping macro names. Compared by identity. */
+export interface Alternative {
+  /** Completes "The step could ...". */
+  readonly text: string;
+  /** True if a behaviour that is offered it infinitely often must take it infinitely often. */
+  readonly isFair: boolean;
+  /** The step of a branch. Undefined for an event. */
+  readonly step: number | undefined;
+}
+
+/** An alternative that a step could take, followed by the events that it would need. Taking any of them settles the offer. */
+export type Offer = readonly [Alternative, ...Alternative[]];
+
+export interface StepAlternatives {
+  /** The offers at each choice of the step, given the choices before it. */
+  readonly offered: readonly Offer[];
+  readonly taken: readonly Alternative[];
+}
+
 /**
  * A spec together with a configuration, ready to be explored. Not shared between threads: every worker builds its own from the same text, and
  * equal texts give equal slots, steps and fingerprints.
@@ -190,6 +211,10 @@ export interface Model {
   fingerprint(state: State, into: Fingerprint): void;
   /** The choices that lead from `before` to `after` by `step`. */
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[];
+  /** True if the spec marks a statement `@fair`. */
+  readonly hasFairChoices?: boolean | undefined;
+  /** Runs a step of an algorithm. The result gives the alternatives on the way to each successor. */
+  alternativesOf?(before: State, step: number): ((after: State) => StepAlternatives) | undefined;
   /** The guard that disables these steps of an action in a state, if one can be named. */
   falseGuard?(state: State, steps: readonly number[]): Span | undefined;
   /** The initial predicate, unless it is that of an algorithm. */

@@ -1,7 +1,8 @@
 import { unlessStepFails } from '../model/index.ts';
-import type { Formula, Model, State, StepFairness } from '../model/index.ts';
+import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
 import { movesBy } from './moves.ts';
 import { sameState } from './states.ts';
+import type { Path } from './trace.ts';
 
 /** An infinite behaviour in which `states[backTo]` follows the last state. */
 export interface Lasso {
@@ -88,4 +89,20 @@ function changingSuccessors(model: Model, fairness: StepFairness, state: State):
   return [...fairness.steps]
     .flatMap((step) => unlessStepFails([], () => movesBy(model, state, step)))
     .filter((next) => !sameState(state, next));
+}
+
+/** The alternatives that the loop at the end of a path is offered but never takes. */
+export function starvedBy(model: Model, { states, steps, end }: Path): readonly Alternative[] {
+  if (end?.kind !== 'lasso') return [];
+  const loop = [...steps, end.step].flatMap((step, at) => {
+    if (at < end.backTo) return [];
+    return (
+      model.alternativesOf?.(states[at] as State, step)?.((states[at + 1] ?? states[end.backTo]) as State) ??
+      []
+    );
+  });
+  const taken = new Set(loop.flatMap((one) => one.taken));
+  return loop
+    .flatMap(({ offered }) => offered)
+    .flatMap((offer) => (offer.some((one) => taken.has(one)) ? [] : [offer[0]]));
 }

@@ -1,7 +1,7 @@
 import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import { retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
-import { holdsOn, isFair } from './lasso.ts';
+import { holdsOn, isFair, starvedBy } from './lasso.ts';
 import { failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
 import { sameState } from './states.ts';
@@ -181,6 +181,8 @@ function propertyConclusion(model: Model, path: Path, trace: RecordedTrace): Rep
     const unfair = model.fairness.find((fairness) => !isFair(model, fairness, lasso));
     if (unfair !== undefined)
       return harmless(`the behaviour is unfair to ${fairnessText(model, unfair.steps)}`);
+    const starved = starvedBy(model, { ...path, end: ended }).find((one) => one.isFair);
+    if (starved !== undefined) return harmless(`the behaviour is unfair: its loop could ${starved.text}`);
     if (!model.assumedFormulas.every((formula) => holdsOn(formula, lasso)))
       return harmless('the specification does not allow this behaviour');
   }

@@ -10,6 +10,7 @@ import type { ExitCode, Terminal } from '../terminal.ts';
 
 interface PlusCalArguments extends SpecArgument, ModulePathArgument, WarningsArgument {
   readonly stdout: boolean;
+  readonly 'drop-fair': boolean;
 }
 
 /** `mpcal-ts pluscal SPEC` translates Modular PlusCal to PlusCal, for pcal.trans and TLC. */
@@ -18,10 +19,9 @@ export const pluscalCommand: Command<PlusCalArguments> = {
   summary: 'Translate Modular PlusCal to plain PlusCal',
   options: (yargs: Argv): Argv<PlusCalArguments> =>
     withExamples(
-      withWarnings(withModulePath(withSpec(yargs))).option(
-        'stdout',
-        flag('Print the PlusCal instead of changing the file'),
-      ),
+      withWarnings(withModulePath(withSpec(yargs)))
+        .option('stdout', flag('Print the PlusCal instead of changing the file'))
+        .option('drop-fair', flag('Leave out the fairness of @fair, which PlusCal cannot express')),
       [
         ['$0 pluscal raftkvs.tla', 'Write the PlusCal between the markers in the file'],
         ['$0 pluscal raftkvs.tla --stdout', 'Preview the translation'],
@@ -36,6 +36,7 @@ function run(args: ArgumentsCamelCase<PlusCalArguments>, terminal: Terminal): Ex
   const spec = readForRewriting(path);
   const { value, diagnostics } = pluscalOf(new Source(shown, spec.text), {
     findModule: findModules(path, args.modulePath, terminal),
+    dropsFair: args.dropFair,
   });
   printDiagnostics(wantedOf(diagnostics, args.warnings), terminal);
   if (value === undefined) return exitCode.inputProblem;

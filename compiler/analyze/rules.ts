@@ -4,6 +4,7 @@ import { assignmentsChangeVariables } from './rules/assignments-change-variables
 import { boundNamesAreFree } from './rules/bound-names-are-free.ts';
 import { callsFitProcedures } from './rules/calls-fit-procedures.ts';
 import { choicesHaveAlternatives } from './rules/choices-have-alternatives.ts';
+import { fairMarksHaveEffect } from './rules/fair-marks-have-effect.ts';
 import { formulasKeepTheirLevel } from './rules/formulas-keep-their-level.ts';
 import { formulasNameOneLocal } from './rules/formulas-name-one-local.ts';
 import { gotosHaveTargets } from './rules/gotos-have-targets.ts';
@@ -59,6 +60,7 @@ export const rules: readonly Rule[] = [
   initialSetsSuitAll,
   labelsAreReachable,
   choicesHaveAlternatives,
+  fairMarksHaveEffect,
   localsStayLocal,
   operatorsReadWhatStays,
   formulasNameOneLocal,

@@ -15,7 +15,7 @@ import type {
   StateVariable,
   Statement,
 } from '../syntax/algorithms.ts';
-import { fairnessOf, mappingAt } from '../syntax/index.ts';
+import { fairMarkOf, fairnessOf, mappingAt } from '../syntax/index.ts';
 import type { AlgorithmFairness } from '../syntax/index.ts';
 import type { Core } from './core.ts';
 import { brokenTree, ExpressionLowering } from './expressions.ts';
@@ -106,6 +106,7 @@ class AlgorithmLowering {
     return {
       name: algorithm.name.text,
       fair: this.fairness.ofNext,
+      fairMark: fairMarkOf(algorithm),
       stuttersWhenDone: !algorithm.options.includes('noDoneDisjunct'),
       globals: this.variables(algorithm.body === undefined ? algorithm.variables : []),
       archetypes: algorithm.archetypes.map((archetype) => this.archetype('archetype', archetype)),
@@ -204,6 +205,7 @@ class AlgorithmLowering {
       commit: yieldOf(operators?.commit),
       restart: yieldOf(operators?.restart),
       validate: yieldOf(operators?.validate),
+      fair: yieldOf(operators?.fair),
     };
   }
 

@@ -52,6 +52,8 @@ export interface IfStep extends StepNode<'if'> {
 /** `choice` is the index of the choice within its section, in source order. */
 export interface EitherStep extends StepNode<'either'> {
   readonly choice: number;
+  /** True if it is marked `@fair`. */
+  readonly isFair: boolean;
   readonly branches: readonly (readonly Step[])[];
 }
 /** `with (x \in S)` */
@@ -167,6 +169,7 @@ export interface LoweredMappingMacro {
   readonly commit: readonly Step[] | undefined;
   readonly restart: readonly Step[] | undefined;
   readonly validate: readonly Step[] | undefined;
+  readonly fair: readonly Step[] | undefined;
 }
 export type LoweredInstanceArgument =
   | { readonly kind: 'value'; readonly value: Core; readonly span: Span }
@@ -205,6 +208,8 @@ export interface LoweredAlgorithm {
   readonly name: string;
   /** True if the next-state action is weakly fair. */
   readonly fair: boolean;
+  /** The first statement that the spec marks `@fair`. */
+  readonly fairMark: Span | undefined;
   /** True if the algorithm may stutter once all processes have ended. Otherwise termination is a deadlock. */
   readonly stuttersWhenDone: boolean;
   readonly globals: readonly LoweredVariable[];

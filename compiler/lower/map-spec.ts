@@ -87,7 +87,7 @@ class SpecMapper {
   }
 
   private mappingMacro(macro: LoweredMappingMacro): LoweredMappingMacro {
-    const { read, write, commit, restart, validate } = macro;
+    const { read, write, commit, restart, validate, fair } = macro;
     return {
       ...macro,
       read: this.steps(read),
@@ -95,6 +95,7 @@ class SpecMapper {
       commit: commit && this.steps(commit),
       restart: restart && this.steps(restart),
       validate: validate && this.steps(validate),
+      fair: fair && this.steps(fair),
     };
   }
 

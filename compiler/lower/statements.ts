@@ -166,7 +166,7 @@ class BodyLowering {
         const choice = this.choices;
         this.choices += 1;
         const branches = statement.branches.map((branch) => this.branch(branch, inside, span));
-        steps.push({ kind: 'either', choice, branches, span });
+        steps.push({ kind: 'either', choice, isFair: statement.isFair === true, branches, span });
         return 0;
       }
       case 'with':

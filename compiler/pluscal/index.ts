@@ -5,3 +5,4 @@
  */
 export { pluscalOf, translatable } from './pluscal.ts';
 export type { PlusCalForm } from './pluscal.ts';
+export { withResourcesCopied } from './resources.ts';

@@ -27,7 +27,7 @@ function commentEnd(text: string, offset: number): number | undefined {
   return undefined;
 }
 
-function lineEndOf({ text }: Source): string {
+export function lineEndOf({ text }: Source): string {
   return /\r\n|\n|\r/.exec(text)?.[0] ?? '\n';
 }
 

@@ -1,7 +1,7 @@
 import { algorithmOf } from '../print/index.ts';
 import { modulesNeededBy, standardModules, yieldsToFile } from '../resolve/index.ts';
 import type { FindModule, NeededModule } from '../resolve/index.ts';
-import { Source } from '../source/index.ts';
+import { Source, spanText } from '../source/index.ts';
 import { parseModule } from '../syntax/index.ts';
 import type { Module } from '../syntax/index.ts';
 
@@ -35,11 +35,11 @@ export function extendedModules(
 }
 
 /** Adds modules to the EXTENDS clause in a spec's text. */
-export function extendedBy(text: string, modules: readonly NeededModule[]): string {
+export function extendedBy(text: string, modules: readonly Pick<NeededModule, 'name'>[]): string {
   if (modules.length === 0) return text;
   const names = modules.map(({ name }) => name).join(', ');
   const module = parseModule(new Source('Spec.tla', text)).value;
-  const last = module.extends.at(-1);
+  const last = module.extends.findLast(({ text: name, span }) => spanText(span) === name);
   if (last !== undefined) return inserted(text, last.span.end, `, ${names}`);
   const [dashes = ''] = /^[ \t]*-*/u.exec(text.slice(module.name.span.end)) ?? [];
   return inserted(text, module.name.span.end + dashes.length, `\nEXTENDS ${names}`);

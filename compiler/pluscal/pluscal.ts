@@ -7,13 +7,14 @@ import { resolveSpec, standardModules } from '../resolve/index.ts';
 import type { FindModule, ResolvedSpec, Symbol } from '../resolve/index.ts';
 import { Source, spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { nodesIn, parseModule } from '../syntax/index.ts';
+import { fairMarkOf, nodesIn, parseModule } from '../syntax/index.ts';
 import type { Algorithm, Module, Name, ParsedModule, StringLiteral, Unit } from '../syntax/index.ts';
 import { withoutUnneededFormulas } from '../unneeded-formulas.ts';
 import { assemble } from './assembly.ts';
 import type { AssemblyNames } from './assembly-context.ts';
 import { withoutModular, withTranslation } from './markers.ts';
 import { extendedBy, extendedModules, neededModules } from './needed-modules.ts';
+import { extendsResources, uncopiedResources, withResourcesCopied } from './resources.ts';
 import type { NeededModule } from './needed-modules.ts';
 
 /** The PlusCal form of a spec. */
@@ -33,7 +34,11 @@ export interface PlusCalForm {
  */
 export function pluscalOf(
   source: Source,
-  options: { readonly findModule: FindModule },
+  options: {
+    readonly findModule: FindModule;
+    /** PlusCal cannot express `\* @fair`. Such a spec is refused, unless this is true. */
+    readonly dropsFair?: boolean;
+  },
 ): PhaseResult<PlusCalForm | undefined> {
   const parsed = parseModule(source);
   const depth = depthProblem(parsed.value, 'whenWritten');
@@ -47,6 +52,10 @@ export function pluscalOf(
   if (hasErrors(found)) return failed(found);
   const algorithm = algorithmOf(parsed.value);
   if (algorithm?.dialect !== 'mpcal') {
+    if (algorithm === undefined && extendsResources(parsed.value, options.findModule)) {
+      const copied = withResourcesCopied(source.text, options.findModule);
+      return { value: { algorithm: '', spec: copied, standalone: copied }, diagnostics: found };
+    }
     const span = algorithm?.name.span ?? parsed.value.name.span;
     const message = 'There is no Modular PlusCal in this module.';
     const hint = 'Add a block `--mpcal Name { ... }` inside a comment of the module.';
@@ -57,6 +66,12 @@ export function pluscalOf(
     const message = `${algorithm.name.text} has no process, so it has no PlusCal form.`;
     const hint = 'Instantiate an archetype: `process (P = 1) == instance A();`.';
     return failed([...found, errorAt('MP801', algorithm.name.span, message, { hint })]);
+  }
+  const fairMark = options.dropsFair === true ? undefined : fairMarkOf(spec.algorithm);
+  if (fairMark !== undefined) {
+    const message = 'PlusCal cannot express `@fair`, so TLC would check liveness without it.';
+    const hint = 'Check liveness with mpcal-ts check. To translate the rest of the spec, add --drop-fair.';
+    return failed([...found, errorAt('MP801', fairMark, message, { hint })]);
   }
   const names = namesAround(parsed.value, spec, algorithm, options.findModule);
   const assembled = assemble(spec, spec.algorithm, names);
@@ -77,8 +92,8 @@ export function pluscalOf(
   const added = needed.filter((one) => !clashes.includes(one));
   const value = {
     algorithm: text,
-    spec: extendedBy(written, added),
-    standalone: extendedBy(standalone, added),
+    spec: withResourcesCopied(extendedBy(written, added), options.findModule),
+    standalone: withResourcesCopied(extendedBy(standalone, added), options.findModule),
   };
   const warnings = clashes.map(({ name, purpose }) =>
     warningAt(
@@ -88,7 +103,14 @@ export function pluscalOf(
       { hint: `Choose another name, and add ${name} to EXTENDS.` },
     ),
   );
-  return { value, diagnostics: inSourceOrder([...diagnostics, ...warnings]) };
+  return {
+    value,
+    diagnostics: inSourceOrder([
+      ...diagnostics,
+      ...warnings,
+      ...uncopiedResources(parsed.value, options.findModule),
+    ]),
+  };
 }
 
 /**

@@ -12,6 +12,7 @@ import type {
 import { entering, leaving } from './activations.ts';
 import { BodyTranslator } from './body-translator.ts';
 import type { CalledProcedure, Initial, Surroundings } from './body-translator.ts';
+import { withCommits } from './commits.ts';
 import { fieldOfRunning, activationsOf, locationIn, plainly, referenceIn } from './frames.ts';
 import type { Frame, StoredReference } from './frames.ts';
 import { isMisplaced, withGotos } from './gotos.ts';
@@ -57,7 +58,7 @@ export class ProcedureAssembly {
   ): readonly Statement[] {
     const translate = (list: readonly Statement[]): readonly Statement[] => {
       const translated = new BodyTranslator(this.surroundings(frame)).statements(list);
-      return tidied(this.assignments(own).body(translated));
+      return tidied(this.assignments(own).body(withCommits(translated, frame, this.context)));
     };
     const structured = translate(statements);
     return isMisplaced(structured) ? translate(withGotos(statements, end)) : structured;

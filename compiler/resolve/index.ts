@@ -27,6 +27,7 @@ export { patternNames, boundNames } from './binders.ts';
 export { libraryModuleWith, standardModules, yieldsToFile } from './standard-modules.ts';
 export type { StandardModule } from './standard-modules.ts';
 export { assignedByJump } from './assigned-by-jumps.ts';
+export { resourcesForTlc } from './library-resources.ts';
 export { modulesNeededBy } from './missing-modules.ts';
 export type { NeededModule } from './missing-modules.ts';
 export { hasActions, neverEnds } from './never-ends.ts';

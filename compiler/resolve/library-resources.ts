@@ -1,7 +1,7 @@
 /**
  * The module Resources, for library.ts: a mapping macro for each resource of the runtime. docs/models.md explains them.
  *
- * The PlusCal form copies the macros, their `_Commit` operators and the definitions above the first comment into the
+ * The PlusCal form copies the macros, their `_Commit` operators and the public definitions into the
  * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
  */
 const tla = String.raw;
@@ -24,24 +24,25 @@ const withMessage = tla`[$variable EXCEPT !.unread =
 
 /** A field `held` exists only during a step. It makes later reads of that step agree with the first. */
 const timer = tla`read {
-      if ("held" \notin DOMAIN $variable) {
-        with (expired \in {$variable.expired, TRUE}) { $variable := [expired |-> expired, held |-> TRUE]; }
-      };
-      yield $variable.expired;
+      with (expired \in IF "held" \in DOMAIN $variable THEN {$variable.expired} ELSE {$variable.expired, TRUE}) {
+        $variable := [expired |-> expired, held |-> TRUE];
+        yield expired;
+      }
     }
     write { yield [expired |-> FALSE, held |-> TRUE]; }`;
 
 const takeOldest = tla`await $variable.values # <<>>;
       with (oldest = Head($variable.values)) { $variable.values := Tail($variable.values); yield oldest; }`;
 
+const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
+
 const unreadable = 'read { assert FALSE; }';
 const unwritable = 'write { assert FALSE; }';
 const plain = 'read { yield $variable; } write { yield $value; }';
 
-export const resources = tla`
-EXTENDS Integers, Sequences, TLC
+const bases = ['Integers', 'Sequences', 'TLC'];
 
-NewMailboxes(ids) == [id \in ids |-> [unread |-> {}]]
+const definitions = tla`NewMailboxes(ids) == [id \in ids |-> [unread |-> {}]]
 NewBoundedMailboxes(ids, capacity) == [id \in ids |-> [unread |-> {}, capacity |-> capacity]]
 Unread(mailbox) == UNION {{queue.messages[i] : i \in DOMAIN queue.messages} : queue \in mailbox.unread}
 UnreadCount(mailbox) ==
@@ -78,7 +79,14 @@ NewIntervalChannel(capacity, default) == [values |-> <<>>, capacity |-> capacity
 NewInputChannel(inputs, most) == [inputs |-> inputs, left |-> most, taken |-> <<>>]
 
 NewLog(commands) == [entries |-> <<>>, dropped |-> 0, commands |-> commands]
-NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]
+NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]`;
+
+/** The part of the module that a PlusCal form needs. */
+export const resourcesForTlc = { bases, definitions: definitions.split(/\n+(?=\w)/) };
+
+export const resources = tla`
+EXTENDS ${bases.join(', ')}
+${definitions}
 
 \* Compares values of any kind. For example, a mailbox may be named by a tuple and its reader by a number.
 LOCAL Same(a, b) == ToString(a) = ToString(b)
@@ -106,7 +114,14 @@ LOCAL TcpMailbox_Restart(mailbox, crash) ==
              IN  {own \cup rest : own \in Remnants(queue, crash), rest \in Combined(queues \ {queue})}
   IN  {[mailbox EXCEPT !.unread = unread] : unread \in Combined(mailbox.unread)}
 LOCAL TcpMailbox_Validate(mailbox, access) == {[unread |-> mailbox.unread]}
+LOCAL TcpMailbox_Fair(mailbox, access) ==
+  IF access.kind = "write" THEN {}
+  ELSE {"give a message from " \o ToString(queue.from) : queue \in mailbox.unread \ access.after.unread}
+LOCAL MailboxLength_Fair(mailbox, access) == IF access.value > 0 THEN {"count a message"} ELSE {}
 
+LOCAL RelaxedMailbox_Fair(mailbox, access) ==
+  IF access.kind = "read" \/ access.after = mailbox THEN TcpMailbox_Fair(mailbox, access)
+  ELSE {"receive " \o ToString(access.value) \o " from " \o ToString(access.self)}
 LOCAL RelaxedMailbox_Restart(mailbox, crash) == TcpMailbox_Restart(mailbox, crash)
 \* A log shows a loss only when a later message is read. Guessing it at the write would double the search each time.
 LOCAL RelaxedMailbox_Validate(mailbox, access) ==
@@ -120,9 +135,10 @@ LOCAL Endpoint_Restart(endpoint, crash) ==
   LET Lost(one) == IF one.status = "open" THEN [one EXCEPT !.status = "lost"] ELSE one
   IN  Becomes(endpoint, [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
                          calls |-> [id \in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]], crash)
-\* The first id after each start may be any new one. The field "counting" says that it has been read.
+\* Real ids begin anywhere after each start, and skip calls that were given up. "counting" is set by the first read.
 LOCAL Endpoint_Validate(endpoint, access) ==
-  LET isFree == "counting" \notin DOMAIN endpoint /\ access.value.id \notin DOMAIN endpoint.calls
+  LET isFree == /\ access.value.id \notin DOMAIN endpoint.calls
+                /\ "counting" \in DOMAIN endpoint => access.value.id > endpoint.next
   IN  IF access.kind = "write" THEN {endpoint}
       ELSE {[requests |-> {access.value.request}, left |-> 1, calls |-> endpoint.calls, counting |-> TRUE,
              next |-> IF isFree THEN access.value.id ELSE endpoint.next]}
@@ -143,11 +159,15 @@ LOCAL Clock_Validate(clock, access) ==
 
 LOCAL Timer_Commit(timer) == [expired |-> timer.expired]
 LOCAL Timer_Restart(timer, crash) == Becomes(timer, NewTimer, crash)
+\* A timer that is restarted again and again need not expire, so a write counts as well.
+LOCAL Timer_Fair(timer, access) == IF access.kind = "write" \/ access.value THEN {"expire"} ELSE {}
+LOCAL ElectionTimer_Fair(timer, access) == Timer_Fair(timer, access)
 LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
 
 LOCAL Channel_Restart(channel, crash) == Becomes(channel, [channel EXCEPT !.values = <<>>], crash)
 LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
+LOCAL IntervalChannel_Fair(channel, access) == IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
 LOCAL InputChannel_Restart(channel, crash) == {channel}
 LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
 LOCAL OutputChannel_Restart(outputs, crash) == {outputs}
@@ -212,7 +232,8 @@ LOCAL FileSystem_Restart(file, crash) == {file}
   }
   mapping macro Task {
     read {
-      await $variable.status \in {"running", "interrupted"};
+      ${isStarted};
+      await $variable.status # "idle";
       with (result \in IF $variable.status = "running" THEN $variable.results
                        ELSE {[ok |-> FALSE, error |-> "interrupted"]}) {
         $variable := [results |-> $variable.results, status |-> "idle"];
@@ -220,6 +241,7 @@ LOCAL FileSystem_Restart(file, crash) == {file}
       }
     }
     write {
+      ${isStarted};
       await $variable.status = "idle";
       yield [results |-> $variable.results, status |-> "starting", input |-> $value];
     }
@@ -227,12 +249,10 @@ LOCAL FileSystem_Restart(file, crash) == {file}
 
   mapping macro Clock {
     read {
-      if ("held" \notin DOMAIN $variable) {
-        with (time \in $variable.now..$variable.end) {
-          $variable := [now |-> time, end |-> $variable.end, held |-> TRUE];
-        }
-      };
-      yield $variable.now;
+      with (time \in $variable.now..(IF "held" \in DOMAIN $variable THEN $variable.now ELSE $variable.end)) {
+        $variable := [now |-> time, end |-> $variable.end, held |-> TRUE];
+        yield time;
+      }
     }
     ${unwritable}
   }

@@ -4,7 +4,7 @@ import type { Findings } from './naming.ts';
 import type { Entry } from './scope.ts';
 import type { MacroOperators, OperatorDefinitionSymbol } from './symbols.ts';
 
-/** Binds the operators that complete a mapping macro M: `M_Commit`, `M_Restart` and `M_Validate`. */
+/** Binds the operators that complete a mapping macro M: `M_Commit`, `M_Restart`, `M_Validate` and `M_Fair`. */
 export function bindMacroOperators(
   macro: Name,
   find: (name: string) => Entry | undefined,
@@ -29,6 +29,7 @@ export function bindMacroOperators(
     commit: operator('Commit', 'value'),
     restart: operator('Restart', 'value', 'crash'),
     validate: operator('Validate', 'value', 'access'),
+    fair: operator('Fair', 'value', 'access'),
   };
   findings.macroOperators.set(macro, operators);
 }

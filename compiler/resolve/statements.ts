@@ -211,6 +211,6 @@ export class StatementResolver {
     this.budget.leave();
     this.findings.relate(before, macro.span, { span: call.span, message: 'in the expansion of this call' });
     const block: BlockStatement = { kind: 'block', span: call.span, label: call.label, body };
-    return block;
+    return call.isFair === true ? { ...block, isFair: true } : block;
   }
 }

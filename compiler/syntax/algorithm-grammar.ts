@@ -66,7 +66,12 @@ export class AlgorithmGrammar extends StatementGrammar {
     readonly broken: readonly Span[];
     readonly end: number;
   } {
-    return { diagnostics: this.diagnostics, broken: this.expressions.broken, end: this.ahead(-1).endOffset };
+    const end = this.ahead(-1).endOffset;
+    return {
+      diagnostics: [...this.diagnostics, ...this.fairMarks.unclaimed(end)],
+      broken: this.expressions.broken,
+      end,
+    };
   }
 
   private readonly algorithm = this.RULE(

@@ -54,6 +54,8 @@ export interface SingleAssignment extends Node<'singleAssignment'> {
 
 interface StatementNode<K extends string> extends Node<K> {
   readonly label: Label | undefined;
+  /** Set if the comment `\* @fair` precedes the statement or its label. */
+  readonly isFair?: true;
 }
 /** `a := e || b := f`: one or more assignments made at once. */
 export interface AssignStatement extends StatementNode<'assign'> {

@@ -71,7 +71,7 @@ function isOneLineEnd(between: string): boolean {
 /** True for algorithms and translation markers, which are comments only to TLA+. */
 function isStructure(comment: string): boolean {
   return (
-    /^\\\*+[ \t]*(?:BEGIN|END) (?:PLUSCAL )?TRANSLATION/.test(comment) ||
+    /^\\\*+[ \t]*(?:BEGIN|END) (?:PLUSCAL |RESOURCES )?TRANSLATION/.test(comment) ||
     /--(?:mpcal|algorithm|fair)\b/.test(comment)
   );
 }

@@ -8,6 +8,7 @@ import { SyntaxFailure } from './cursor.ts';
 import type { Rule } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
 import type { Expression, Name } from './expressions.ts';
+import { FairMarks } from './fair-marks.ts';
 import type { Token, TokenText } from './lexer.ts';
 import type { Definition } from './modules.ts';
 import { allTokenTypes, EOF, ExpressionStart, Identifier, OperatorToken, Recursive } from './tokens.ts';
@@ -44,6 +45,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected text: TokenText;
   protected expressions: ExpressionParser;
   protected diagnostics: Diagnostic[] = [];
+  protected fairMarks = new FairMarks(emptyText);
   /** True for plain PlusCal, where pcal.trans is stricter than this parser. */
   protected isForTranslator = false;
   /** A failure at this token follows from an earlier one and is not reported. */
@@ -65,6 +67,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected begin(text: TokenText, inStatement: boolean): void {
     this.text = text;
     this.diagnostics = [];
+    this.fairMarks = new FairMarks(text);
     this.quietAt = -1;
     this.expressions = new ExpressionParser(text, this.diagnostics);
     this.expressions.inStatement = inStatement;

@@ -27,3 +27,4 @@ export { fairnessOf, optionValue } from './translation-options.ts';
 export type { AlgorithmFairness } from './translation-options.ts';
 export { accessChain, bare, isBooleanLiteral, nodesIn, walk } from './walk.ts';
 export type { TreeNode } from './walk.ts';
+export { fairMarkOf, fairStatements } from './fair-marks.ts';

@@ -107,8 +107,14 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   ];
   // These errors swallow or hide other text, so the rest of the module is unknown.
   const isObscure = own.some(({ code }) => code === 'MP102' || code === 'MP107');
+  // `pluscal` has replaced `EXTENDS Resources` by a copy that TLC can read. It is skipped, and means the module again.
+  const copied = isBefore(end, regions.resources) ? regions.resources : undefined;
   const value = {
     ...module,
+    extends: [
+      ...module.extends,
+      ...(copied === undefined ? [] : [{ kind: 'name', text: 'Resources', span: copied } as const]),
+    ],
     translation: regions.translation,
     pluscalTranslation: regions.pluscalTranslation,
   };

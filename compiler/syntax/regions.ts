@@ -7,6 +7,8 @@ import type { Comment } from './lexer.ts';
 export interface TranslationRegions {
   readonly translation: Span | undefined;
   readonly pluscalTranslation: Span | undefined;
+  /** The definitions that stand in for `EXTENDS Resources`. */
+  readonly resources: Span | undefined;
   /** The source's text with the regions blanked out; offsets are the same. */
   readonly text: string;
   readonly diagnostics: readonly Diagnostic[];
@@ -21,7 +23,7 @@ interface Marker {
 }
 
 /**
- * Finds the lines `\* BEGIN TRANSLATION` and `\* END TRANSLATION`, and their PLUSCAL forms, from `start` on. The search
+ * Finds the lines `\* BEGIN TRANSLATION` and `\* END TRANSLATION`, and their PLUSCAL and RESOURCES forms, from `start` on. The search
  * is by line and ignores comments, because the text between the markers may be anything. With `keep`, the TLA+
  * translation is not blanked out.
  */
@@ -29,10 +31,11 @@ export function translationRegions(source: Source, start: number, keep = false):
   const diagnostics: Diagnostic[] = [];
   const translation = region(source, start, '', diagnostics);
   const pluscalTranslation = region(source, start, 'PLUSCAL ', diagnostics);
+  const resources = region(source, start, 'RESOURCES ', diagnostics);
   let text = source.text;
-  for (const span of [keep ? undefined : translation, pluscalTranslation])
+  for (const span of [keep ? undefined : translation, pluscalTranslation, resources])
     if (span !== undefined) text = blanked(text, span);
-  return { translation, pluscalTranslation, text, diagnostics };
+  return { translation, pluscalTranslation, resources, text, diagnostics };
 }
 
 function region(source: Source, from: number, kind: string, diagnostics: Diagnostic[]): Span | undefined {
@@ -69,7 +72,7 @@ function region(source: Source, from: number, kind: string, diagnostics: Diagnos
     return undefined;
   }
   if (extra !== undefined) {
-    const message = `There is a second pair of markers for the ${kind === '' ? 'TLA+' : 'PlusCal'} translation.`;
+    const message = `There is a second pair of markers for the ${{ '': 'TLA+', 'PLUSCAL ': 'PlusCal' }[kind] ?? 'Resources'} translation.`;
     const related = [{ span: begin.span, message: 'the first one is here' }];
     diagnostics.push(errorAt('MP107', extra.span, message, { related, hint: 'Keep only one pair.' }));
   }

@@ -33,7 +33,8 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
     try {
       const label = this.OPTION({ GATE: () => this.atLabel(), DEF: () => this.SUBRULE(this.label) });
       const at = { ARGS: [first, label] as [IToken, Label | undefined] };
-      return this.OR<Statement>([
+      const marks = [first, this.LA(1)].filter(({ startOffset }) => this.fairMarks.claim(startOffset));
+      const statement = this.OR<Statement>([
         { GATE: () => this.next(t.LeftParenthesis, 1), ALT: () => this.SUBRULE(this.macroCall, at) },
         { ALT: () => this.assigning(() => this.SUBRULE(this.assignment, at)) },
         { GATE: () => this.braces, ALT: () => this.SUBRULE(this.blockStatement, at) },
@@ -45,6 +46,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
         { ALT: () => this.SUBRULE(this.jumpStatement, at) },
         { ALT: () => this.SUBRULE(this.callStatement, at) },
       ]);
+      return marks.length === 0 ? statement : { ...statement, isFair: true };
     } finally {
       this.depth -= 1;
     }

@@ -25,7 +25,13 @@ export function recordChoices(
   try {
     runner.successorsOf(before, step, (next) => {
       if (found !== undefined || !sameStates(next, after, layout)) return;
-      found = machine.noted.map(({ number, value }) => ({ ...(choices[number] as NotedChoice), value }));
+      const { noted } = machine;
+      found = noted.flatMap(({ number, value }, at) => {
+        const choice = choices[number] as NotedChoice;
+        // Each read of a clock in one step chooses the same time.
+        const isRepeated = noted.slice(0, at).some((one) => one.number === number && one.value === value);
+        return choice.isOfMacro === true && isRepeated ? [] : [{ ...choice, value }];
+      });
     });
   } catch (error) {
     // Another branch of the step may fail. The trace does not take it.

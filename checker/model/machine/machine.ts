@@ -23,8 +23,8 @@ import { Calls } from './calls.ts';
 import { Prefixes } from './prefixes.ts';
 import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
-import type { Initialisation } from './program.ts';
-import type { Reference } from './reference.ts';
+import type { Initialisation, MappingBodies } from './program.ts';
+import type { Reference, Target } from './reference.ts';
 import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
 import { TypeChecks } from './type-checks.ts';
@@ -80,6 +80,15 @@ export class Machine {
   bound: readonly Value[] = [];
   /** The choices that the current run of a section has recorded. */
   noted: { readonly number: number; readonly value: Value }[] = [];
+  /** Called before a mapping macro runs. Its result is called with the value read or written, unless the macro blocks. */
+  onAccess:
+    | ((
+        name: string,
+        part: Target,
+        bodies: MappingBodies,
+        isWrite: boolean,
+      ) => ((value: Value) => void) | undefined)
+    | undefined;
   /** Called when a section blocks, with the values that the condition reads. */
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */

@@ -23,6 +23,7 @@ export type MappingBodies = readonly [
   commit: MacroOperator | undefined,
   restart: MacroOperator | undefined,
   validate: MacroOperator | undefined,
+  fair: MacroOperator | undefined,
 ];
 
 /** The object that the source of a `ModelProgram` returns. */

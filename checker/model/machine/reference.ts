@@ -118,14 +118,20 @@ export class MappedReference implements Reference {
   }
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
-    const value = this.bodies[0](machine, this.part(machine, indices));
+    const part = this.part(machine, indices);
+    const onDone = machine.onAccess?.(this.nameAt(indices), part, this.bodies, false);
+    const value = this.bodies[0](machine, part);
     if (value === undefined) this.noteBlocked(machine, indices);
+    else onDone?.(value);
     return value;
   }
 
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
-    const isWritten = this.bodies[1](machine, this.part(machine, indices, site), value);
-    if (!isWritten) this.noteBlocked(machine, indices);
+    const part = this.part(machine, indices, site);
+    const onDone = machine.onAccess?.(this.nameAt(indices), part, this.bodies, true);
+    const isWritten = this.bodies[1](machine, part, value);
+    if (isWritten) onDone?.(value);
+    else this.noteBlocked(machine, indices);
     return isWritten;
   }
 

@@ -82,7 +82,8 @@ export class SectionRunner implements Stepping {
         });
         const owner =
           body === declaration?.body && declaration.instance === undefined ? declaration.name : body.name;
-        steps.push({ process, label: section.label, owner, span: section.span });
+        const isOfArchetype = declaration?.instance !== undefined;
+        steps.push({ process, label: section.label, owner, span: section.span, isOfArchetype });
       });
       const pc = programCounter(layout);
       const pcSlot = slotOf(pc, place.base);

@@ -125,4 +125,15 @@ Few == cooked <= 5 /\\ washed <= 1
       right: '\\* @values Node.n: Nat\narchetype Node(ref n) { a: n := 1 }',
     },
   },
+  MP913: {
+    meaning:
+      'The comment `\\* @fair` makes the `either` directly below it fair. It may also precede a statement that reads or writes a resource. It does not reach into a loop or a block.',
+    examples: {
+      kind: 'mpcal',
+      wrong:
+        'archetype Node(ref n) {\n  \\* @fair\n  a: while (TRUE) {\n    either { n := 1 } or { n := 2 }\n  }\n}',
+      right:
+        'archetype Node(ref n) {\n  a: while (TRUE) {\n    \\* @fair\n    either { n := 1 } or { n := 2 }\n  }\n}',
+    },
+  },
 } as const satisfies Readonly<Record<string, Explanation>>;

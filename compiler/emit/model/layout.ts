@@ -66,6 +66,8 @@ export interface ModelLayout {
   readonly declarations: readonly ModelDeclaration[];
   readonly procedures: readonly LoweredArchetype[];
   readonly mappingMacros: readonly LoweredMappingMacro[];
+  /** See `LoweredAlgorithm`. */
+  readonly fairMark?: LoweredAlgorithm['fairMark'];
   /** True if the algorithm has no processes. */
   readonly isSequential: boolean;
   /** True if the next-state action is weakly fair. */
@@ -190,6 +192,7 @@ class LayoutBuilder {
       })),
       procedures: algorithm.procedures,
       mappingMacros: algorithm.mappingMacros,
+      fairMark: algorithm.fairMark,
       isSequential,
       isFair: algorithm.fair,
       stuttersWhenDone: algorithm.stuttersWhenDone,

@@ -57,6 +57,9 @@ export interface NotedChoice {
   /** The name that a `with` binds. */
   readonly name: string | undefined;
   readonly span: Span;
+  readonly isOfMacro?: boolean;
+  /** True for an `either` that is marked `@fair`. */
+  readonly isFair?: boolean;
 }
 
 /** A statement that can block. The section reports it with the values of the outer names that `expression` reads. */

@@ -423,6 +423,7 @@ class SectionEmitter implements Caller {
 
   private either(step: Extract<Step, { kind: 'either' }>, block: Block, assigned: Set<StateSymbol>): void {
     const after: Set<StateSymbol>[] = [];
+    const { isFair, span } = step;
     const last = step.branches.length - 1;
     const cases = step.branches.map((branch, position): Doc => {
       const inside = new Set(assigned);
@@ -432,8 +433,9 @@ class SectionEmitter implements Caller {
       if (position < last && !endsPath(branch)) inner.add('break;');
       return [position < last ? `case ${position}: ` : 'default: ', blockOf(inner.statements)];
     });
-    const choice = `${block.use('iface')}.choose(${step.choice}, ${step.branches.length})`;
-    const note = this.context.noteChoice?.({ kind: 'either', name: undefined, span: step.span });
+    const choice = `${block.use('iface')}.choose(${step.choice}, ${step.branches.length}${isFair ? ', true' : ''})`;
+    const isOfMacro = this.context.mapping !== undefined;
+    const note = this.context.noteChoice?.({ kind: 'either', name: undefined, span, isOfMacro, isFair });
     const noted = note === undefined ? choice : `${block.use('iface')}.noteChoice(${note}, ${choice})`;
     block.add([`switch (${noted}) `, blockOf(cases)]);
     merge(assigned, ...after);
@@ -453,7 +455,13 @@ class SectionEmitter implements Caller {
       this.steps(step.body, inner, assigned, step.span);
     }).statements;
     const choice = `${inner.use('iface')}.choose(${step.choice}, ${count})`;
-    const note = this.context.noteChoice?.({ kind: 'with', name: step.symbol.name, span: step.span });
+    const isOfMacro = this.context.mapping !== undefined;
+    const note = this.context.noteChoice?.({
+      kind: 'with',
+      name: step.symbol.name,
+      span: step.span,
+      isOfMacro,
+    });
     const element = callOf(module.use('elementAt'), [set, choice, site]);
     if (note !== undefined)
       inner.add([

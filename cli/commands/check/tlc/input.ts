@@ -2,10 +2,11 @@ import { readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseConfig } from '../../../../checker/config/index.ts';
 import { withConstants } from '../../../../checker/internals.ts';
+import { safetyChecksOf } from '../../../../checker/search/index.ts';
 import type { PreparedModel } from '../../../../checker/index.ts';
 import { Source, renderDiagnostics } from '../../../../compiler/index.ts';
 import type { FindModule, Span } from '../../../../compiler/index.ts';
-import { pluscalOf, translatable } from '../../../../compiler/pluscal/index.ts';
+import { pluscalOf, translatable, withResourcesCopied } from '../../../../compiler/pluscal/index.ts';
 import { algorithmOf } from '../../../../compiler/print/index.ts';
 import { parseModule } from '../../../../compiler/syntax/index.ts';
 import { moduleFolders } from '../../../checking/class-path.ts';
@@ -30,6 +31,11 @@ export function writeTlcInput(
   request: CheckRequest,
   terminal: Terminal,
 ): TlcInput {
+  const { model } = prepared;
+  if (model.hasFairChoices === true && safetyChecksOf(model).temporal.length > 0)
+    throw new InputProblem(
+      'TLC cannot assume the fairness of @fair. Check liveness without --engine tlc, or remove the temporal properties.',
+    );
   const texts = readSpec(request, terminal);
   const path = resolve(terminal.workingDirectory, request.spec);
   const others = request.modulePath.map((each) => resolve(terminal.workingDirectory, each));
@@ -43,12 +49,19 @@ export function writeTlcInput(
   }
   const module = parseModule(texts.source).value.name.text;
   // The algorithm may be in a module that the root extends.
-  const { algorithm } = prepared.recipe.lowered.bound.spec;
+  const { algorithm, outline } = prepared.recipe.lowered.bound.spec;
+  for (const name of outline.modules.has('Resources') ? outline.modules.keys() : []) {
+    const text = texts.findModule(name)?.text;
+    if (text !== undefined) write(`${name}.tla`, withResourcesCopied(text, texts.findModule));
+  }
   const holder = (algorithm?.processes[0] ?? algorithm?.instances[0])?.span.source;
   const holderName = holder && parseModule(holder).value.name.text;
   const plusCal = holder && plusCalText(holder, texts.findModule);
-  if (plusCal !== undefined) write(`${holderName}.tla`, plusCal);
-  const spec = holderName === module ? (plusCal as string) : texts.source.text;
+  if (plusCal !== undefined) write(`${holderName}.tla`, withResourcesCopied(plusCal, texts.findModule));
+  const spec = withResourcesCopied(
+    holderName === module ? (plusCal as string) : texts.source.text,
+    texts.findModule,
+  );
   const config = configText(texts.config, prepared, request);
   const { values } = parseConfig(new Source(`${module}.cfg`, config)).value;
   const readable = readableConfig(config, values, spec);
@@ -67,7 +80,7 @@ function plusCalText(source: Source, findModule: FindModule): string {
   // pcal.trans reads plain PlusCal directly.
   if (algorithmOf(parseModule(source).value)?.dialect !== 'mpcal')
     return translatable(source, { findModule });
-  const { value, diagnostics } = pluscalOf(source, { findModule });
+  const { value, diagnostics } = pluscalOf(source, { findModule, dropsFair: true });
   if (value === undefined)
     throw new InputProblem(
       `the spec has no PlusCal form:\n${renderDiagnostics(diagnostics, { color: false })}`,

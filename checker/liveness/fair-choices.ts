@@ -1,0 +1,85 @@
+import type { Alternative, Offer, State, StepAlternatives } from '../model/index.ts';
+import type { StateGraph } from '../search/state-graph.ts';
+import type { CheckedModel } from './checked-model.ts';
+import type { FairComponent, FairComponents } from './components.ts';
+import type { Condition } from './conditions.ts';
+import type { Product } from './product.ts';
+import { STUTTER } from './propositions.ts';
+
+/** The keys of the fair offers of an edge, and the fair alternatives that it takes. */
+interface Kind {
+  readonly offered: ReadonlySet<string>;
+  readonly taken: ReadonlySet<Alternative>;
+}
+
+/**
+ * The conditions of `\* @fair`: an alternative that is offered infinitely often is taken infinitely often. The graph
+ * does not record choices, so steps run again. Only the edges of components that are otherwise fair need that.
+ */
+export class FairChoices {
+  private readonly graph: StateGraph;
+  private readonly model: CheckedModel;
+  /** The fair alternatives of each edge of the graph, as an index into `kinds`. 0 means not yet known. */
+  private readonly kindOfEdge: Int32Array;
+  private readonly kinds: Kind[] = [{ offered: new Set(), taken: new Set() }];
+  private readonly kindByKey = new Map<string, number>();
+  private readonly numbers = new Map<Alternative, number>();
+  private readonly offers = new Map<string, Offer>();
+
+  constructor(graph: StateGraph, model: CheckedModel) {
+    this.graph = graph;
+    this.model = model;
+    this.kindOfEdge = new Int32Array(graph.edgeTargets.length);
+  }
+
+  /** The conditions are valid on the edges inside `found` only. */
+  conditionsOn(product: Product, components: FairComponents, found: readonly FairComponent[]): Condition[] {
+    const { edgeStart, edgeSteps, states } = product;
+    for (const { label, nodes } of found)
+      for (const node of nodes) {
+        const edges: number[] = [];
+        for (let edge = edgeStart[node] ?? 0; edge < (edgeStart[node + 1] ?? 0); edge += 1)
+          if (components.isInside(edge, label) && edgeSteps[edge] !== STUTTER)
+            edges.push(edgeSteps[edge] ?? 0);
+        this.learn(states[node] ?? 0, edges);
+      }
+    const kindOf = (edge: number): Kind =>
+      this.kinds[this.kindOfEdge[edgeSteps[edge] ?? STUTTER] ?? 0] as Kind;
+    return [...this.offers].map(([key, offer]) => ({
+      triggers: (edge) => kindOf(edge).offered.has(key),
+      fulfils: (edge) => offer.some((one) => kindOf(edge).taken.has(one)),
+    }));
+  }
+
+  private learn(state: number, edges: readonly number[]): void {
+    const { graph, model, kindOfEdge } = this;
+    const byStep = new Map<number, ((after: State) => StepAlternatives) | undefined>();
+    for (const edge of edges) {
+      if (kindOfEdge[edge] !== 0) continue;
+      const step = graph.edgeSteps[edge] ?? 0;
+      if (!byStep.has(step)) byStep.set(step, model.alternativesOf?.(graph.stateAt(state), step));
+      const alternatives = byStep.get(step)?.(graph.stateAt(graph.edgeTargets[edge] ?? 0));
+      if (alternatives !== undefined) kindOfEdge[edge] = this.kind(alternatives);
+    }
+  }
+
+  private kind(all: StepAlternatives): number {
+    const { kinds, kindByKey, offers } = this;
+    const offered = new Set<string>();
+    for (const offer of all.offered.filter(([{ isFair }]) => isFair)) {
+      offers.set(this.keyOf(offer), offer);
+      offered.add(this.keyOf(offer));
+    }
+    const taken = new Set(all.taken.filter(({ isFair }) => isFair));
+    const key = [...offered, this.keyOf([...taken])].join(' ');
+    const kind = kindByKey.get(key) ?? kinds.push({ offered, taken }) - 1;
+    kindByKey.set(key, kind);
+    return kind;
+  }
+
+  private keyOf(alternatives: readonly Alternative[]): string {
+    const { numbers } = this;
+    for (const one of alternatives) if (!numbers.has(one)) numbers.set(one, numbers.size);
+    return alternatives.map((one) => numbers.get(one)).join();
+  }
+}

@@ -1,0 +1,40 @@
+import { warningAt } from '../../diagnostics/index.ts';
+import { fairStatements } from '../../syntax/index.ts';
+import type { Statement } from '../../syntax/index.ts';
+import { headOf, statementLists } from '../analysis.ts';
+import type { Analysis, Rule } from '../analysis.ts';
+import { accessesIn } from '../references.ts';
+
+/** `\* @fair` stands above an `either`, or above a statement that uses a resource. Neither may be in a mapping macro. */
+export const fairMarksHaveEffect: Rule = (analysis) => {
+  const ofBodies = new Set(fairStatements(analysis.bodies.flatMap(({ statements }) => statements)));
+  return fairStatements(statementLists(analysis).flat()).flatMap((statement) => {
+    const warning = (message: string, hint: string) => [
+      warningAt('MP913', headOf(statement), message, { hint }),
+    ];
+    if (!ofBodies.has(statement))
+      return warning(
+        '`@fair` has no effect in a mapping macro.',
+        'Define the operator M_Fair for the macro M.',
+      );
+    if (statement.kind === 'with' && statement.bindings.some(({ relation }) => relation === '\\in'))
+      return warning(
+        '`@fair` does not make a choice from a set fair. A program can miss an element for ever while the set changes.',
+        'Keep the elements in a sequence and take the oldest, or use `either`.',
+      );
+    return statement.kind === 'either' || usesResource(statement, analysis)
+      ? []
+      : warning('`@fair` does not make this statement fair.', 'Put the comment directly above an `either`.');
+  });
+};
+
+/** The statements inside it do not count. */
+function usesResource(statement: Statement, { symbolOf }: Analysis): boolean {
+  const targets =
+    statement.kind === 'assign' ? statement.assignments.map(({ target }) => symbolOf(target)) : [];
+  return (
+    targets.some((symbol) => symbol?.kind === 'archetypeParameter' && symbol.ref) ||
+    (statement.kind !== 'while' &&
+      accessesIn({ ...statement, body: [], then: [], else: [] }, symbolOf).length > 0)
+  );
+}
