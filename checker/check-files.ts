@@ -5,6 +5,8 @@ import { decodeText } from '../compiler/source/index.ts';
 import type { CheckOptions } from './check.ts';
 import type { SpecTexts } from './prepare.ts';
 import { checkModel } from './check.ts';
+import type { Assumptions } from './config/index.ts';
+import { parseAssumptions } from './config/index.ts';
 import { CheckerError } from './errors.ts';
 import { SpecProblem, prepareModel } from './prepare.ts';
 import { MemoryGuard, WorkerPool, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
@@ -18,25 +20,33 @@ export function startWorkers(texts: SpecTexts, workers: number): WorkerPool | un
   return workers < 2 || texts.surroundings !== undefined ? undefined : new WorkerPool(workers).spawn();
 }
 
-export interface CheckFilesOptions extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config'> {
+export interface CheckFilesOptions
+  extends CheckOptions, Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'assumptions'> {
   /** Path of the .tla file. The modules that it extends must be in the same folder. */
   readonly spec: string;
   /** Path of the TLC configuration file. Without one, only deadlock and the formulas in these options are checked. */
   readonly config?: string;
+  /** The effects of a restart, or the path of a JSON file with them. Needs `restarts`. */
+  readonly assumptions?: string | Assumptions;
 }
 
 /**
  * Checks a spec: `expect((await check({ spec: 'locksvc.tla', config: 'MC.cfg' })).result).toBe('ok')`.
- * Throws SpecProblem if the spec or its configuration is invalid. Also throws if a file cannot be read, or is not UTF-8
+ * Throws SpecProblem if the spec or its configuration is invalid, and LogProblem for a bad file of assumptions. Also throws if a file cannot be read, or is not UTF-8
  * or UTF-16 text.
  */
 export async function check(options: CheckFilesOptions): Promise<CheckReport> {
   const folder = dirname(options.spec);
+  const { assumptions } = options;
   const texts: SpecTexts = {
     ...options,
     source: sourceIn(options.spec),
     findModule: (name) => readIfThere(join(folder, `${name}.tla`)),
     config: options.config === undefined ? undefined : sourceIn(options.config),
+    assumptions:
+      typeof assumptions === 'string'
+        ? parseAssumptions(assumptions, sourceIn(assumptions).text)
+        : assumptions,
   };
   const pool =
     options.order === 'depth-first' || !hasSpareProcessors()

@@ -14,6 +14,7 @@ import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import type { CheckReport, Finding } from './report/report.ts';
 import { coverageOfSteps, traceOfFinding } from './report/report.ts';
+import { withRestarts } from './report/restart-report.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel } from './search/index.ts';
 import type { Checkpoint, SearchOptions, SearchOutcome, StateGraph, TimedProgress } from './search/index.ts';
@@ -98,7 +99,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     workers,
     seconds: (performance.now() - begin) / 1000,
   };
-  return { report: { ...report, explanation: explain(prepared, report) }, graph };
+  return { report: withRestarts(model, { ...report, explanation: explain(prepared, report) }), graph };
 }
 
 /** Explores the model. Throws SpecProblem if a counterexample cannot be rebuilt because steps read TLC registers. */

@@ -1,12 +1,12 @@
-import { hasErrors, renderDiagnostics } from '../compiler/internals.ts';
+import { errorAt, hasErrors, renderDiagnostics } from '../compiler/internals.ts';
 import type { Diagnostic, FindModule, PhaseResult, Source } from '../compiler/internals.ts';
 import { EvaluationContext } from '../runtime/tla/hooks.ts';
 import type { Surroundings } from '../runtime/tla/index.ts';
-import type { Config } from './config/index.ts';
+import type { Assumptions, Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
 import { CheckerError } from './errors.ts';
 import { identityOf } from './host.ts';
-import { buildModel } from './model/index.ts';
+import { buildModel, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
@@ -25,6 +25,12 @@ export interface SpecTexts {
   readonly constants?: readonly string[];
   /** `false` has the effect of `CHECK_DEADLOCK FALSE` in the configuration. */
   readonly deadlock?: boolean;
+  /** Lets nodes crash and restart, up to this many times in one behaviour. */
+  readonly restarts?: number | undefined;
+  /** Variables and archetypes that survive a restart, besides those of `assumptions`. Needs `restarts`. */
+  readonly durable?: readonly string[] | undefined;
+  /** The effects of a restart, as log validation takes them. Needs `restarts`. */
+  readonly assumptions?: Assumptions | undefined;
   /** Gives a plain TLA+ spec 53-bit integers instead of TLC's 32-bit ones. Algorithms always have 53 bits. */
   readonly bigIntegers?: boolean | undefined;
   /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
@@ -56,6 +62,8 @@ const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouc
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
   const { deadlock, surroundings } = texts;
+  const unused = unusedAssumptions(texts);
+  if (unused.length > 0) return { value: undefined, diagnostics: unused };
   const parsed =
     texts.config === undefined ? { value: emptyConfig, diagnostics: [] } : parseConfig(texts.config);
   if (hasErrors(parsed.diagnostics)) return { value: undefined, diagnostics: parsed.diagnostics };
@@ -97,13 +105,23 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
   return { value, diagnostics: all };
 }
 
-function overridesOf({ invariants, properties, constants, bigIntegers, seed }: SpecTexts): ModelOverrides {
+function unusedAssumptions({ restarts, durable = [], assumptions }: SpecTexts): readonly Diagnostic[] {
+  if (restarts !== undefined || (durable.length === 0 && assumptions === undefined)) return [];
+  const span = optionSpan('restarts', 'undefined');
+  const message = '`durable` and `assumptions` describe restarts, but no restart is allowed.';
+  return [errorAt('MP110', span, message, { hint: 'Add the option restarts: 1.' })];
+}
+
+function overridesOf(texts: SpecTexts): ModelOverrides {
+  const { invariants, properties, constants, bigIntegers, seed } = texts;
+  const { restarts: most, durable = [], assumptions = {} } = texts;
   return {
     invariants: invariants ?? [],
     properties: properties ?? [],
     constants: constants ?? [],
     ...(bigIntegers === true ? { bigIntegers } : {}),
     ...(seed === undefined ? {} : { seed }),
+    ...(most === undefined ? {} : { restarts: { most, durable, assumptions } }),
   };
 }
 

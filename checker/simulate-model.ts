@@ -6,6 +6,7 @@ import type { CheckReport } from './report/report.ts';
 import { coverageOfSteps, findingOf, traceOfFinding } from './report/report.ts';
 import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
+import { withRestarts } from './report/restart-report.ts';
 import type { TlcStatistics, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';
@@ -72,7 +73,7 @@ async function simulated(
   const finding = options.minimize === true ? minimizeFinding(model, judged) : judged;
   const liveness = model.properties.length > 0 && finding.result === 'ok';
   const seconds = (performance.now() - begin) / 1000;
-  return {
+  return withRestarts(model, {
     spec: model.name,
     ...finding,
     explanation: explain(prepared, finding),
@@ -100,7 +101,7 @@ async function simulated(
     workers,
     seed,
     seconds,
-  };
+  });
 }
 
 /** The interval between checks of the abort signal. */

@@ -15,12 +15,19 @@ export interface KnownDifference {
 
 /** The effect of a restart on the variables that only the restarted processes use. By default they return to their initial values. */
 export interface RestartRules {
-  /** Global variables that survive a restart. Writes that no other node has observed may still be lost. */
+  /**
+   * Variables that survive a restart, and archetypes that keep their label, locals and stack. Writes that no other node
+   * has observed may still be lost.
+   */
   readonly durable?: readonly string[];
   /** A TLA+ expression: a record with the global variables that a node computes from its durable ones at every start. */
   readonly recovery?: string;
   /** Durable variables may return to any earlier state, as after restoring a backup. */
   readonly rollback?: boolean;
+  /** For the checker, in TLA+: a set of sets of the ids of processes that crash together. Any other instance is a node of its own. */
+  readonly nodes?: string;
+  /** For the checker, in TLA+: a set of ids of processes. Only their nodes crash. Default: all nodes. */
+  readonly mayCrash?: string;
 }
 
 /** Facts about a program that its spec does not state. */
@@ -82,11 +89,13 @@ export function parseAssumptions(file: string, text: string): Assumptions {
   }
   const {
     durable = [],
-    recovery = '',
     rollback = false,
-  } = objectIn(restarts, 'restarts', ['durable', 'recovery', 'rollback']);
+    ...expressions
+  } = objectIn(restarts, 'restarts', ['durable', 'recovery', 'rollback', 'nodes', 'mayCrash']);
   checkNames(durable, 'restarts.durable');
-  textIn(recovery, 'restarts.recovery', file);
+  for (const [key, expression] of Object.entries(expressions))
+    if (typeof expression !== 'string')
+      throw badField(`restarts.${key}`, 'a string with a TLA+ expression', file);
   if (typeof rollback !== 'boolean') throw badField('restarts.rollback', 'true or false', file);
   return json as Assumptions;
 }

@@ -1,8 +1,10 @@
 /**
- * Parses TLC configuration files into data with source positions. The model resolves the names later.
+ * Parses TLC configuration files into data with source positions, and files of assumptions. The model resolves the names later.
  *
  * A new statement needs a keyword in parse.ts and a field in config.ts. Add hints for common mistakes to foreign.ts.
  */
+export { parseAssumptions, suggestion } from './assumptions.ts';
+export type { Assumptions } from './assumptions.ts';
 export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';

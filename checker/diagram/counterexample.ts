@@ -1,6 +1,6 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { stepName } from '../trace/index.ts';
+import { faultDetails, stepName } from '../trace/index.ts';
 import type { Trace, TraceEnd, TraceState, TraceStep } from '../trace/index.ts';
 import type { Box, Diagram } from './diagram.ts';
 import { inferredArrows } from './inferred-arrows.ts';
@@ -23,9 +23,9 @@ export function diagramOfTrace({ spec, states, end }: Trace, verdict: string): D
     return {
       lane: lanes.indexOf(stepName(step)),
       label: step.label,
-      kind: 'step',
+      kind: step.fault === undefined ? 'step' : 'marker',
       place,
-      details: [...choices, ...details],
+      details: [...(step.fault === undefined ? choices : faultDetails(step.fault)), ...details],
     };
   };
   const boxes = states.map((state) => boxOf(state.step, '(initial state)', detailsOf(state)));

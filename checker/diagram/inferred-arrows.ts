@@ -9,6 +9,8 @@ export function inferredArrows(states: readonly TraceState[]): readonly Arrow[] 
   const arrows: Arrow[] = [];
   const senders = new Map<string, number[]>();
   const processes = states.map(({ step }) => step && stepName(step));
+  // A crash neither sends what it restores, nor receives what it loses.
+  const isFault = (index: number): boolean => states[index]?.step?.fault !== undefined;
   states.forEach(({ values }, to) => {
     const balance = new Map<string, number>();
     for (const [name, before] of states[to - 1]?.values ?? [])
@@ -20,7 +22,8 @@ export function inferredArrows(states: readonly TraceState[]): readonly Arrow[] 
       senders.set(key, queue);
       if (change > 0) queue.push(...new Array<number>(Math.min(change, states.length)).fill(to));
       for (const from of new Set(queue.splice(0, -change)))
-        if (processes[from] !== processes[to]) arrows.push({ from, to, isMessage: true });
+        if (processes[from] !== processes[to] && !isFault(from) && !isFault(to))
+          arrows.push({ from, to, isMessage: true });
     }
   });
   return arrows;

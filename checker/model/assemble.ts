@@ -5,6 +5,7 @@ import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.t
 import type { SpecSettings } from './compiled-spec.ts';
 import { CompiledSpec } from './compiled-spec.ts';
 import { ExecutableModel } from './executable-model.ts';
+import { RestartProblem } from './machine/nodes.ts';
 import { populationOf } from './machine/processes.ts';
 import { loadProgram } from './machine/program.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
@@ -13,6 +14,7 @@ import { Expressions } from './plan/expressions.ts';
 import { Planner } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
+import { planRestarts } from './plan/restart-plan.ts';
 import type { Problems } from './problems.ts';
 
 /** Returns undefined after adding an error to `problems`. */
@@ -22,7 +24,8 @@ export function assemble(
   settings: Pick<SpecSettings, 'context' | 'front'> = {},
 ): ExecutableModel | undefined {
   const { source, roles, bigIntegers, tuning } = lowered;
-  const spec = new CompiledSpec(lowered.bound, { source, bigIntegers, ...settings });
+  const hasRestarts = lowered.restarts !== undefined;
+  const spec = new CompiledSpec(lowered.bound, { source, bigIntegers, hasRestarts, ...settings });
   const { bound, layout, levels, unfolding } = spec;
   const expressions = new Expressions();
   const filled = roles.map((role, index) => ({
@@ -30,6 +33,9 @@ export function assemble(
     definition: bound.added[index] as LoweredOperator,
   }));
   const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
+  const restarts =
+    lowered.restarts && problems.taken(planRestarts(lowered.restarts, spec, filled, expressions));
+  if (hasRestarts && restarts === undefined) return undefined;
   const { all, transitions } = expressions;
   const loaded = problems.taken(spec.program({ expressions: all, transitions }));
   if (plan === undefined || loaded === undefined) return undefined;
@@ -54,6 +60,7 @@ export function assemble(
         program,
         population,
         plan,
+        restarts,
         reads: (kind, index) => {
           const core = all[index]?.core;
           if (core === undefined || !purity.ofExpression(index)) return undefined;
@@ -81,6 +88,10 @@ function evaluated<T>(source: Source, problems: Problems, make: () => T): T | un
           hint: 'Write Permutations(S), where S is a set of model values.',
         }),
       );
+      return undefined;
+    }
+    if (error instanceof RestartProblem) {
+      problems.add(errorAt('MP110', error.span, error.message, { hint: error.hint }));
       return undefined;
     }
     const failure = asEvaluationError(error);

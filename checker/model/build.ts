@@ -6,6 +6,7 @@ import { parseConstant } from '../config/index.ts';
 import { assemble } from './assemble.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
 import { withConstantsDrawn } from './drawn-constants.ts';
+import type { CrashSteps } from './machine/crash-steps.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
 import type { Model } from './model.ts';
 import type { BoundSpec } from './plan/front-end.ts';
@@ -13,6 +14,7 @@ import { FrontEnd } from './plan/front-end.ts';
 import type { NamedExpression } from './plan/names.ts';
 import { namedExpression, writtenExpression } from './plan/names.ts';
 import type { NamedRole, Role } from './plan/plan.ts';
+import type { RestartRequest } from './plan/restart-plan.ts';
 import { UnfoldingTooLarge } from './plan/unfolding-budget.ts';
 import { Problems } from './problems.ts';
 
@@ -21,6 +23,8 @@ export interface BuiltModel extends Model {
   readonly lowered: LoweredModel;
   readonly spec: CompiledSpec;
   readonly context: EvaluationContext;
+  /** Undefined unless restarts are explored. */
+  readonly crashes: CrashSteps | undefined;
 }
 
 /** What the command line adds to a configuration, as texts. */
@@ -34,6 +38,7 @@ export interface ModelOverrides {
   readonly bigIntegers?: boolean;
   /** See `SpecTexts.seed`. */
   readonly seed?: number;
+  readonly restarts?: RestartRequest;
 }
 
 export interface BuildModelOptions {
@@ -101,7 +106,8 @@ class ModelBuilder {
     const draw = (spec: BoundSpec): ReturnType<typeof withConstantsDrawn> =>
       withConstantsDrawn(spec, { source, bigIntegers, context }, overrides?.seed ?? 0);
     const checksDeadlock = config.checkDeadlock ?? true;
-    return assemble({ source, ...draw(bound), roles, checksDeadlock, bigIntegers, tuning }, this.problems, {
+    const settings = { checksDeadlock, bigIntegers, tuning, restarts: overrides?.restarts };
+    return assemble({ source, ...draw(bound), roles, ...settings }, this.problems, {
       context,
       front: {
         expression: (source) => front.expression(source),
@@ -160,6 +166,10 @@ class ModelBuilder {
       ...named('view', [config.view]),
       ...named('postcondition', config.postconditions),
       ...named('possible', config.possible),
+      ...(['nodes', 'mayCrash', 'recovery'] as const).flatMap((key) => {
+        const text = overrides?.restarts?.assumptions.restarts?.[key];
+        return text === undefined ? [] : written(key, `restarts.${key}`, [text]);
+      }),
     ];
   }
 

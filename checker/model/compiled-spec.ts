@@ -54,6 +54,8 @@ export interface SpecSettings {
   readonly source: Source;
   /** See `SpecTexts.bigIntegers`. */
   readonly bigIntegers?: boolean | undefined;
+  /** Adds a `historySlot` to the layout. */
+  readonly hasRestarts?: boolean;
   /** Default: a new context. */
   readonly context?: EvaluationContext | undefined;
   /** Compiles further expressions. Worker threads have none. */
@@ -95,7 +97,11 @@ export class CompiledSpec implements MachineSpec {
     this.bound = bound;
     this.settings = settings;
     this.types = bound.spec.annotations.length === 0 ? undefined : new SpecTypes(bound.spec);
-    this.layout = modelLayout(algorithm, variables);
+    const layout = modelLayout(algorithm, variables);
+    this.layout =
+      settings.hasRestarts === true
+        ? { ...layout, historySlot: layout.sharedSize, sharedSize: layout.sharedSize + 1 }
+        : layout;
     this.sections = modelSections(this.layout);
     this.levels = new Levels([...operators, ...bound.added]);
     this.unfolding = new Unfolding(operators, this.levels);

@@ -1,6 +1,7 @@
 /** Connects the layers of a model: the generated code on its machine, rows, and packed code. */
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
+import { CrashSteps } from './machine/crash-steps.ts';
 import { Evaluator } from './machine/evaluator.ts';
 import type { Machine } from './machine/machine.ts';
 import { OwnSteps } from './machine/own-steps.ts';
@@ -103,6 +104,15 @@ function rowEngineOf(
     runner: new RowRunner(rows, stepping, packed, steps, labels),
     formula: (index, bound) => new RowFormula(rows.heap, packed, formulas, formulas.add(index, bound)),
   };
+}
+
+/** The crashes of a model that has `first` other steps. Throws RestartProblem. */
+export function crashStepsOf(parts: ModelParts, first: number): CrashSteps | undefined {
+  const { spec, layout, program, population, restarts } = parts;
+  if (restarts === undefined) return undefined;
+  const machine = spec.newMachine(parts);
+  const runner = spec.newRunner(parts, machine);
+  return new CrashSteps(restarts, { layout, places: population.places, program, machine, runner }, first);
 }
 
 /** Compiles the steps again, to find the choices of a counterexample. */

@@ -1,14 +1,15 @@
 import type { ModelImpurities, ModelLayout, Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
-import { TlaEvaluationError, asBoolean } from '../../runtime/tla/index.ts';
+import { TlaEvaluationError, asBoolean, makeTupleFrom } from '../../runtime/tla/index.ts';
 import type { CompiledSpec } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
-import { engineOf, recorderOf } from './engine.ts';
+import { crashStepsOf, engineOf, recorderOf } from './engine.ts';
 import type { Formula } from './formula.ts';
 import { Alternatives } from './machine/alternatives.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
+import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
 import type { SlotValuesSink } from './machine/section-runner.ts';
@@ -45,6 +46,7 @@ import { Random } from './random.ts';
 import type { RowFormula } from './rows/index.ts';
 import { RowReceiver, RowSender, RowSymmetry, asRow, fingerprintOfWord, rowCollector } from './rows/index.ts';
 import { siteOf } from './sites.ts';
+import { pack, unpack } from './words/packing.ts';
 
 /** Presents an `Engine` as a `Model`, and applies the configuration's filters, VIEW and SYMMETRY. */
 export class ExecutableModel implements Model {
@@ -64,11 +66,13 @@ export class ExecutableModel implements Model {
   readonly hasSymmetry: boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
+  readonly mostRestarts: number | undefined;
   readonly impurities: ModelImpurities;
   readonly lowered: LoweredModel;
   readonly spec: CompiledSpec;
   readonly context: EvaluationContext;
   readonly engine: Engine;
+  readonly crashes: CrashSteps | undefined;
   private readonly parts: ModelParts;
   private readonly predicates: Predicates;
   private readonly initialFilters: readonly Test[];
@@ -80,7 +84,7 @@ export class ExecutableModel implements Model {
   private recorder: Recorder | undefined;
   private alternatives: Alternatives | undefined;
 
-  /** May throw TlaEvaluationError and SymmetryProblem. */
+  /** May throw TlaEvaluationError, SymmetryProblem and RestartProblem. */
   constructor(parts: ModelParts) {
     const { layout, population, plan } = parts;
     const { specification } = plan;
@@ -93,13 +97,16 @@ export class ExecutableModel implements Model {
     this.name = parts.lowered.bound.spec.moduleName;
     this.impurities = parts.impurities;
     this.checksDeadlock = parts.lowered.checksDeadlock;
+    this.mostRestarts = parts.restarts?.request.most;
     this.variables = layout.variables.map(({ name }) => name);
     this.slots = slotsOf(layout, population.places);
     this.processes = population.places.map(({ declaration, self }) => ({
       name: layout.declarations[declaration]?.name ?? '',
       self,
     }));
-    this.steps = [...engine.stepping.steps, ...(engine.ownSteps?.steps ?? [])];
+    const steps = [...engine.stepping.steps, ...(engine.ownSteps?.steps ?? [])];
+    this.crashes = crashStepsOf(parts, steps.length);
+    this.steps = [...steps, ...(this.crashes?.steps ?? [])];
 
     const predicates = new Predicates(parts, engine, this.slots);
     const { binder } = predicates;
@@ -149,10 +156,9 @@ export class ExecutableModel implements Model {
   private newSymmetry(): RowSymmetry {
     const { layout, population, plan } = this.parts;
     const sets = plan.symmetry.map(({ index, span }) => ({ span, value: this.constant(index) }));
-    return new RowSymmetry(
-      this.engine.rows,
-      symmetricImages(sets, layout, population.places, this.slots.length),
-    );
+    const images = symmetricImages(sets, layout, population.places, this.slots.length);
+    this.crashes?.requireSymmetry(images);
+    return new RowSymmetry(this.engine.rows, images);
   }
 
   isAboutState(): boolean {
@@ -179,23 +185,32 @@ export class ExecutableModel implements Model {
   }
 
   initialStates(visit: (state: State) => void, draw?: () => number): void {
-    // A fixed seed lets a counterexample find its initial state again.
+    this.drawing(draw, () => this.visitInitialStates(visit));
+  }
+
+  /** Without `draw`, a fixed seed lets a counterexample find its random initial values again. */
+  private drawing<T>(draw: (() => number) | undefined, run: () => T): T {
     const random = new Random(0);
-    this.context.with({ random: draw ?? (() => random.fraction()) }, () => this.visitInitialStates(visit));
+    return this.context.with({ random: draw ?? (() => random.fraction()) }, run);
   }
 
   private visitInitialStates(visit: (state: State) => void): void {
     const { initial } = this.parts.plan.specification;
     const { runner, stepping, machine } = this.engine;
-    runner.initialStates(
-      (onValues) => {
-        if (initial === undefined) stepping.initialStates(onValues);
-        else visitInitialStates(initial, this.parts.program, machine, this.slots.length, onValues);
-      },
-      (state) => {
-        if (this.initialFilters.every((holds) => holds(state, state))) visit(state);
-      },
-    );
+    const { crashes } = this;
+    const generate = (onValues: (values: SlotValues) => void): void => {
+      if (initial === undefined) stepping.initialStates(onValues);
+      else visitInitialStates(initial, this.parts.program, machine, this.slots.length, onValues);
+    };
+    const isInitial = (state: State): boolean => this.initialFilters.every((holds) => holds(state, state));
+    if (crashes === undefined)
+      return runner.initialStates(generate, (state) => {
+        if (isInitial(state)) visit(state);
+      });
+    generate((values) => {
+      const state = values.with(crashes.historySlot, false);
+      if (isInitial(this.stateOf(state))) visit(this.stateOf(crashes.started(state)));
+    });
   }
 
   successors(state: State, sink: SuccessorSink): void {
@@ -203,13 +218,28 @@ export class ExecutableModel implements Model {
     const filtered = this.stepFilters.length === 0 ? sink : this.filtered(state, sink);
     if (ownSteps !== undefined) ownSteps.successors(this.valuesOf(state), this.onValues(filtered));
     else runner.successors(asRow(state), filtered, this.allowed);
+    if (this.crashes !== undefined)
+      this.crash(this.crashes, state, this.crashes.first, this.steps.length, sink);
   }
 
   successorsOf(state: State, step: number, sink: SuccessorSink): void {
     const { ownSteps, runner } = this.engine;
+    if (this.crashes !== undefined && step >= this.crashes.first)
+      return this.crash(this.crashes, state, step, step + 1, sink);
     const filtered = this.stepFilters.length === 0 ? sink : this.filtered(state, sink);
     if (ownSteps !== undefined) ownSteps.successorsOf(this.valuesOf(state), step, this.onValues(filtered));
     else if (this.allowed?.[step] !== false) runner.successorsOf(asRow(state), step, filtered);
+  }
+
+  /** Takes the faults from step `from` up to step `to`, exclusive. The specification's Next does not restrict them. */
+  private crash(crashes: CrashSteps, state: State, from: number, to: number, sink: SuccessorSink): void {
+    const { rows, runner } = this.engine;
+    const row = asRow(state);
+    if (!crashes.isPossible(rows.valueIn(row, crashes.historySlot))) return;
+    const values = rows.valuesOf(row);
+    for (let step = from; step < to; step += 1)
+      for (const next of this.drawing(undefined, () => crashes.successorsOf(values, step)))
+        runner.give(row, values, next, step, sink);
   }
 
   private onValues(sink: SuccessorSink): SlotValuesSink {
@@ -237,13 +267,19 @@ export class ExecutableModel implements Model {
   }
 
   private fingerprintOfView(view: RowFormula, state: State, into: Fingerprint): void {
-    const word = this.predicates.about(state, () => view.word(asRow(state)));
-    if (this.symmetry === undefined) fingerprintOfWord(this.engine.rows.heap, word, into);
+    const { rows } = this.engine;
+    let word = this.predicates.about(state, () => view.word(asRow(state)));
+    if (this.crashes !== undefined) {
+      // No VIEW can mention the history of restarts, but it decides which crashes are still to come.
+      const history = rows.valueIn(asRow(state), this.crashes.historySlot);
+      word = pack(rows.heap, makeTupleFrom([unpack(rows.heap, word), history]));
+    }
+    if (this.symmetry === undefined) fingerprintOfWord(rows.heap, word, into);
     else this.symmetry.fingerprintOfView(word, into);
   }
 
   choicesOf(before: State, step: number, after: State): readonly ChoiceTaken[] {
-    if (this.engine.ownSteps?.isOwn(step) === true) return [];
+    if (step >= this.engine.stepping.steps.length) return [];
     return recordChoices(this.recording(), this.valuesOf(before), step, this.valuesOf(after));
   }
 
@@ -332,7 +368,8 @@ function allowedSteps(count: number, sets: readonly (readonly number[])[]): read
 }
 
 function slotsOf(layout: ModelLayout, places: readonly ProcessPlace[]): readonly Slot[] {
-  const slots: Slot[] = [];
+  // The slot with the history of restarts has no variable.
+  const slots = new Array<Slot>(layout.sharedSize).fill({ variable: '', process: undefined });
   for (const variable of layout.variables) {
     const { name, place } = variable;
     if (place.kind === 'shared') slots[place.slot] = { variable: name, process: undefined };

@@ -1,8 +1,9 @@
 /** A spec with a configuration as something to explore: states, steps, predicates and formulas. */
-export { StepFailure, unlessStepFails } from './model.ts';
+export { StepFailure, ownStepCount, unlessStepFails } from './model.ts';
 export type {
   ActionPredicate,
   Alternative,
+  Fault,
   Fingerprint,
   Model,
   ModelProcess,
@@ -38,6 +39,7 @@ export type { TlcStatistics } from './tlc-statistics.ts';
 export { counterExampleValue, recordOfState, recordOfStep } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
+export { optionSpan } from './plan/restart-plan.ts';
 export { listenToWarnings } from './plan/warnings.ts';
 export { collectorOf } from './model.ts';
 export { fromPortable, toPortable } from './handover.ts';

@@ -9,6 +9,8 @@ export type { Population } from './machine/processes.ts';
 export type { MappingBodies, Program } from './machine/program.ts';
 export type { Reference } from './machine/reference.ts';
 export { restartsOf } from './machine/references.ts';
+export { afterModelledCrashes, modelledCrashes, partIn, recovered, setPart } from './machine/restart.ts';
+export type { StatePart } from './machine/restart.ts';
 export { SectionRunner } from './machine/section-runner.ts';
 export type { RunnerProcess, RunnerStep } from './machine/section-runner.ts';
 export { FrontEnd } from './plan/front-end.ts';

@@ -16,6 +16,7 @@ import type { Program } from './machine/program.ts';
 import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
+import type { RestartPlan, RestartRequest } from './plan/restart-plan.ts';
 import type { HeapLimits } from './words/heap.ts';
 
 /** Switches off optimisations, for a second opinion and for benchmarks. No result depends on it. */
@@ -37,6 +38,7 @@ export interface LoweredModel<V = Value> {
   readonly bigIntegers: boolean;
   readonly tuning: Tuning;
   readonly drawn: readonly DrawnDefinition[];
+  readonly restarts: RestartRequest | undefined;
 }
 
 /** A compiled spec and configuration, from which a model is assembled. */
@@ -51,6 +53,7 @@ export interface ModelParts {
   readonly program: Program;
   readonly population: Population;
   readonly plan: Plan;
+  readonly restarts: RestartPlan | undefined;
   readonly impurities: ModelImpurities;
   readonly purity: Purity;
   readonly tuning: Tuning;

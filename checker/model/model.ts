@@ -49,6 +49,24 @@ export interface ModelStep {
    * and changes to other variables after the algorithm has terminated.
    */
   readonly isForFailures?: boolean;
+  /** Set if the spec does not take this step. No fairness forces it, and it does not end a deadlock. */
+  readonly fault?: Fault;
+}
+
+/** A node crashes and restarts, takes a backup, or crashes and restarts from a backup. */
+export interface Fault {
+  readonly kind: 'crash' | 'backup' | 'restore';
+  /** The processes of the node. The step belongs to the first. */
+  readonly processes: readonly {
+    readonly process: number;
+    readonly pcSlot: number;
+    readonly isDurable: boolean;
+  }[];
+}
+
+/** The number of steps that the spec itself takes. Faults come after them. */
+export function ownStepCount({ steps }: Pick<Model, 'steps'>): number {
+  return steps.findLastIndex(({ fault }) => fault === undefined) + 1;
 }
 
 /**
@@ -180,6 +198,8 @@ export interface Model {
   readonly hasSymmetry: boolean;
   readonly hasView: boolean;
   readonly checksDeadlock: boolean;
+  /** The most crashes in one behaviour, if restarts are explored. */
+  readonly mostRestarts?: number | undefined;
 
   /** The uses of randomness, registers, printing and search statistics. */
   readonly impurities?: ModelImpurities | undefined;

@@ -10,6 +10,7 @@ import type {
   StepCoverage,
   Verdict,
 } from '../search/index.ts';
+import type { RestartReport } from './restart-report.ts';
 import { placeOf, placeText, traceOf, traceToJson } from '../trace/index.ts';
 import type {
   JsonTrace,
@@ -79,6 +80,8 @@ export interface CheckReport {
   readonly seed: number | undefined;
   /** Details of the violation in the last state of the trace, if there are any. */
   readonly explanation?: Explanation | undefined;
+  /** Present if restarts were allowed. */
+  readonly restarts?: RestartReport | undefined;
 }
 
 /** The shape of `--json`. Fields may be added; those here keep their meaning. */
@@ -105,6 +108,8 @@ export interface JsonReport {
   readonly waiting?: readonly ExplainedProcess[];
   /** The subformula that makes a violated invariant FALSE. */
   readonly falsePart?: ExplainedPart;
+  /** Present if restarts were allowed. */
+  readonly restarts?: RestartReport;
   readonly trace: JsonTrace | null;
 }
 
@@ -130,6 +135,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     coverage: report.coverage,
     ...(report.result === 'deadlock' && explanation !== undefined ? { waiting: explanation.waiting } : {}),
     ...(falsePart === undefined ? {} : { falsePart }),
+    ...(report.restarts === undefined ? {} : { restarts: report.restarts }),
     trace: trace === undefined ? null : traceToJson(trace),
   };
 }

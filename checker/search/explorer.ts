@@ -1,6 +1,6 @@
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { ActionPredicate, Model, Possibility, State, SuccessorSink } from '../model/index.ts';
-import { StepFailure } from '../model/model.ts';
+import { StepFailure, ownStepCount } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
 import type { GraphRecorder } from './graph-builder.ts';
@@ -88,11 +88,14 @@ export class Explorer {
    */
   readonly #constraintsFirst: boolean;
   readonly #constrained: boolean;
+  readonly #ownSteps: number;
 
   #state: State = [];
   #id = NO_PARENT;
   #ordinal = 0;
   #newStates = 0;
+  /** The number of successors by faults, which do not end a deadlock. */
+  #faults = 0;
   /** True once the current successor has been looked up in the visited set. `#wasKnown` holds the result. */
   #isLocated = false;
   #wasKnown = false;
@@ -111,6 +114,7 @@ export class Explorer {
     this.#stateChecks = parts.checks.always;
     this.#possible = model.possible ?? [];
     this.#numbered = parts.graph !== undefined || parts.revisits === true;
+    this.#ownSteps = ownStepCount(model);
     this.#constrained = model.constraints.length > 0;
     this.#constraintsFirst = this.#constrained && (model.hasSymmetry || model.hasView);
     this.counters = new Counters(model.steps.length);
@@ -139,6 +143,7 @@ export class Explorer {
     this.#id = id;
     this.#ordinal = 0;
     this.#newStates = 0;
+    this.#faults = 0;
     const graph = this.#parts.graph;
     try {
       this.#model.successors(state, this.#sink);
@@ -146,7 +151,7 @@ export class Explorer {
       if (this.finding === undefined) this.#failStep(error);
     }
     if (this.finding !== undefined) return;
-    if (this.#ordinal === 0) {
+    if (this.#ordinal === this.#faults) {
       if (this.#model.isTerminated(state)) this.counters.generated++;
       else if (this.#model.checksDeadlock) this.#find({ kind: 'deadlock' }, undefined, -1);
     }
@@ -178,6 +183,7 @@ export class Explorer {
     this.#isLocated = false;
     counters.generated++;
     (counters.taken[step] as number) += 1;
+    if (step >= this.#ownSteps) this.#faults++;
     try {
       if (this.#isInside(next)) {
         if (this.#admit(next, step, ordinal)) {

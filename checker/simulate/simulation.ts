@@ -3,6 +3,7 @@ import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.t
 import type { StateCollector, TlcStatistics, Model, State } from '../model/index.ts';
 import {
   collectorOf,
+  ownStepCount,
   Random,
   statisticOf,
   isExitRequested,
@@ -63,6 +64,9 @@ interface Move {
  * Random walks from random initial states. In each state, the steps are tried in random order until one has a successor
  * inside the constraints. One such successor is chosen uniformly, so a step with many outcomes is not favoured.
  * Successors outside the constraints are checked but not entered. A walk ends if no step stays inside.
+ *
+ * Faults are always enabled, so as ordinary steps they would all happen at the start. Each walk instead draws a rate for
+ * them, between one in `depth` steps and one in two. A walk that would end takes a fault if it can.
  */
 export class Simulation {
   readonly #model: Model;
@@ -71,6 +75,8 @@ export class Simulation {
   readonly #collecting: StateCollector;
   readonly #taken: Float64Array;
   readonly #order: Uint32Array;
+  readonly #ownSteps: number;
+  #faultRate = 0;
   readonly #reached = new Set<number>();
   readonly #begin = performance.now();
   #random = new Random(0);
@@ -104,6 +110,7 @@ export class Simulation {
     this.#collecting = collectorOf(model, () => undefined);
     this.#taken = new Float64Array(model.steps.length);
     this.#order = Uint32Array.from(model.steps.keys());
+    this.#ownSteps = ownStepCount(model);
     this.#isConstrained = model.constraints.length + model.actionConstraints.length > 0;
     this.#nextWalk = options.share?.remainder ?? 0;
     const assumption = withHooks(model, { statistics: this.#statistic }, () => model.violatedAssumption());
@@ -161,6 +168,8 @@ export class Simulation {
     this.#walkStates = [];
     this.#walkSteps = [];
     this.#level = 0;
+    if (this.#ownSteps < this.#order.length)
+      this.#faultRate = 0.5 * (2 / Math.max(2, this.#options.depth)) ** this.#random.fraction();
     let violation: Violation | undefined;
     // The spec's random operators use the walk's generator, so the seed determines them too.
     const draw = (): number => this.#random.fraction();
@@ -227,12 +236,27 @@ export class Simulation {
 
   /** Takes one random step. */
   #moveFrom(before: State): Move {
-    const order = this.#order;
     this.#level = this.#walkStates.length;
+    const isFaultDue = this.#faultRate > 0 && this.#random.fraction() < this.#faultRate;
+    const move = (isFaultDue ? this.#fault(before) : undefined) ?? this.#moveAmong(before, 0, this.#ownSteps);
+    if (typeof move === 'object') return move;
+    if (move === 'disabled' && this.#model.checksDeadlock && !this.#model.isTerminated(before))
+      return { violation: { kind: 'deadlock' } };
+    return this.#fault(before) ?? {};
+  }
+
+  #fault(before: State): Move | undefined {
+    const move = this.#moveAmong(before, this.#ownSteps, this.#order.length);
+    return typeof move === 'object' ? move : undefined;
+  }
+
+  /** Takes one of the steps in [from, to), or says why it cannot. */
+  #moveAmong(before: State, from: number, to: number): Move | 'disabled' | 'constrained' {
+    const order = this.#order;
     // Reset the order, so that a walk does not depend on earlier walks.
-    for (let index = 0; index < order.length; index++) order[index] = index;
+    for (let index = 0; index < to - from; index++) order[index] = from + index;
     let isStuck = true;
-    for (let left = order.length; left > 0; left--) {
+    for (let left = to - from; left > 0; left--) {
       const index = this.#random.below(left);
       const step = order[index] as number;
       order[index] = order[left - 1] as number;
@@ -247,8 +271,7 @@ export class Simulation {
       const failed = this.#failedCheck(this.#checks.always, state) ?? this.#failedAction(before, state);
       return failed === undefined ? { state } : { violation: failed };
     }
-    const isEnd = !isStuck || this.#model.isTerminated(before) || !this.#model.checksDeadlock;
-    return isEnd ? {} : { violation: { kind: 'deadlock' } };
+    return isStuck ? 'disabled' : 'constrained';
   }
 
   #enter(state: State): void {

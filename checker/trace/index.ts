@@ -20,7 +20,7 @@ export { placeOf, placeText, traceOf } from './trace.ts';
 export { isListable, differences } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
-export { renderTrace, stepName } from './text.ts';
+export { faultDetails, renderTrace, stepName } from './text.ts';
 export type { JsonTrace } from './json.ts';
 export { traceToJson } from './json.ts';
 export { traceToItf } from './itf.ts';

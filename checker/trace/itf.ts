@@ -2,7 +2,7 @@ import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { ItfValue } from './itf-values.ts';
 import { fromItf, toItf } from './itf-values.ts';
-import { readEnd, readStep } from './json.ts';
+import { jsonFault, readEnd, readStep } from './json.ts';
 import type { JsonReader } from './json-reader.ts';
 import type { RecordedState, RecordedTrace } from './recorded.ts';
 import type { Trace, TraceState, TraceStep } from './trace.ts';
@@ -71,7 +71,7 @@ function hasAliasThroughout({ states }: Trace): boolean {
 function metaOf(step: TraceStep | undefined): Readonly<Record<string, unknown>> | null {
   if (step === undefined) return null;
   const { process, self, label, place } = step;
-  return { process, self: self === undefined ? null : toTlaString(self), label, place };
+  return { process, self: self === undefined ? null : toTlaString(self), label, place, ...jsonFault(step) };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { JsonReader } from './json-reader.ts';
 import { readNotation } from './notation.ts';
 import type { RecordedEnd, RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
-import type { ExpressionOutcome, SourcePosition, Trace, TraceEnd, TraceStep } from './trace.ts';
+import type { ExpressionOutcome, SourcePosition, Trace, TraceEnd, TraceFault, TraceStep } from './trace.ts';
 import { violationKinds } from './trace.ts';
 
 /**
@@ -49,6 +49,12 @@ export interface JsonTraceStep {
     readonly value: string;
     readonly place: SourcePosition;
   }[];
+  /** Present if the step is a crash or a backup. Its label is then the kind in parentheses. */
+  readonly fault?: Omit<TraceFault, 'processes'> & {
+    readonly processes: readonly (Omit<TraceFault['processes'][number], 'self'> & {
+      readonly self: string;
+    })[];
+  };
 }
 
 export type JsonTraceEnd =
@@ -107,7 +113,14 @@ function jsonStep(step: TraceStep): JsonTraceStep {
       value: toTlaString(value),
       place,
     })),
+    ...jsonFault(step),
   };
+}
+
+export function jsonFault({ fault }: TraceStep): Pick<JsonTraceStep, 'fault'> {
+  if (fault === undefined) return {};
+  const processes = fault.processes.map((each) => ({ ...each, self: toTlaString(each.self) }));
+  return { fault: { ...fault, processes } };
 }
 
 function jsonEnd(end: TraceEnd): JsonTraceEnd {

@@ -2,7 +2,7 @@ import { toTlaString } from '../../runtime/tla/index.ts';
 import { unlessStepFails } from '../model/index.ts';
 import type { Fingerprint, Model, State } from '../model/index.ts';
 import type { Move } from './moves.ts';
-import { failureBy, initialStatesOf, movesBy, movesFrom } from './moves.ts';
+import { areAllFaults, failureBy, initialStatesOf, movesBy, movesFrom } from './moves.ts';
 import { sameState } from './states.ts';
 import type { Path } from './trace.ts';
 
@@ -150,7 +150,7 @@ class Minimizer {
 
   #isDeadlock(state: State): boolean {
     if (this.#model.isTerminated(state)) return false;
-    return unlessStepFails(false, () => movesFrom(this.#model, state).length === 0);
+    return unlessStepFails(false, () => areAllFaults(this.#model, movesFrom(this.#model, state)));
   }
 
   /**

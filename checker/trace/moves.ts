@@ -35,6 +35,11 @@ export function possibleMoves(model: Model, state: State): readonly Move[] {
   );
 }
 
+/** True if none of the moves is a step of the spec. A possible crash does not end a deadlock. */
+export function areAllFaults({ steps }: Model, moves: readonly Move[]): boolean {
+  return moves.every(({ step }) => steps[step]?.fault !== undefined);
+}
+
 /** The end of a behaviour whose step fails in `state`. Undefined if the step does not fail. */
 export function failureBy(model: Model, state: State, step: number): PathEnd | undefined {
   try {

@@ -2,8 +2,9 @@ import { TlaEvaluationError, sameValue, toTlaString } from '../../runtime/tla/in
 import { retracing } from '../model/index.ts';
 import type { Formula, Model, ModelStep, State } from '../model/index.ts';
 import { holdsOn, isFair, starvedBy } from './lasso.ts';
-import { failureBy, initialStatesOf, possibleMoves } from './moves.ts';
+import { areAllFaults, failureBy, initialStatesOf, possibleMoves } from './moves.ts';
 import type { RecordedState, RecordedStep, RecordedTrace } from './recorded.ts';
+import { TraceFormatError } from './recorded.ts';
 import { sameState } from './states.ts';
 import type { Path, PathEnd } from './trace.ts';
 
@@ -20,9 +21,10 @@ export type Agreement = (model: Model, state: State, recorded: RecordedState) =>
 
 /**
  * Replays a recorded trace on a model and checks that it ends in the recorded violation. Pass `agrees` if the trace
- * uses different variable names.
+ * uses different variable names. Throws TraceFormatError if the trace has more crashes than the model allows.
  */
 export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = hasAllValues): ReplayOutcome {
+  requireRestarts(model, trace);
   if (agrees === hasAllValues) {
     for (const [state, recorded] of trace.states.entries()) {
       const reason = namesOffModel(model, recorded);
@@ -51,6 +53,17 @@ export function replay(model: Model, trace: RecordedTrace, agrees: Agreement = h
   const level = trace.states.length - (trace.result === 'invariant' ? 1 : 0);
   const outcomes = candidates.map((path) => retracing(model, level, () => conclusion(model, path, trace)));
   return outcomes.find(({ kind }) => kind === 'reproduced') ?? (outcomes[0] as ReplayOutcome);
+}
+
+/** A model that cannot take the crashes of a trace would refute it, although the violation may remain. */
+function requireRestarts(model: Model, { states, end }: RecordedTrace): void {
+  const steps = [...states.map(({ step }) => step), end?.kind === 'failure' ? end.step : undefined];
+  const faults = steps.flatMap((step) => (step?.label.startsWith('(') === true ? [step] : []));
+  const crashes = faults.filter(({ label }) => label !== '(backup)').length;
+  if (crashes > (model.mostRestarts ?? 0))
+    throw new TraceFormatError(
+      `a node crashes in this trace. Replay it with --restarts ${crashes}, and with the assumptions of the check.`,
+    );
 }
 
 function namesOffModel(model: Model, state: RecordedState): string | undefined {
@@ -129,9 +142,9 @@ function conclusion(model: Model, path: Path, trace: RecordedTrace): ReplayOutco
   switch (trace.result) {
     case 'deadlock':
       if (model.isTerminated(last)) return harmless('the last state has terminated, so it is not a deadlock');
-      return possibleMoves(model, last).length > 0
-        ? harmless('the last state has a successor')
-        : reproduced();
+      return areAllFaults(model, possibleMoves(model, last))
+        ? reproduced()
+        : harmless('the last state has a successor');
     case 'assert':
     case 'error': {
       const failure = failureIn(model, last, trace);

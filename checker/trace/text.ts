@@ -2,10 +2,10 @@ import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Change } from './difference.ts';
 import { setChange } from './difference.ts';
-import { columns, folded } from './fold.ts';
+import { columns, folded, wrapped } from './fold.ts';
 import type { Painter } from './painter.ts';
 import { plainPainter } from './painter.ts';
-import type { Trace, TraceChoice, TraceEnd, TraceState, TraceStep } from './trace.ts';
+import type { Trace, TraceChoice, TraceEnd, TraceFault, TraceState, TraceStep } from './trace.ts';
 
 /** Formats a trace for people. The first state is shown in full, and later ones as a step and its changes. */
 export function renderTrace(trace: Trace, painter: Painter = plainPainter): string {
@@ -22,7 +22,8 @@ function stateBlock(trace: Trace, state: TraceState, index: number, painter: Pai
     state.step === undefined
       ? [`${heading} initial`]
       : [`${heading} ${stepLine(state.step, painter, title.length + 1)}`, ...aboutStep(state.step, painter)];
-  lines.push(...shownLines(state, before, painter));
+  if (state.step?.fault === undefined || state.changes.length > 0)
+    lines.push(...shownLines(state, before, painter));
   for (const outcome of state.expressions) {
     const shown =
       'value' in outcome
@@ -55,6 +56,7 @@ function shownLines(
 
 /** `Client(2) at enterCriticalSection`, with its source position. `before` is the number of columns already used. */
 function stepLine(step: TraceStep, painter: Painter, before: number): string {
+  if (step.fault !== undefined) return faultLine(step, step.fault, painter);
   const { file, line, column } = step.place;
   const place = `${file}:${line}:${column}`;
   // A plain TLA+ action belongs to no process.
@@ -66,13 +68,38 @@ function stepLine(step: TraceStep, painter: Painter, before: number): string {
   return `${who}${painter.label(step.label)}${owner}${gap}${painter.faint(place)}`;
 }
 
+const faultVerbs = { crash: 'crashes', backup: 'takes a backup', restore: 'crashes and restores a backup' };
+
+function faultLine(step: TraceStep, { kind, processes }: TraceFault, painter: Painter): string {
+  const node = processes.length > 1 ? `the node of ${stepName(step)}` : stepName(step);
+  return `${node} ${painter.bad(faultVerbs[kind])}`;
+}
+
+/** Where a crash hit each process of its node, and what was lost. */
+export function faultDetails({ kind, processes, lost }: TraceFault): readonly (readonly [string, string])[] {
+  if (kind === 'backup' || processes.length === 0) return [];
+  return [
+    ...processes.map(({ label, nextLabel, isDurable, ...process }) => {
+      const was = label === 'Done' ? 'had finished' : `was at ${label}`;
+      const then =
+        nextLabel === 'Done' ? 'stays finished' : `${isDurable ? 'resumes' : 'starts again'} at ${nextLabel}`;
+      return [stepName(process), `${was}, and ${then}`] as const;
+    }),
+    ['lost', lost.length === 0 ? 'nothing' : lost.join(', ')],
+  ];
+}
+
 /** The process that takes a step: `Client(2)`, or the algorithm's name. */
-export function stepName(step: TraceStep): string {
+export function stepName(step: Pick<TraceStep, 'process' | 'self'>): string {
   return step.self === undefined ? step.process : `${step.process}(${toTlaString(step.self)})`;
 }
 
 /** The source line of a step, and its choices. */
-function aboutStep({ source, choices }: TraceStep, painter: Painter): readonly string[] {
+function aboutStep({ source, choices, fault }: TraceStep, painter: Painter): readonly string[] {
+  if (fault !== undefined)
+    return faultDetails(fault).flatMap(([name, text]) =>
+      wrapped(name === 'lost' ? '  lost: ' : `  ${name} `, text),
+    );
   const room = columns - 4;
   const line = source === undefined || source.length <= room ? source : `${source.slice(0, room - 1)}…`;
   return [

@@ -1,7 +1,7 @@
 import type { Span } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { TlaRecord, makeRecordFromObject, makeTupleFrom } from '../../runtime/tla/index.ts';
-import type { Model, ModelStep, State } from '../model/index.ts';
+import type { Fault, Model, ModelStep, State } from '../model/index.ts';
 import { recordOfState, recordOfStep, retracing, withHooks } from '../model/index.ts';
 import type { Change } from './difference.ts';
 import { differences } from './difference.ts';
@@ -34,6 +34,24 @@ export interface TraceStep {
   /** The source line, starting at the label. Later lines are appended if it has no informative statement. */
   readonly source?: string;
   readonly choices: readonly TraceChoice[];
+  /** Set if the step is a crash or a backup. It belongs to the first process of the node. */
+  readonly fault?: TraceFault;
+}
+
+/** A node crashes and restarts, takes a backup, or crashes and restarts from a backup. */
+export interface TraceFault {
+  readonly kind: Fault['kind'];
+  /** The processes of the node. Empty if the step failed. */
+  readonly processes: readonly {
+    readonly process: string;
+    readonly self: Value;
+    /** The labels before and after the step. */
+    readonly label: string;
+    readonly nextLabel: string;
+    readonly isDurable: boolean;
+  }[];
+  /** The variables, or parts of them, that no longer have their value: `pc[1]`, `cache[1].size`. */
+  readonly lost: readonly string[];
 }
 
 /** The value of a trace expression in a state, or its evaluation error. */
@@ -139,13 +157,11 @@ export function traceOf(
   violation: { readonly result: ViolationKind; readonly violated: string | undefined },
   expressions: readonly TraceExpression[] = [],
 ): Trace {
-  const valuesOf = (state: State): ReadonlyMap<string, Value> =>
-    new Map(model.variables.map((variable) => [variable, model.variableValue(state, variable)]));
   const states: TraceState[] = [];
   const alias = expressions.find(({ isAlias }) => isAlias === true);
   const shown = expressions.filter((expression) => expression !== alias);
   path.states.forEach((state, i) => {
-    const values = valuesOf(state);
+    const values = variablesIn(model, state);
     const next = path.states[i + 1] ?? loopedBack(path) ?? state;
     const before = path.states[i - 1];
     const stepTaken = path.steps[i - 1];
@@ -171,6 +187,10 @@ export function traceOf(
     states,
     end: endOf(model, path),
   };
+}
+
+function variablesIn(model: Model, state: State): ReadonlyMap<string, Value> {
+  return new Map(model.variables.map((variable) => [variable, model.variableValue(state, variable)]));
 }
 
 function loopedBack(path: Path): State | undefined {
@@ -239,12 +259,13 @@ function endOf(model: Model, path: Path): TraceEnd | undefined {
   return { kind: 'lasso', backTo: end.backTo, step: stepOf(model, end.step, pair) };
 }
 
-function stepOf(
-  model: Model,
-  id: number,
-  pair: { readonly before: State; readonly after: State } | undefined,
-): TraceStep {
-  const { process, label, owner, span } = model.steps[id] as ModelStep;
+interface StatePair {
+  readonly before: State;
+  readonly after: State;
+}
+
+function stepOf(model: Model, id: number, pair: StatePair | undefined): TraceStep {
+  const { process, label, owner, span, fault } = model.steps[id] as ModelStep;
   const choices = pair === undefined ? [] : model.choicesOf(pair.before, id, pair.after);
   return {
     process: model.processes[process]?.name ?? owner,
@@ -252,13 +273,29 @@ function stepOf(
     label,
     owner,
     place: placeOf(span),
-    source: sourceFrom(span),
+    ...(fault === undefined ? { source: sourceFrom(span) } : { fault: faultOf(model, fault, pair) }),
     choices: choices.map((choice) => ({
       kind: choice.kind,
       name: choice.name,
       value: choice.value,
       place: placeOf(choice.span),
     })),
+  };
+}
+
+function faultOf(model: Model, { kind, processes }: Fault, pair: StatePair | undefined): TraceFault {
+  if (pair === undefined) return { kind, processes: [], lost: [] };
+  const { before, after } = pair;
+  return {
+    kind,
+    processes: processes.map(({ process, pcSlot, isDurable }) => ({
+      process: model.processes[process]?.name ?? '',
+      self: model.processes[process]?.self as Value,
+      label: model.valuesOf(before)[pcSlot] as string,
+      nextLabel: model.valuesOf(after)[pcSlot] as string,
+      isDurable,
+    })),
+    lost: differences(variablesIn(model, before), variablesIn(model, after)).map(({ path }) => path),
   };
 }
 

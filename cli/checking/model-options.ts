@@ -2,6 +2,7 @@ import type { Argv } from 'yargs';
 import {
   configOption,
   flag,
+  numberOption,
   severalValues,
   textOption,
   withModulePath,
@@ -19,6 +20,9 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly deadlock: boolean;
   readonly 'big-integers': boolean;
   readonly translation: boolean;
+  readonly restarts: number | undefined;
+  readonly durable: string[];
+  readonly assumptions: string | undefined;
   readonly 'trace-expr': string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -57,6 +61,13 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       ['config', 'inv', 'prop', 'const', 'no-deadlock', 'big-integers', 'translation', 'module-path'],
       'What to check:',
     )
+    .option('restarts', numberOption('Let nodes crash and restart, up to this many times in a behaviour'))
+    .option('durable', {
+      ...severalValues,
+      describe: 'This variable survives a restart, or this archetype resumes at its label; can be repeated',
+    })
+    .option('assumptions', textOption('JSON file that describes restarts, as for trace validate'))
+    .group(['restarts', 'durable', 'assumptions'], 'Crashes:')
     // Reserves this position in the help for each verb's own search options.
     .group([], 'How to search:')
     .option('trace-expr', {

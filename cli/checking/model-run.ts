@@ -1,9 +1,17 @@
-import { SpecProblem, listenToWarnings, prepareModel, reportToJson } from '../../checker/index.ts';
+import {
+  LogProblem,
+  SpecProblem,
+  listenToWarnings,
+  parseAssumptions,
+  prepareModel,
+  reportToJson,
+} from '../../checker/index.ts';
 import type { CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
 import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
 import { setOutputHook } from '../../runtime/tla/index.ts';
-import { jsonText, printDiagnostics, wantedOf } from '../inputs.ts';
+import { InputProblem, UsageError } from '../failures.ts';
+import { jsonText, pathOf, printDiagnostics, readSource, wantedOf } from '../inputs.ts';
 import { exitCode } from '../terminal.ts';
 import type { ExitCode, Terminal } from '../terminal.ts';
 import { ProgressLine } from './progress.ts';
@@ -16,6 +24,9 @@ import { printWarnings } from './warnings.ts';
 
 /** The part of a request shared by `check` and `simulate`. */
 export interface ModelRequest extends SpecArguments, TraceFiles {
+  readonly restarts: number | undefined;
+  readonly durable: readonly string[];
+  readonly assumptions: string | undefined;
   readonly traceExpr: readonly string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -42,7 +53,28 @@ export async function reportingProblems(
 
 export function textsOf(request: ModelRequest, terminal: Terminal): SpecTexts {
   refuseTraceFiles(request, terminal);
-  return readSpec(request, terminal);
+  const restarts = restartsOf(request, terminal);
+  return { ...readSpec(request, terminal), ...restarts };
+}
+
+/** Throws UsageError and InputProblem. */
+function restartsOf(
+  { restarts, durable, assumptions: file }: ModelRequest,
+  terminal: Terminal,
+): Pick<SpecTexts, 'restarts' | 'durable' | 'assumptions'> {
+  if (restarts === undefined) {
+    if (durable.length === 0 && file === undefined) return {};
+    throw new UsageError(`${file === undefined ? '--durable' : '--assumptions'} needs --restarts N`);
+  }
+  if (!Number.isSafeInteger(restarts) || restarts < 0)
+    throw new UsageError('--restarts: expected a whole number, such as 1');
+  try {
+    const assumptions =
+      file === undefined ? {} : parseAssumptions(file, readSource(pathOf(file, terminal), terminal).text);
+    return { restarts, durable, assumptions };
+  } catch (error) {
+    throw error instanceof LogProblem ? new InputProblem(error.message, { cause: error }) : error;
+  }
 }
 
 /** Compiles the spec. Prints its errors and returns undefined if it is invalid. */

@@ -1,7 +1,7 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
 import { counted, nothingClaimed } from '../../checker/internals.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
-import { columns } from '../../checker/trace/fold.ts';
+import { columns, wrapped } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
 import { explanationLines, isAction } from './explanation-text.ts';
 import { painterFor } from './painter.ts';
@@ -24,6 +24,7 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
   const notes = report.notes.filter((note) => !isUnclaimed(note));
   blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
+  blocks.push(...restartLines(report, painter));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
   const scope = report.notes.some(isUnclaimed) ? '; no invariant or property was given' : '';
@@ -55,6 +56,15 @@ function verdictText({ result, message, trace }: CheckReport, scope: string, pai
   const [first = '', ...cause] = isFolded ? told.replace(failed, '$1:\n  ').split('\n') : [inOne];
   const paint = result === 'ok' ? painter.after : result === 'incomplete' ? painter.label : painter.bad;
   return [painter.heading(paint(first)) + scope, ...cause, ...others].join('\n');
+}
+
+function restartLines({ restarts }: CheckReport, painter: Painter): readonly string[] {
+  if (restarts === undefined) return [];
+  const { most, explored, assumptions } = restarts;
+  return [
+    `${painter.heading('Restarts:')} up to ${grouped(most)} in a behaviour; ${grouped(explored)} explored`,
+    ...assumptions.flatMap((sentence) => wrapped('  - ', sentence)),
+  ];
 }
 
 function statisticsLines(report: CheckReport, all: boolean): readonly string[] {

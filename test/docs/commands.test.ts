@@ -95,6 +95,7 @@ describe('the flags in the manual', async () => {
     'from-tlc',
     'plain-tla',
     'recording',
+    'restarts',
     'step-logs',
     'tlc',
     'validating',

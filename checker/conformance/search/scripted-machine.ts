@@ -1,6 +1,6 @@
 import type { ModelDeclaration, ModelLayout, ModelSection } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { TlaTuple, emptyTuple } from '../../../runtime/tla/index.ts';
+import { TlaTuple } from '../../../runtime/tla/index.ts';
 import type {
   MachineSpec,
   ProcessPlace,
@@ -137,14 +137,10 @@ export class ScriptedSections extends SectionRunner {
   }
 
   /** Resets the local variables, the stack and the label of a process in `machine.next`. */
-  restart(number: number, program: Program, { stack }: ModelLayout): void {
+  restartWithArguments(number: number, program: Program): void {
     const { process } = this.prepare(this.steps.findIndex((step) => step.process === number));
-    const { scripted } = this;
-    program.initProcedures(scripted);
-    program.initOwn[process.declaration]?.(scripted);
-    if (stack !== undefined && stack.place.kind !== 'shared')
-      scripted.next[process.base + stack.place.offset] = emptyTuple;
-    scripted.next[process.pcSlot] = this.bodies[process.declaration]?.sections[0]?.label ?? 'Done';
+    program.initArguments[process.declaration]?.(this.scripted);
+    this.restart(number);
   }
 
   /** Runs the section of a prepared step; false if it is blocked. */

@@ -150,7 +150,7 @@ export class StepRunner {
         machine.state = next;
         machine.next = next;
         this.attempt(() => {
-          for (const process of processes) sections.restart(process, spec.program, spec.layout);
+          for (const process of processes) sections.restartWithArguments(process, spec.program);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
           add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)) });
           return true;

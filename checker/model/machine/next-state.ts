@@ -45,13 +45,13 @@ export class NextState {
   /** Counts the assignments that were undone. */
   private retractions = 0;
 
-  constructor(machine: Machine, { variables }: ModelLayout, size: number) {
+  constructor(machine: Machine, { variables, historySlot }: ModelLayout, size: number) {
     this.machine = machine;
     this.variables = variables;
     this.slots = Int32Array.from(variables, ({ place }) => (place.kind === 'shared' ? place.slot : -1));
     this.values = new Array<Value | undefined>(size).fill(undefined);
     this.determined = new Uint8Array(size);
-    this.open = size;
+    this.open = historySlot === undefined ? size : size - 1;
   }
 
   get isComplete(): boolean {

@@ -35,10 +35,6 @@ export class OwnSteps {
     }));
   }
 
-  isOwn(step: number): boolean {
-    return step >= this.first;
-  }
-
   /** Throws StepFailure. */
   successors(state: SlotValues, sink: SlotValuesSink): void {
     this.actions.forEach((action, number) => {

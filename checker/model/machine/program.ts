@@ -35,6 +35,7 @@ export interface Program {
   readonly ids: readonly (Evaluation | undefined)[];
   readonly initShared: Initialisation;
   readonly initProcedures: Initialisation;
+  readonly initArguments: readonly Initialisation[];
   readonly initOwn: readonly Initialisation[];
   readonly initCalled: readonly Initialisation[];
   /** Undefined if the spec has no annotations. */

@@ -1,4 +1,4 @@
-import type { ModelLayout } from '../../../compiler/internals.ts';
+import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
 import { slotOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
@@ -63,6 +63,7 @@ export interface Crash {
 
 /** A variable that a process maps through a macro with a restart operator. */
 export interface MappedRestart {
+  readonly variable: ModelVariable;
   readonly slot: number;
   /** The number of indices that select one element. */
   readonly arity: number;
@@ -92,6 +93,8 @@ export function restartsOf(
       const message = `${macro.name}_Restart gives the empty set for ${toTlaString(value)}. It needs at least one value.`;
       throw new TlaEvaluationError('no-such-element', message, [value], site);
     };
-    return [{ slot: slotOf(variable, place.base), arity: parameter.arity, macro: macro.name, after }];
+    return [
+      { variable, slot: slotOf(variable, place.base), arity: parameter.arity, macro: macro.name, after },
+    ];
   });
 }

@@ -107,7 +107,7 @@ export class SectionRunner implements Stepping {
 
   /** Sets the scratch state to the initial state for the current choices. Returns false if there is none. */
   private initialise(): boolean {
-    const { machine, program, layout, scratch } = this;
+    const { machine, program, scratch } = this;
     try {
       program.initShared(machine);
       for (const process of this.processes) {
@@ -116,11 +116,8 @@ export class SectionRunner implements Stepping {
       }
       for (const process of this.processes) {
         this.enter(process);
-        program.initOwn[process.declaration]?.(machine);
-        const { stack } = layout;
-        if (stack !== undefined) scratch[slotOf(stack, process.base)] = emptyTuple;
-        const first = layout.declarations[process.declaration]?.body.sections[0]?.label;
-        scratch[process.pcSlot] = first ?? 'Done';
+        program.initArguments[process.declaration]?.(machine);
+        this.start(process);
       }
       for (const value of scratch) force(value);
       return true;
@@ -128,6 +125,21 @@ export class SectionRunner implements Stepping {
       if (error === noInitialState) return false;
       throw asEvaluationError(error);
     }
+  }
+
+  /** Gives a process fresh locals, an empty stack and its first label in `machine.next`. May throw `noInitialState`. */
+  restart(number: number): void {
+    const process = this.processes[number] as RunnerProcess;
+    this.enter(process);
+    this.program.initProcedures(this.machine);
+    this.start(process);
+  }
+
+  private start({ declaration, base, pcSlot }: RunnerProcess): void {
+    const { machine, layout } = this;
+    this.program.initOwn[declaration]?.(machine);
+    if (layout.stack !== undefined) machine.next[slotOf(layout.stack, base)] = emptyTuple;
+    machine.next[pcSlot] = layout.declarations[declaration]?.body.sections[0]?.label ?? 'Done';
   }
 
   protected enter(process: RunnerProcess): void {

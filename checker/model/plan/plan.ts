@@ -33,7 +33,10 @@ export type Role =
   | 'symmetry'
   | 'view'
   | 'postcondition'
-  | 'possible';
+  | 'possible'
+  | 'nodes'
+  | 'mayCrash'
+  | 'recovery';
 
 /** An expression and its role in the configuration. */
 export interface NamedRole {

@@ -105,6 +105,17 @@ export class RowRunner {
     this.take(step, row);
   }
 
+  /** Passes on a successor of `row` that was computed on values. `before` are the values of `row`. */
+  give(row: Row, before: SlotValues, after: SlotValues, step: number, sink: SuccessorSink): void {
+    const { out, rows } = this;
+    out.begin(row, sink);
+    out.step = step;
+    after.forEach((value, slot) => {
+      if (value !== before[slot]) out.putSlot(slot, pack(rows.heap, value));
+    });
+    out.give();
+  }
+
   isTerminated(row: Row): boolean {
     return this.pcs.every(({ part }) => row[part] === this.done);
   }

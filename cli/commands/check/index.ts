@@ -96,6 +96,7 @@ export const checkCommand: Command<CheckArguments> = {
           '$0 check raftkvs.tla -c models/MC.cfg --workers auto',
           'With another configuration, and all processors',
         ],
+        ['$0 check queue.tla --restarts 1 --durable disk', 'With a crash of any node at any label'],
         ['$0 check queue.tla --json > trace.json', 'Save the result, with the trace of a violation'],
         ['$0 check queue.tla --replay trace.json', 'Check whether that violation remains'],
       ],
@@ -110,6 +111,8 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
+  if (args.restarts !== undefined && args.engine === 'tlc')
+    throw new UsageError('TLC cannot explore --restarts. Leave out --engine tlc.');
   if (args.watch && (args.initCfg || args.checkpoint !== undefined || args.resume !== undefined))
     throw new UsageError('--watch cannot be combined with --init-cfg, --checkpoint or --resume');
   const request = {

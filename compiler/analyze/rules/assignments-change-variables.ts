@@ -33,7 +33,10 @@ function problemOf(target: AssignmentTarget, symbol: Symbol): readonly Diagnosti
   return [
     errorAt('MP501', target.name.span, `${target.name.text} is ${what}, which cannot be assigned to.`, {
       related: relatedAt(symbol.span, 'declared here'),
-      hint: 'Assign to a variable or parameter of the algorithm.',
+      hint:
+        symbol.kind === 'translation' && symbol.name === 'pc'
+          ? 'Use goto to jump. To return a crashed archetype to its first label, check with --restarts 1.'
+          : 'Assign to a variable or parameter of the algorithm.',
     }),
   ];
 }

@@ -91,7 +91,7 @@ export const controlExplanations = {
   },
   MP501: {
     meaning:
-      'Only variables and the parameters of a body can be assigned to. Constants, operators, `self` and names bound by `with` or a quantifier cannot.',
+      'Only variables and the parameters of a body can be assigned to. Constants, operators, `self` and names bound by `with` or a quantifier cannot. Nor can `pc`: to crash and restart an archetype, run `check --restarts 1`.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Worker(ref n) { work: with (x \\in {1, 2}) { x := 3 } }',

@@ -60,6 +60,7 @@ export class AlgorithmEmitter {
           this.initProcedures(block);
         }),
       ],
+      ['initArguments', lines(layout.declarations.map((declaration) => this.initArguments(declaration)))],
       ['initOwn', lines(layout.declarations.map((declaration) => this.initOwn(declaration)))],
       [
         'initCalled',
@@ -190,17 +191,15 @@ export class AlgorithmEmitter {
     }
   }
 
+  /** The variables that an instance creates by passing an expression to a ref parameter. They may outlive a restart. */
+  private initArguments(declaration: ModelDeclaration): Doc {
+    return this.initialisation((block) => this.initialise(givenValues(declaration, true), block));
+  }
+
   private initOwn(declaration: ModelDeclaration): Doc {
-    const { body, instance } = declaration;
+    const { body } = declaration;
     return this.initialisation((block) => {
-      const given = body.params.flatMap((symbol, position) => {
-        const argument = instance?.args[position];
-        const isOwn = this.layout.bySymbol.has(symbol);
-        return isOwn && argument?.kind === 'value'
-          ? [{ symbol, initial: { relation: '=' as const, value: argument.value } }]
-          : [];
-      });
-      this.initialise(given, block);
+      this.initialise(givenValues(declaration, false), block);
       body.params.forEach((parameter, position) => {
         if (parameter.ref) block.bind(parameter, `${block.use('iface')}.references[${position}]`);
       });
@@ -233,6 +232,19 @@ export class AlgorithmEmitter {
     block.add([`const ${set} = `, keptValue(initial.value, this.emitter, block), ';']);
     return callOf(`${block.use('iface')}.chooseInitial`, [set, module.site(initial.value.span)]);
   }
+}
+
+/** The ref or value parameters to which an instance passes an expression. */
+function givenValues(
+  { body, instance }: ModelDeclaration,
+  isRef: boolean,
+): readonly { readonly symbol: object; readonly initial: LoweredVariable['initial'] }[] {
+  return body.params.flatMap((symbol, position) => {
+    const argument = instance?.args[position];
+    return symbol.ref === isRef && argument?.kind === 'value'
+      ? [{ symbol, initial: { relation: '=' as const, value: argument.value } }]
+      : [];
+  });
 }
 
 function isUnknown(node: CoreArgument, unknown: ReadonlySet<object>): boolean {

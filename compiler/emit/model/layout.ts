@@ -63,6 +63,8 @@ export interface ModelLayout {
   readonly sharedSize: number;
   /** The number of shared variables that belong to the algorithm. */
   readonly ownSharedSize: number;
+  /** A shared slot without a variable, in which the checker keeps the history of restarts. */
+  readonly historySlot?: number;
   readonly declarations: readonly ModelDeclaration[];
   readonly procedures: readonly LoweredArchetype[];
   readonly mappingMacros: readonly LoweredMappingMacro[];

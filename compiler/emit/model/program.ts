@@ -75,8 +75,8 @@ export interface ModelProgram {
    * object with `memoSize` and with functions of the machine (`iface`): `expressions`, `constantDefinitions` and
    * `transitions` (see `TransitionEmitter`).
    *
-   * `withBodies` adds `ids`, `initShared`, `initProcedures`, `initOwn` (by declaration), `initCalled` (by procedure),
-   * `mappings` (the read and write body of each mapping macro) and `sections` (in the order of `modelSections`). A
+   * `withBodies` adds `ids`, `initShared`, `initProcedures`, `initArguments` and `initOwn` (by declaration),
+   * `initCalled` (by procedure), `mappings` (the read and write body of each mapping macro) and `sections` (in the order of `modelSections`). A
    * section returns the number of the next label, BLOCKED, DONE, or the result of the machine's `call` or `return`.
    */
   readonly source: string;

@@ -1,0 +1,284 @@
+/** Groups the instances of archetypes into nodes, and works out which parts of the state each node owns. */
+import type { ModelLayout, ModelVariable, Span } from '../../../compiler/internals.ts';
+import { slotOf } from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  TlaSet,
+  asEvaluationError,
+  elements,
+  makeTupleFrom,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
+import { suggestion } from '../../config/index.ts';
+import type { PlannedPredicate } from '../plan/plan.ts';
+import type { PlannedUse, RestartPlan } from '../plan/restart-plan.ts';
+import type { ProcessPlace } from './machine.ts';
+import { ownersAmong } from './machine.ts';
+import type { Program } from './program.ts';
+import type { ModelledCrash, StatePart } from './restart.ts';
+import { modelledCrashes } from './restart.ts';
+
+/** The macros of the module Resources that model a disk. Their variables are durable, and a backup holds them. */
+const storageMacros = new Set(['Persistent', 'PersistentLog', 'FileSystem']);
+
+/** A part that belongs to one node. */
+export interface OwnedPart extends StatePart {
+  readonly variable: ModelVariable;
+  /** Names the part by a value, which a symmetry permutes together with the state. */
+  readonly id: Value;
+}
+
+/** Processes that crash together. */
+export interface Node {
+  readonly processes: readonly number[];
+  /** Those that keep their label, locals and stack. */
+  readonly resuming: readonly number[];
+  readonly volatile: readonly OwnedPart[];
+  /** The parts that a backup holds. */
+  readonly durable: readonly OwnedPart[];
+  readonly modelled: readonly ModelledCrash[];
+  /** The variables that survive a crash unchanged, because they are on a disk. */
+  readonly stored: readonly ModelVariable[];
+  /** The accesses to parts that others can touch too. A crash leaves those alone. */
+  readonly shared: readonly PlannedUse[];
+}
+
+/** The assumptions about restarts do not fit the spec. */
+export class RestartProblem extends Error {
+  readonly span: Span;
+  readonly hint: string;
+
+  constructor(span: Span, message: string, hint: string) {
+    super(message);
+    this.name = 'RestartProblem';
+    this.span = span;
+    this.hint = hint;
+  }
+}
+
+/** The processes of a spec, and their code. */
+export interface NodeSpec {
+  readonly layout: ModelLayout;
+  readonly places: readonly ProcessPlace[];
+  readonly program: Program;
+}
+
+/** Evaluates a constant expression of the program, for one process. */
+type Evaluate = (index: number, self?: Value) => Value;
+
+/** One use by one process. `keys` is undefined if it may touch any part of the slot. */
+interface Access {
+  readonly process: number;
+  readonly use: PlannedUse;
+  readonly slot: number;
+  readonly keys: ReadonlyMap<string, Value> | undefined;
+}
+
+/** The nodes that may crash. Throws RestartProblem. */
+export function crashingNodes(plan: RestartPlan, spec: NodeSpec, evaluate: Evaluate): readonly Node[] {
+  return new NodeFinder(plan, spec, evaluate).nodes();
+}
+
+class NodeFinder {
+  private readonly plan: RestartPlan;
+  private readonly spec: NodeSpec;
+  private readonly evaluate: Evaluate;
+  /** The processes that are instances of archetypes, by the text of their id. */
+  private readonly instances: ReadonlyMap<string, number>;
+  private readonly accesses: readonly Access[];
+
+  constructor(plan: RestartPlan, spec: NodeSpec, evaluate: Evaluate) {
+    const { places } = spec;
+    this.plan = plan;
+    this.spec = spec;
+    this.evaluate = evaluate;
+    this.instances = new Map(
+      places.flatMap(({ self }, process) =>
+        this.archetypeOf(process) === undefined ? [] : [[toTlaString(self as Value), process] as const],
+      ),
+    );
+    this.accesses = places.flatMap(({ declaration, base, self }, process) =>
+      (plan.uses[declaration] ?? []).map((use) => ({
+        process,
+        use,
+        slot: slotOf(use.variable, base),
+        keys: this.keysOf(use, self),
+      })),
+    );
+  }
+
+  nodes(): readonly Node[] {
+    const { mayCrash, span, request } = this.plan;
+    const chosen = mayCrash && this.processesIn(this.valueOf(mayCrash), mayCrash.span, '{1, 2}');
+    const groups = this.groups().filter((group) =>
+      group.some((process) => chosen?.includes(process) ?? true),
+    );
+    if (groups.length === 0)
+      throw new RestartProblem(
+        mayCrash?.span ?? span,
+        'No node can crash, because the set of processes is empty.',
+        'Check the constants, or leave out --restarts.',
+      );
+    const nodes = groups.map((group) => this.node(group));
+    if (request.assumptions.restarts?.rollback === true && nodes.every(({ durable }) => durable.length === 0))
+      throw new RestartProblem(
+        span,
+        'restarts.rollback is set, but no node that may crash has a durable variable of its own.',
+        'Name the variables and archetypes that a backup holds in restarts.durable.',
+      );
+    return nodes;
+  }
+
+  private groups(): readonly (readonly number[])[] {
+    const { nodes } = this.plan;
+    const example = '{{1, 2}, {3, 4}}';
+    const listed = (nodes === undefined ? [] : membersOf(this.valueOf(nodes), nodes.span, example)).map(
+      (ids) => this.processesIn(ids, nodes?.span as Span, example),
+    );
+    const grouped = listed.flat();
+    const twice = grouped.find((process, position) => grouped.indexOf(process) !== position);
+    if (twice !== undefined)
+      throw new RestartProblem(
+        nodes?.span as Span,
+        `Process ${toTlaString(this.selfOf(twice))} is in two nodes.`,
+        'List each process at most once.',
+      );
+    const alone = [...this.instances.values()].filter((process) => !grouped.includes(process));
+    return [...listed.filter(({ length }) => length > 0), ...alone.map((process) => [process])].sort(
+      ([a = 0], [b = 0]) => a - b,
+    );
+  }
+
+  private valueOf({ index, span }: PlannedPredicate): Value {
+    try {
+      return this.evaluate(index);
+    } catch (error) {
+      if (!(error instanceof TlaEvaluationError)) throw error;
+      throw new RestartProblem(
+        span,
+        `The expression cannot be evaluated: ${error.message}`,
+        'Evaluate its parts with mpcal-ts eval to see which one fails.',
+      );
+    }
+  }
+
+  private processesIn(ids: Value, span: Span, example: string): readonly number[] {
+    const processes = membersOf(ids, span, example).map((id) => {
+      const text = toTlaString(id);
+      const process = this.instances.get(text);
+      if (process !== undefined) return process;
+      const isOrdinary = this.spec.places.some(({ self }) => toTlaString(self as Value) === text);
+      throw new RestartProblem(
+        span,
+        isOrdinary
+          ? `Process ${text} is not an instance of an archetype. It models the environment, and never crashes.`
+          : `No process has the id ${text}.`,
+        suggestion('', this.instances.keys()),
+      );
+    });
+    return processes.sort((a, b) => a - b);
+  }
+
+  private keysOf({ keys }: PlannedUse, self: Value | undefined): Access['keys'] {
+    if (keys === undefined) return undefined;
+    try {
+      return new Map(elements(this.evaluate(keys, self)).map((key) => [toTlaString(key), key]));
+    } catch (error) {
+      // This process may never reach the access. If it does, the search reports the error.
+      if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
+      throw error;
+    }
+  }
+
+  private node(processes: readonly number[]): Node {
+    const { durableArchetypes, durableVariables, inputs } = this.plan;
+    const resuming = processes.filter((process) => durableArchetypes.has(this.archetypeOf(process) ?? ''));
+    const mapped = modelledCrashes(this.spec, processes, resuming);
+    const modelled = mapped.filter(({ macro }) => !storageMacros.has(macro));
+    const stored = [
+      ...[...durableVariables].filter((variable) => mapped.every((each) => each.variable !== variable)),
+      ...mapped.filter(({ macro }) => storageMacros.has(macro)).map(({ variable }) => variable),
+    ];
+    const isDurable = (variable: ModelVariable): boolean =>
+      stored.includes(variable) || durableVariables.has(variable);
+    const isVolatile = ({ variable, slot }: Pick<OwnedPart, 'variable' | 'slot'>): boolean =>
+      !isDurable(variable) && !inputs.has(variable) && modelled.every((each) => each.slot !== slot);
+    const { owned, shared } = this.ownership(processes);
+    return {
+      processes,
+      resuming,
+      volatile: owned.filter(isVolatile),
+      durable: [
+        ...owned.filter(({ variable }) => isDurable(variable)),
+        ...resuming.flatMap((process) => this.frameOf(process)),
+      ],
+      modelled,
+      stored,
+      shared: shared.filter(({ use, slot }) => isVolatile({ ...use, slot })).map(({ use }) => use),
+    };
+  }
+
+  /** The parts that only these processes use, and their accesses to other parts. */
+  private ownership(processes: readonly number[]): {
+    owned: readonly OwnedPart[];
+    shared: readonly Access[];
+  } {
+    const owned = new Map<string, OwnedPart>();
+    const shared: Access[] = [];
+    const ofOthers = this.accesses.filter(({ process }) => !processes.includes(process));
+    for (const access of this.accesses.filter(({ process }) => processes.includes(process))) {
+      const { process, use, slot, keys } = access;
+      const rivals = ofOthers.filter((other) => other.slot === slot);
+      const own = (index: Value | undefined): void => {
+        const part = this.part(use.variable, process, index);
+        owned.set(toTlaString(part.id), part);
+      };
+      if (rivals.length === 0) own(undefined);
+      else if (keys === undefined) shared.push(access);
+      else
+        for (const [text, key] of keys) {
+          if (rivals.some((rival) => rival.keys?.has(text) ?? true)) shared.push(access);
+          else own(key);
+        }
+    }
+    return { owned: [...owned.values()], shared };
+  }
+
+  /** The label, locals and stack of a process. */
+  private frameOf(process: number): readonly OwnedPart[] {
+    const { layout } = this.spec;
+    const place = this.spec.places[process] as ProcessPlace;
+    const { params = [], variables = [] } = layout.declarations[place.declaration]?.body ?? {};
+    const locals = [...params.filter(({ ref }) => !ref), ...variables.map(({ symbol }) => symbol)];
+    const frame = new Set(layout.variables.filter((variable) => ownersAmong(variable, [place]).length > 0));
+    // The locals of an archetype with a single instance are in shared slots.
+    for (const symbol of locals) frame.add(layout.bySymbol.get(symbol) as ModelVariable);
+    for (const symbol of params) if (symbol.ref) frame.delete(layout.bySymbol.get(symbol) as ModelVariable);
+    return [...frame].map((variable) => this.part(variable, process, undefined));
+  }
+
+  private part(variable: ModelVariable, process: number, index: Value | undefined): OwnedPart {
+    const key = variable.place.kind === 'own' ? this.selfOf(process) : index;
+    const id = makeTupleFrom(key === undefined ? [variable.index] : [variable.index, key]);
+    return { variable, slot: slotOf(variable, (this.spec.places[process] as ProcessPlace).base), index, id };
+  }
+
+  private selfOf(process: number): Value {
+    return this.spec.places[process]?.self as Value;
+  }
+
+  private archetypeOf(process: number): string | undefined {
+    return this.spec.layout.declarations[(this.spec.places[process] as ProcessPlace).declaration]?.instance
+      ?.archetype;
+  }
+}
+
+function membersOf(set: Value, span: Span, example: string): readonly Value[] {
+  if (set instanceof TlaSet && Number.isFinite(set.size)) return elements(set);
+  throw new RestartProblem(
+    span,
+    `${toTlaString(set)} is not a finite set.`,
+    `Write the ids of processes as in ${example}.`,
+  );
+}

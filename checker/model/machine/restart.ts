@@ -1,0 +1,126 @@
+/** What a restart does to the variables of a node. The checker and log validation share it. */
+import type { ModelLayout } from '../../../compiler/internals.ts';
+import type { Site, Value } from '../../../runtime/tla/index.ts';
+import {
+  domain,
+  elements,
+  except,
+  applyFunction,
+  fail,
+  isFunctionLike,
+  makeSet,
+} from '../../../runtime/tla/index.ts';
+import { suggestion } from '../../config/index.ts';
+import type { SlotValues } from '../model.ts';
+import type { Machine, ProcessPlace } from './machine.ts';
+import type { Program } from './program.ts';
+import type { Crash, MappedRestart } from './references.ts';
+import { restartsOf } from './references.ts';
+
+/** A whole slot, or the element of it at `index`. */
+export interface StatePart {
+  readonly slot: number;
+  readonly index: Value | undefined;
+}
+
+/** Undefined if there is no such element. */
+export function partIn(state: SlotValues, { slot, index }: StatePart): Value | undefined {
+  const whole = state[slot] as Value;
+  if (index === undefined) return whole;
+  return isFunctionLike(whole) ? whole.get(index) : undefined;
+}
+
+/** Does nothing if `value` is undefined. */
+export function setPart(state: Value[], part: StatePart, value: Value | undefined): void {
+  const { slot, index } = part;
+  if (value !== undefined && value !== partIn(state, part))
+    state[slot] = index === undefined ? value : except(state[slot] as Value, index, value);
+}
+
+/** A variable whose mapping macro defines its state after a particular crash. */
+export interface ModelledCrash extends MappedRestart {
+  readonly crash: Crash;
+}
+
+/** The variables that `processes` map through macros with a restart operator. `durable` are those that resume. */
+export function modelledCrashes(
+  { layout, program, places }: { layout: ModelLayout; program: Program; places: readonly ProcessPlace[] },
+  processes: readonly number[],
+  durable: readonly number[],
+): readonly ModelledCrash[] {
+  const idsOf = (haveCrashed: boolean): Value =>
+    makeSet(
+      places.flatMap(({ self }, process) =>
+        processes.includes(process) === haveCrashed ? [self as Value] : [],
+      ),
+    );
+  const [ids, others] = [idsOf(true), idsOf(false)];
+  const found = new Map<string, ModelledCrash>();
+  for (const process of processes)
+    for (const restart of restartsOf(places[process] as ProcessPlace, layout, program)) {
+      const key = `${restart.slot} ${restart.macro}`;
+      const isDurable = durable.includes(process) || found.get(key)?.crash.durable === true;
+      found.set(key, { ...restart, crash: { ids, others, durable: isDurable } });
+    }
+  return [...found.values()];
+}
+
+/** Every state that the restart operators allow. Throws TlaEvaluationError. */
+export function afterModelledCrashes(
+  machine: Machine,
+  state: SlotValues,
+  crashes: readonly ModelledCrash[],
+): readonly SlotValues[] {
+  let states = [state];
+  for (const { slot, arity, after, crash } of crashes) {
+    const outcomes = (value: Value, indices: readonly Value[]): readonly Value[] => {
+      if (indices.length === arity)
+        return machine.evaluate(() => after(machine, value, indices, crash), state, state);
+      let wholes = [value];
+      for (const key of elements(domain(value))) {
+        const own = outcomes(applyFunction(value, key), [...indices, key]);
+        wholes = wholes.flatMap((whole) => own.map((element) => except(whole, key, element)));
+      }
+      return wholes;
+    };
+    states = states.flatMap((each) =>
+      outcomes(each[slot] as Value, []).map((value) => each.with(slot, value)),
+    );
+  }
+  return states;
+}
+
+/**
+ * The state with the variables of `record`, the value of `restarts.recovery`. A restart passes its `volatile` parts, and
+ * only those change. Throws TlaEvaluationError.
+ */
+export function recovered(
+  state: SlotValues,
+  record: Value,
+  layout: ModelLayout,
+  volatile?: readonly StatePart[],
+  site?: Site,
+): Value[] {
+  if (!isFunctionLike(record))
+    fail('not-a-record', 'The value must be a record of variables, such as [cache |-> disk].', [], site);
+  const computed = state.slice();
+  const shared = layout.variables.flatMap(({ name, place }) =>
+    place.kind === 'shared' ? [{ name, slot: place.slot }] : [],
+  );
+  for (let field = 0; field < record.size; field += 1) {
+    const name = String(record.keyAt(field));
+    const slot = shared.find((variable) => variable.name === name)?.slot;
+    if (slot === undefined) {
+      const hint = suggestion(
+        name,
+        shared.map((variable) => variable.name),
+      );
+      fail('unknown-variable', `The spec has no global variable ${name}. ${hint}`, [], site);
+    }
+    computed[slot] = record.valueAt(field);
+  }
+  if (volatile === undefined) return computed;
+  const result = state.slice();
+  for (const part of volatile) setPart(result, part, partIn(computed, part));
+  return result;
+}

@@ -1,0 +1,123 @@
+/** Says what a check assumed about crashes, so that its verdict can be judged. */
+import type { ModelVariable } from '../../compiler/internals.ts';
+import { counted } from '../conformance/index.ts';
+import type { BuiltModel, ModelProcess } from '../model/index.ts';
+import { stepName } from '../trace/index.ts';
+import type { CheckReport } from './report.ts';
+
+export interface RestartReport {
+  /** The most restarts in one behaviour. */
+  readonly most: number;
+  /** The number of crashes that were taken, from all states together. */
+  readonly explored: number;
+  /** The nodes that may crash, and what a crash does to each variable. One sentence or a few each. */
+  readonly assumptions: readonly string[];
+}
+
+type Crashes = NonNullable<BuiltModel['crashes']>;
+
+/** Adds `restarts` to a report, and their number to its verdict. */
+export function withRestarts(model: BuiltModel, report: CheckReport): CheckReport {
+  const { crashes } = model;
+  if (crashes === undefined) return report;
+  const { most } = crashes.plan.request;
+  const labels = new Set(
+    crashes.steps.flatMap(({ label, fault }) => (fault?.kind === 'backup' ? [] : label)),
+  );
+  const taken = report.coverage.filter(({ label }) => labels.has(label));
+  const explored = taken.reduce((sum, row) => sum + row.taken, 0);
+  const never =
+    report.result === 'ok' ? taken.filter((row) => row.taken === 0 && row.label === '(crash)') : [];
+  const assumptions = [
+    `May crash: ${listed(crashes.nodes.map(({ processes }) => nodeName(model, processes)))}.`,
+    ...ownVariables(crashes),
+    ...sharedVariables(crashes),
+    ...otherKeys(crashes),
+    ...sentence(
+      never.map(({ process, self }) => `${process}(${self})`),
+      (names) => `${names} never restarted, because the initial value of a local variable blocks.`,
+    ),
+  ];
+  const message =
+    report.result === 'ok' ? `${report.message} with up to ${counted(most, 'restart')}` : report.message;
+  return { ...report, message, restarts: { most, explored, assumptions } };
+}
+
+function nodeName({ processes }: BuiltModel, [first = 0, ...others]: readonly number[]): string {
+  const { name, self } = processes[first] as ModelProcess;
+  const more = others.length === 1 ? '1 more process' : `${others.length} more processes`;
+  return stepName({ process: name, self }) + (others.length === 0 ? '' : ` with ${more}`);
+}
+
+function ownVariables({ nodes, plan }: Crashes): readonly string[] {
+  const reset = namesOf(nodes.flatMap(({ volatile }) => volatile.map(({ variable }) => variable)));
+  const stored = namesOf(nodes.flatMap((node) => node.stored));
+  const archetypes = [...plan.durableArchetypes];
+  const restarts = nodes.some(({ processes, resuming }) => resuming.length < processes.length);
+  const frames = restarts ? [archetypes.length > 0 ? 'other labels' : 'labels', 'locals'] : [];
+  if (stored.length + archetypes.length === 0)
+    return [
+      `Nothing is declared durable, so a crash resets every variable of its node: ${listed([...frames, ...reset])}. ` +
+        'Keep a variable, or the label and locals of an archetype, with --durable NAME.',
+    ];
+  const backedUp = nodes.flatMap(({ durable }) => durable.map(({ variable }) => variable));
+  return [
+    ...sentence(stored, (names) => `A crash keeps ${names}.`),
+    ...sentence(archetypes, (names) => `A crash keeps the label and locals of ${names}.`),
+    ...sentence([...frames, ...reset], (names) => `A crash resets ${names}.`),
+    ...sentence(
+      plan.request.assumptions.restarts?.rollback === true ? namesOf(backedUp) : [],
+      (names) => `A crash may also restore any earlier state of the node's own ${names}.`,
+    ),
+  ];
+}
+
+function sharedVariables({ nodes }: Crashes): readonly string[] {
+  const shared = nodes.flatMap((node) => node.shared);
+  const mapped = shared.filter(({ macro }) => macro !== undefined).map(({ variable }) => variable);
+  return [
+    ...sentence(
+      nodes.flatMap(({ modelled }) => modelled.map(({ variable, macro }) => `${variable.name} (${macro})`)),
+      (names) => `Mapping macros define what a crash does to ${names}.`,
+    ),
+    ...sentence(
+      namesOf(shared.map(({ variable }) => variable).filter((variable) => !mapped.includes(variable))),
+      (names) => `A crash does not reset what other nodes or the environment may use too: ${names}.`,
+    ),
+    ...sentence(
+      namesOf(mapped),
+      (names) =>
+        `A crash loses nothing in ${names}, which nodes share through mapping macros: unread messages and ` +
+        'messages in flight survive. To lose them, map through TcpMailbox, or give your macro M an operator M_Restart.',
+    ),
+  ];
+}
+
+function otherKeys({ nodes, plan }: Crashes): readonly string[] {
+  const { knownDifferences = [] } = plan.request.assumptions;
+  const modelled = nodes.flatMap((node) => node.modelled.map(({ variable }) => variable));
+  return [
+    ...sentence(
+      namesOf([...plan.inputs].filter((input) => !modelled.includes(input))),
+      (names) => `A crash does not reset the inputs, which yield only what the spec allows: ${names}.`,
+    ),
+    ...sentence(
+      knownDifferences.map(({ variable }) => variable),
+      (names) => `knownDifferences apply only to logs, so those of ${names} were not explored.`,
+    ),
+  ];
+}
+
+function namesOf(variables: readonly ModelVariable[]): readonly string[] {
+  return variables.toSorted((a, b) => a.index - b.index).map(({ name }) => name);
+}
+
+/** No sentence if there are no names. */
+function sentence(names: readonly string[], about: (names: string) => string): readonly string[] {
+  return names.length === 0 ? [] : [about(listed(names))];
+}
+
+/** `a, b and c`, without repetitions. */
+function listed(names: readonly string[]): string {
+  return [...new Set(names)].join(', ').replace(/, (?=[^,]*$)/, ' and ');
+}
