@@ -53,6 +53,7 @@ export class TypeChecks {
       string: orStandIn(builders.string, 'string'),
       natural: orStandIn(builders.natural, 'number'),
       integer: orStandIn(builders.integer, 'number'),
+      where: (base, test, name) => builders.where(base, (value) => this.satisfies(value, test), name),
     });
     for (const set of this.sets.annotations)
       for (const role of set.roles) this.byName.set(set.name, { ...this.byName.get(set.name), [role]: set });
@@ -102,6 +103,17 @@ export class TypeChecks {
     return sets;
   }
 
+  /** A filter such as `n > 0` cannot judge a model value that stands for an integer, so it lets it pass. */
+  private satisfies(value: Value, test: (value: Value) => boolean): boolean {
+    try {
+      return test(value);
+    } catch (error) {
+      const isStandIn = value instanceof ModelValue && this.standsFor(value).length > 0;
+      if (isStandIn && error instanceof TlaEvaluationError) return true;
+      throw error;
+    }
+  }
+
   /**
    * A program has a string or an integer where a model has a model value. The annotations of the constants and identities
    * that contain it say which. Without any it is a string, unless it is a marker such as `Nil = Nil`.
@@ -126,7 +138,7 @@ function required(set: TypeSet | undefined, value: Value, access: string, site: 
   const { name, schema, site: annotation } = set;
   const problem = schema.problemWith(value, `Wrong type in ${access} ${name}`);
   const message = [
-    problem?.message,
+    problem?.message.replace(': ', ':\n  '),
     ...(typeof value === 'object' && !(value instanceof ModelValue) ? [`  value: ${abbreviate(value)}`] : []),
     `  type: ${annotation.text} (${annotation.file}:${annotation.line})`,
   ];

@@ -103,7 +103,7 @@ export class ModelFunctionEmitter {
       block.use('iface'),
       ...parameters.map(({ value }) => value),
     ]);
-    const { type, value } = this.plain(call, definition.kind === 'operator' ? definition.body : undefined);
+    const { type, value } = this.plain(call, this.exported.types.resultOf(definition));
     const head = list(
       '(',
       parameters.map(({ declaration }) => declaration),
@@ -140,7 +140,7 @@ export class ModelFunctionEmitter {
     const schema = annotated && this.exported.schema(annotated, block, () => this.schemas);
     const { type, value } =
       schema === undefined
-        ? this.plain(computed, core)
+        ? this.plain(computed, this.exported.types.ofValue(core))
         : {
             type: this.exported.typeOf(annotated),
             value: callOf([schema, '.fromValue'], [computed, quote(`the initial value of ${name}`)]),
@@ -154,8 +154,8 @@ export class ModelFunctionEmitter {
     ];
   }
 
-  private plain(value: Doc, core: Core | undefined): { readonly type: string; readonly value: Doc } {
-    const type = core && primitiveOf(this.exported.types.ofValue(core));
+  private plain(value: Doc, superset: SpecType): { readonly type: string; readonly value: Doc } {
+    const type = primitiveOf(superset);
     const converted = [this.module.use('fromValue'), '(', value, ')'];
     return type === undefined
       ? { type: this.exported.plain(), value: converted }

@@ -44,6 +44,7 @@ export class SpecTypes {
   private readonly staticTypes: StaticTypes;
   /** By definition or annotation. Undefined while it is being derived. */
   private readonly known = new Map<object, SpecType | undefined>();
+  private readonly results = new Map<CoreDefinition, SpecType>();
   private readonly boundNames = new Map<object, SpecType>();
   private readonly finished: NamedType[] = [];
   private current: LoweredAnnotation | undefined;
@@ -84,8 +85,8 @@ export class SpecTypes {
 
   /** A superset of an expression's values. */
   ofValue(core: Core): SpecType {
-    const body = core.kind === 'apply' ? this.unfolded(core) : undefined;
-    if (body !== undefined) return this.ofValue(body);
+    const definition = core.kind === 'apply' ? this.definitions.get(core.operator) : undefined;
+    if (definition !== undefined) return this.resultOf(definition);
     switch (core.kind) {
       case 'integer':
         return { kind: 'oneOf', values: [Number(core.value)] };
@@ -107,6 +108,15 @@ export class SpecTypes {
         if (integerOperators.includes(standardName(core))) return integer;
         return this.staticTypes.of(core) === 'boolean' ? { kind: 'boolean' } : any;
     }
+  }
+
+  /** A superset of a definition's values, for any arguments. */
+  resultOf(definition: CoreDefinition): SpecType {
+    if (!this.results.has(definition)) {
+      this.results.set(definition, any);
+      if (definition.kind === 'operator') this.results.set(definition, this.ofValue(definition.body));
+    }
+    return this.results.get(definition) as SpecType;
   }
 
   /** Annotations of constants may mention each other in a circle. The inner mention then tells nothing. */

@@ -1,0 +1,141 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { validateRun } from '../../../checker/index.ts';
+import { checked } from '../checked.ts';
+import { logsOf } from '../conformance/log-lines.ts';
+import { parsed, specOf } from '../conformance/mail.ts';
+
+const read = (name: string): string =>
+  readFileSync(new URL(`../../compiler/types/${name}`, import.meta.url), 'utf8');
+const [queue, config] = [read('queue.tla'), read('queue.cfg')];
+
+/** The report's message, or the diagnostics. */
+async function outcome(spec: string, constants: string): Promise<string> {
+  try {
+    const { result, message } = await checked(spec, constants);
+    return result === 'ok' ? result : message.replace(/\s+/g, ' ');
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+function specWith(annotations: readonly string[], block: string, constants = 'Ids, Nil'): string {
+  const comments = annotations.map((text) => `\\* @${text}`).join('\n');
+  return `---- MODULE Spec ----\nEXTENDS Integers\nCONSTANTS ${constants}\n${comments}\n(* --mpcal Spec {\n${block}\n} *)\n====`;
+}
+
+describe('the checks of annotations', () => {
+  it('change neither the verdict nor the states of a spec that keeps its types', async () => {
+    const [typed, plain] = [
+      await checked(queue, config),
+      await checked(queue.replaceAll('* @', '* '), config),
+    ];
+    expect(typed.result).toBe('ok');
+    expect(typed.states).toEqual(plain.states);
+  });
+
+  it.each([
+    [
+      'tags |-> {}',
+      'tags |-> {1}',
+      'a read of ABroker.api: the value at .request.tags[1] is 1',
+      'at api (Spec.tla:36:21)',
+    ],
+    [
+      ':> NewJob',
+      ':> [NewJob EXCEPT !.attempts = 3]',
+      'a write to ABroker.jobs: the value at .a.attempts is 3',
+      'type: Jobs (Spec.tla:33)',
+    ],
+    ['Twice(MaxAttempts)', '3', 'a write to AWorker.net: the value at .even is 3', '(Spec.tla:30:'],
+    ['link[Broker]', 'link[7]', 'an index of AWorker.net: the value is 7', 'type: STRING'],
+    ['next, 3)', 'next, 30)', 'the parameter ABroker.limit: the value is 30', 'at 30 (Spec.tla:51:'],
+    ['report(log, limit)', 'limit := 0', 'the parameter ABroker.limit: the value is 0', '(Spec.tla:38:'],
+    ['MaxAttempts: Nat', 'MaxAttempts: 0..1', 'MP216: Wrong type of MaxAttempts: the value is 2', ''],
+    [
+      'self: Workers',
+      'self: {Broker}',
+      'MP216: Wrong type of AWorker.self: the value is the model value w1',
+      '',
+    ],
+    ['self: Workers', 'self: Broker', 'MP216: This type cannot be tested: Expected a set', ''],
+    ['state: State', 'state: 1', 'MP215: 1 is not a set', ''],
+  ])('catch %s turned into %s', async (from, to, problem, place) => {
+    const message = await outcome(queue.replace(from, to), config);
+    expect(message).toContain(problem);
+    expect(message).toContain(place);
+  });
+
+  it.each([
+    ['a read under a bound name', 'a: print {m[i][1] : i \\in {1}}', 'reads A.m: STRING', 'a read of A.m'],
+    [
+      'the second index',
+      'a: m[1][1] := 0',
+      'indices A.m: Nat \\X {2}',
+      'an index of A.m: the value at [2] is 1',
+    ],
+    ['a value parameter that a procedure writes', 'a: call P(ref n)', 'values A.n: Nat', 'a write to A.n'],
+  ])('cover %s', async (_, body, annotation, problem) => {
+    const block = `procedure P(ref r) { p: r := -1; return }
+archetype A(ref m[_][_], n) { ${body} }
+variables grid = <<<<0>>>>;
+process (Q = 1) == instance A(ref grid[_][_], 0);`;
+    expect(await outcome(specWith([annotation], block), 'CONSTANTS Ids = 1 Nil = 1')).toContain(problem);
+  });
+
+  it('test the constants of a spec without an algorithm, also replaced ones', async () => {
+    const spec =
+      "---- MODULE Spec ----\nEXTENDS Integers\nCONSTANT N \\* @values N: Nat\nVARIABLE x\nLow == -1\nInit == x = N\nNext == x' = x\n====";
+    expect(await outcome(spec, 'INIT Init NEXT Next CONSTANT N = 1')).toBe('ok');
+    expect(await outcome(spec, 'INIT Init NEXT Next CONSTANT N <- Low')).toContain('N: the value is -1');
+  });
+});
+
+describe('a model value', () => {
+  it.each([
+    ['of a set is a string', 'CHOOSE id \\in Ids : TRUE', ['writes A.out: STRING'], true],
+    ['of a set is no integer', 'CHOOSE id \\in Ids : TRUE', ['writes A.out: Nat'], false],
+    [
+      'is an integer if its constant says so',
+      'CHOOSE id \\in Ids : TRUE',
+      ['writes A.out: {n \\in Nat : n > 0}', 'values Ids: SUBSET Nat'],
+      true,
+    ],
+    [
+      'is then no string',
+      'CHOOSE id \\in Ids : TRUE',
+      ['writes A.out: STRING', 'values Ids: SUBSET Nat'],
+      false,
+    ],
+    ['that is a marker is no string', 'Nil', ['writes A.out: STRING'], false],
+    ['that is a marker can be listed', 'Nil', ['writes A.out: STRING \\cup {Nil}'], true],
+    ['of an annotated constant is no marker', 'Nil', ['writes A.out: STRING', 'values Nil: STRING'], true],
+    ['that is a process id is no marker', 'self', ['writes A.out: STRING'], true],
+    ['that is defaultInitValue is no string', 'out', ['writes A.out: STRING'], false],
+  ])('%s', async (_, value, annotations, passes) => {
+    const block = `archetype A(ref out) { a: out := ${value} }\nvariables x;\nprocess (P = Own) == instance A(ref x);`;
+    const message = await outcome(
+      specWith(annotations, block, 'Ids, Nil, Own'),
+      'CONSTANTS Ids = {a, b} Nil = Nil Own = Own',
+    );
+    expect(message).toMatch(passes ? /^ok$/ : /Wrong type in a write to A.out/);
+  });
+});
+
+it('validation tests the logged accesses, also those of procedures', () => {
+  const block = `procedure P(ref r) { p: r := r - 1; return }
+archetype A(ref n) { a: call P(ref n) }
+variables x = 0;
+process (Q = 1) == instance A(ref x);`;
+  const logs = logsOf([
+    { of: 'A(1)', step: 'a -> P.p' },
+    { of: 'A(1)', step: 'P.p -> Done', does: ['read n = 0', 'write n = -1'] },
+  ]);
+  const validated = (set: string): ReturnType<typeof validateRun> =>
+    validateRun(
+      specOf('Spec', specWith([`values A.n: ${set}`], block), 'CONSTANTS Ids = 1 Nil = 1'),
+      parsed(logs),
+    );
+  expect(validated('Int').result).toBe('conforms');
+  expect(validated('Nat').differences[0]?.reasons[0]?.message).toContain('Wrong type in a write to A.n');
+});
