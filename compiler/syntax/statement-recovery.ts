@@ -41,7 +41,7 @@ export abstract class StatementRecovery extends GrammarBase {
     if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
     const isDeclared = ['=', '\\in', ',', ')'].includes(this.text.tokens[token.index + 1]?.image ?? '');
     if (expected === 'Expected a name' && isDeclared && /^[A-Za-z]+$/.test(token.image))
-      return { hint: `\`${token.image}\` is a reserved word. Choose another name.` };
+      return { hint: `Choose another name, because \`${token.image}\` is a reserved word.` };
     const atWord = token.tokenType === t.Identifier && !expected.includes(':=');
     const word = atWord ? token : this.text.tokens[token.index - 1];
     if (!atWord && !expected.includes(':=')) return {};

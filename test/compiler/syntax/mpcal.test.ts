@@ -22,7 +22,7 @@ describe('Modular PlusCal', () => {
   it('a reserved word in place of a name gets a hint', () => {
     const text = moduleText('(* --mpcal A { archetype X(ref api) { l: with (call = api) { skip; } } } *)');
     const { diagnostics } = parseModule(new Source('A.tla', text));
-    expect(diagnostics[0]?.hint).toBe('`call` is a reserved word. Choose another name.');
+    expect(diagnostics[0]?.hint).toBe('Choose another name, because `call` is a reserved word.');
   });
 
   it('mapping macros parse', () => {
