@@ -4,7 +4,8 @@ import type { DurableStore } from '../../kernel/durable-store.ts';
 import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
 import { requireNumber } from '../errors.ts';
-import { newPersistentStructure } from './persistent-structure.ts';
+import { openStructure } from './persistent-structure.ts';
+import { SpreadVariables } from './spread-variables.ts';
 
 export async function openStateHome(
   store: DurableStore,
@@ -12,7 +13,10 @@ export async function openStateHome(
   options: DurableStateOptions,
 ): Promise<StateHome> {
   requireNumber('the version of a durable archetype', options.version ?? 1, 0, true);
-  return { ...options, variable: await newPersistentStructure(`archetype ${name}`, store, false) };
+  return {
+    ...options,
+    variable: await openStructure(`archetype ${name}`, store, false, new SpreadVariables()),
+  };
 }
 
 /** The configuration of the one context that lives in `home`. */

@@ -8,12 +8,21 @@ import { StructureChanges } from './structure-changes.ts';
 import { recoverStructure } from './structure-records.ts';
 import type { StructureRecords } from './structure-records.ts';
 
+/** Converts between a value and the form in which it is stored. */
+export interface DiskForm {
+  toDisk(value: Value): Value;
+  fromDisk(stored: Value): Value;
+}
+
+const unchanged: DiskForm = { toDisk: (value) => value, fromDisk: (stored) => stored };
+
 /**
  * Like PersistentValue, for a large value that changes a little at a time, such as a database snapshot. Each batch
  * stores only the changed elements, at any depth of functions and records.
  */
 export class PersistentStructure extends DurableVariable implements DurableParticipant {
   private readonly records: StructureRecords;
+  private readonly form: DiskForm;
 
   constructor(
     records: StructureRecords,
@@ -21,8 +30,11 @@ export class PersistentStructure extends DurableVariable implements DurableParti
     stored: Value | undefined,
     domain: DurableDomain,
     releaseKey: () => void,
+    form = unchanged,
   ) {
-    super(initial, stored, domain, releaseKey);
+    super(initial, stored === undefined ? undefined : form.fromDisk(stored), domain, releaseKey);
+    this.stored = stored;
+    this.form = form;
     this.records = records;
   }
 
@@ -47,8 +59,8 @@ export class PersistentStructure extends DurableVariable implements DurableParti
 
   collect(batch: WriteBatch): Iterator<void, void> {
     const before = this.stored;
-    this.stored = this.committed;
-    return this.records.collect(before, this.committed, batch);
+    this.stored = this.form.toDisk(this.committed);
+    return this.records.collect(before, this.stored, batch);
   }
 }
 
@@ -57,16 +69,25 @@ export class PersistentStructure extends DurableVariable implements DurableParti
  * if the stored value is damaged.
  * @param name Any string that is unique among the domain's open structures.
  */
-export async function newPersistentStructure(
+export function newPersistentStructure(
   name: string,
   domain: DurableDomain,
   initial: Plain,
+): Promise<PersistentStructure> {
+  return openStructure(name, domain, initial, unchanged);
+}
+
+export async function openStructure(
+  name: string,
+  domain: DurableDomain,
+  initial: Plain,
+  form: DiskForm,
 ): Promise<PersistentStructure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
     const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));
-    return new PersistentStructure(records, initial, value, domain, releaseKey);
+    return new PersistentStructure(records, initial, value, domain, releaseKey, form);
   } catch (error) {
     releaseKey();
     throw error;
