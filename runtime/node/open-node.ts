@@ -14,7 +14,7 @@ export interface NodeOptions<Self> {
   readonly self?: Self;
   /** The `host:port` to listen on. Port 0 picks a free one. Default: peers can only answer, on relaxed mailboxes. */
   readonly listen?: string | undefined;
-  /** Default: ids are addresses. */
+  /** Default: none. But if `self` is left out, every id is the address of its node. */
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
   readonly directory?: string | undefined;
@@ -36,7 +36,7 @@ export async function openNode<Self extends Plain = string>(
   const fault = faultOf(options);
   if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
   if (self !== undefined) toValue(self, 'self');
-  const addressOf = addressBookOf(options.peers);
+  const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const scheduler = new Scheduler(environment);
   const storage = directory === undefined ? options.storage : await openLevelStorage(directory);
   const store = storage && new DurableStore(storage, scheduler);

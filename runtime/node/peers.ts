@@ -11,15 +11,19 @@ export type Peers =
 
 export type AddressBook = (id: Value) => string | undefined;
 
-/** Without `peers`, an id that is an address names the node that listens there. Throws ADDRESS_INVALID. */
-export function addressBookOf(peers: Peers | undefined): AddressBook {
-  if (peers === undefined) return (id) => (typeof id === 'string' && isAddress(id) ? id : undefined);
-  if (typeof peers === 'function') return (id) => peers(fromValue(id));
+/** Throws ADDRESS_INVALID. A function may get any id that a peer makes up, so it may return anything. */
+export function addressBookOf(peers: Peers): AddressBook {
+  if (typeof peers === 'function') {
+    return (id) => {
+      const address = peers(fromValue(id));
+      return isAddress(address) ? address : undefined;
+    };
+  }
   const isMap = peers instanceof Map;
   const addresses = new ValueMap<string>();
   for (const [key, address] of isMap ? (peers as ReadonlyMap<Plain, string>) : Object.entries(peers)) {
     const id = toValue(key, 'the id of a peer');
-    if (typeof address !== 'string' || !isAddress(address)) {
+    if (!isAddress(address)) {
       const message = `the peer ${toTlaString(id)} has the address ${JSON.stringify(address)}: expected host:port, such as 127.0.0.1:8001`;
       throw new NetworkError('ADDRESS_INVALID', message);
     }
@@ -28,10 +32,9 @@ export function addressBookOf(peers: Peers | undefined): AddressBook {
   return (id) => addresses.get(!isMap && typeof id === 'number' ? String(id) : id);
 }
 
-function isAddress(text: string): boolean {
+function isAddress(text: unknown): text is string {
   try {
-    parseAddress(text);
-    return true;
+    return typeof text === 'string' && parseAddress(text).port > 0;
   } catch {
     return false;
   }
