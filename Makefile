@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated web -name '*.ts' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
-.PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -62,7 +62,7 @@ random-specs: $(MODULES) ## Compare packed code with the generated code on 500 r
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),5000) SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts
 
-racetest: $(DIST) ## Run raftkvs under seeded delays, kills, partitions and losses of data (SEED=n to replay)
+racetest: $(DIST) ## Run raftkvs and the job queue under seeded delays, kills, partitions and losses of data (SEED=n to replay)
 	npx vitest run --config vitest.long.config.ts .race.ts
 
 generate: $(DIST) ## Regenerate generated/ from specs/
@@ -80,6 +80,9 @@ bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 
 bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the throughput of mailboxes
 	npx tsx bench/round-trip.ts
 	npx tsx bench/net.ts
+
+bench-calls: $(DIST) ## Measure typed calls beside channels, and a durable archetype beside a loop on LevelDB
+	npx tsx bench/calls.ts
 
 bench-ycsb: $(DIST) ## Measure raftkvs under the workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100

@@ -4,14 +4,11 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createConnection, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
-import { resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import typescript from 'typescript';
-import type * as Compiler from '../compiler/index.ts';
+import { fileURLToPath } from 'node:url';
 import type * as Runtime from '../runtime/index.ts';
+import { builtRuntime, compiledSpec } from './built-package.ts';
 import { publish } from './page.ts';
 
 interface Message {
@@ -25,24 +22,7 @@ const warmUpRounds = 10;
 const rounds = 41;
 
 const [, , dist = 'dist', clientAddress] = process.argv;
-const built = (folder: string, file = 'index'): string =>
-  pathToFileURL(resolve(dist, folder, `${file}.js`)).href;
-const rt = (await import(built('runtime'))) as typeof Runtime;
-
-async function compiledEcho(): Promise<Record<'AClient' | 'AServer', Runtime.MPCalArchetype>> {
-  const { compile, Source } = (await import(built('compiler'))) as typeof Compiler;
-  const spec = new Source('echo.tla', readFileSync(new URL('./net/echo.tla', import.meta.url), 'utf8'));
-  const { value } = compile(spec, { fileName: 'echo.ts', findModule: () => undefined });
-  if (value === undefined) throw new Error('bench/net/echo.tla does not compile');
-  const linked = value.typescript.replace(/mpcal-ts\/runtime(?:\/(\w+))?/gu, (_, file?: string) =>
-    built('runtime', file),
-  );
-  const code = typescript.transpile(linked, {
-    target: typescript.ScriptTarget.ES2022,
-    removeComments: true,
-  });
-  return (await import(`data:text/javascript,${encodeURIComponent(code)}`)) as never;
-}
+const rt = await builtRuntime(dist);
 
 function onMessages(socket: Socket, take: (message: Message) => void): void {
   let rest = '';
@@ -57,7 +37,10 @@ function send(socket: Socket, message: Message): void {
   socket.write(`${JSON.stringify(message)}\n`);
 }
 
-const { AClient, AServer } = await compiledEcho();
+const { AClient, AServer } = (await compiledSpec(dist, 'net/echo.tla')) as Record<
+  'AClient' | 'AServer',
+  Runtime.MPCalArchetype
+>;
 const hub = await rt.startHub({ listenAddress: '127.0.0.1:0', environment: rt.nodeEnvironment() });
 
 function runner(self: string, archetype: Runtime.MPCalArchetype, peer: string): () => Promise<void> {
@@ -108,7 +91,7 @@ async function compare(): Promise<void> {
     results.map((result) => result[name]).sort((a, b) => a - b)[rounds >> 1] ?? NaN;
   const line = `A round trip takes ${median('ours').toFixed(0)} us against ${median('plain').toFixed(0)} us, a ratio of ${median('ratio').toFixed(2)}.`;
   console.log(line);
-  publish('round trip', [line]);
+  if (dist === 'dist') publish('round trip', [line]);
   await hub.close();
   server.disconnect();
 }

@@ -30,6 +30,7 @@ interface Call<Reply> {
   readonly resolve: (reply: Reply) => void;
   readonly reject: (reason: unknown) => void;
   readonly signal: AbortSignal | undefined;
+  isAnswered: boolean;
   isSettled: boolean;
 }
 
@@ -55,7 +56,9 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   private readonly idOffset: number;
   private lastNumber = 0;
   private unsettled = 0;
+  /** Their numbers are consecutive. */
   private readonly unread = new Deque<Call<Reply>>();
+  /** The calls that an earlier section has read. Most are answered in the section that reads them, and never get here. */
   private readonly unanswered = new Map<number, Call<Reply>>();
   /** One listener serves all calls with the same signal. Node warns about a signal with more than ten. */
   private readonly signals = new Map<AbortSignal, Set<Call<Reply>>>();
@@ -93,9 +96,8 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
       }
       const number = (this.lastNumber += 1);
       const message = callRecord([this.idOffset + number, value]);
-      const call = { number, message, resolve, reject, signal, isSettled: false };
+      const call = { number, message, resolve, reject, signal, isAnswered: false, isSettled: false };
       this.unsettled += 1;
-      this.unanswered.set(number, call);
       this.unread.push(call);
       if (signal !== undefined) this.listen(signal, call);
       this.wake();
@@ -103,12 +105,17 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   }
 
   override commit(scope: CommitScope): void {
-    this.unread.drop(this.taken);
-    this.taken = 0;
-    if (this.answers.length === 0) return;
     const { answers } = this;
+    for (const { call } of answers) {
+      call.isAnswered = true;
+      if (this.unanswered.size > 0) this.unanswered.delete(call.number);
+    }
+    for (; this.taken > 0; this.taken -= 1) {
+      const call = this.unread.shift() as Call<Reply>;
+      if (!call.isAnswered && !call.isSettled) this.unanswered.set(call.number, call);
+    }
+    if (answers.length === 0) return;
     this.answers = [];
-    for (const { call } of answers) this.unanswered.delete(call.number);
     scope.release(
       () => {
         for (const { call, reply } of answers) if (this.settle(call)) call.resolve(reply);
@@ -128,7 +135,11 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   override close(): Promise<void> {
     this.closed = true;
     const error = new ResourceError('RESOURCE_CLOSED', 'the endpoint closed before the spec answered');
-    for (const call of this.unanswered.values()) if (this.settle(call)) call.reject(error);
+    const unread = Array.from(
+      { length: this.unread.length },
+      (_, position) => this.unread.at(position) as Call<Reply>,
+    );
+    for (const call of [...this.unanswered.values(), ...unread]) if (this.settle(call)) call.reject(error);
     this.unanswered.clear();
     this.wake();
     return Promise.resolve();
@@ -157,7 +168,10 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     } catch (cause) {
       throw new ResourceError('RESOURCE_BAD_VALUE', reasonOf(cause), { cause });
     }
-    const call = this.unanswered.get(id - this.idOffset);
+    const number = id - this.idOffset;
+    const position = number - (this.unread.at(0)?.number ?? Infinity);
+    const call =
+      position >= 0 && position < this.taken ? this.unread.at(position) : this.unanswered.get(number);
     if (call !== undefined) this.answers.push({ call, reply });
     return true;
   }
