@@ -83,6 +83,8 @@ const doors = {
   'node:net': ['runtime/net'],
   'node:tls': ['runtime/net'],
   immutable: ['runtime/tla'],
+  hono: ['systems'],
+  '@hono': ['systems'],
   yaml: ['systems'],
   zod: ['systems'],
   pino: ['systems'],

@@ -24,7 +24,7 @@ function projectFor(page: string): string {
   });
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(root, join(folder, 'node_modules/mpcal-ts'));
-  symlinkSync(join(root, 'specs'), join(folder, 'specs'));
+  for (const name of ['specs', 'systems']) symlinkSync(join(root, name), join(folder, name));
   return folder;
 }
 

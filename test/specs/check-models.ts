@@ -44,7 +44,7 @@ function isDocumented(system: string, config: string, distinct: number): boolean
 }
 
 function modelRows(models: typeof checkedModels): readonly Row[] {
-  return models.map(({ system, config, result, violated, walks }) => ({
+  return models.map(({ system, config, result, violated, walks, durable }) => ({
     what: `${system} ${config}`,
     args: [
       walks === undefined ? 'check' : 'simulate',
@@ -52,6 +52,7 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
       '-c',
       `specs/${system}/models/${config}`,
       ...(walks === undefined ? [] : walkOptions(walks)),
+      ...(durable === undefined ? [] : ['--restarts', '1', '--durable', durable]),
     ],
     isExpected: (report) =>
       report.result === result &&

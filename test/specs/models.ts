@@ -4,6 +4,8 @@ export interface CheckedModel {
   readonly config: string;
   readonly result: 'ok' | 'property' | 'incomplete';
   readonly violated?: string;
+  /** Allow one restart, which this archetype survives. */
+  readonly durable?: string;
   /** Simulate instead of searching exhaustively. */
   readonly walks?: { readonly num: number; readonly depth: number; readonly seed: number };
   /** Finishes within seconds, so the test suite runs it. */
@@ -11,6 +13,8 @@ export interface CheckedModel {
 }
 
 export const checkedModels: readonly CheckedModel[] = [
+  { system: 'jobqueue', config: 'MC.cfg', result: 'ok', durable: 'ABroker', isQuick: false },
+  { system: 'jobqueue', config: 'LIVE.cfg', result: 'ok', durable: 'ABroker', isQuick: true },
   { system: 'locksvc', config: 'MC.cfg', result: 'ok', isQuick: true },
   { system: 'locksvc', config: 'MC_safety.cfg', result: 'ok', isQuick: true },
   { system: 'locksvc', config: 'MC_zero.cfg', result: 'ok', isQuick: true },

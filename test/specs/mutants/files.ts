@@ -1,11 +1,13 @@
 import { edited, specText, wholeSpec } from '../compiled-spec.ts';
 import { dqueueMutants } from './dqueue.ts';
+import { jobqueueMutants } from './jobqueue.ts';
 import { locksvcMutants } from './locksvc.ts';
 import type { SpecMutant } from './mutant.ts';
 import { raftkvsMutants } from './raftkvs.ts';
 
 export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
   dqueue: dqueueMutants,
+  jobqueue: jobqueueMutants,
   locksvc: locksvcMutants,
   raftkvs: raftkvsMutants,
 };

@@ -40,9 +40,14 @@ describe('a model has its expected result:', () => {
   it.each(checkedModels.filter(({ isQuick }) => isQuick))(
     '$system $config',
     async (model) => {
-      const { system, config, result, violated } = model;
+      const { system, config, result, violated, durable } = model;
+      const restarts = durable === undefined ? {} : { restarts: 1, durable: [durable] };
       const folder = `${specs}${system}/`;
-      const report = await check({ spec: `${folder}${system}.tla`, config: `${folder}models/${config}` });
+      const report = await check({
+        spec: `${folder}${system}.tla`,
+        config: `${folder}models/${config}`,
+        ...restarts,
+      });
       expect([report.result, report.violated]).toEqual([result, violated]);
     },
     120_000,
