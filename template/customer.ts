@@ -1,20 +1,15 @@
-import { newHashMap, newOutputChannel } from 'mpcal-ts/runtime';
-import { deskAddress, listen } from './network.js';
-import { newACustomer } from './tickets.js';
+import { newOutputChannel, openNode } from 'mpcal-ts/runtime';
+import { Answer, newACustomer } from './tickets.js';
 
-const { self, net } = await listen('127.0.0.1:0');
-const printer = newOutputChannel({
-  consumer: (seat) => console.log(seat === 0 ? 'Sold out' : `Seat ${seat}`),
-});
-const customer = newACustomer({
-  self,
-  constants: { Desk: deskAddress },
-  params: { net, ticket: newHashMap([[self, printer]]) },
-});
-
-console.log(`Asking the desk at ${deskAddress}`);
-try {
-  await customer.run();
-} finally {
-  await customer.close();
+/** Asks the desk until it answers. */
+export async function buySeat(name: string, desk: string): Promise<string> {
+  const node = await openNode({ self: name, peers: { desk } });
+  const net = node.relaxedMailboxes(Answer);
+  const ticket = newOutputChannel({ schema: Answer });
+  await node.run(newACustomer, {
+    params: { net, timeout: node.timer(500), ticket },
+  });
+  await node.close();
+  const answer = await ticket.receive();
+  return answer.status === 'sold' ? `Seat ${answer.seat}` : 'Sold out';
 }

@@ -1,17 +1,12 @@
-import { deskAddress, listen } from './network.js';
-import { newADesk } from './tickets.js';
+import { openNode } from 'mpcal-ts/runtime';
+import { newADesk, Order } from './tickets.js';
 
-const { self, net } = await listen(deskAddress);
-const desk = newADesk({
-  self,
-  constants: { Desk: self },
-  params: { net, seats: 2 },
-});
-
-process.on('SIGINT', () => void desk.stop());
-console.log(`The desk is open at ${self}`);
-try {
-  await desk.run();
-} finally {
-  await desk.close();
+/** Starts to sell. `running` resolves when the node closes, and rejects if the desk fails. */
+export async function openDesk(listen: string, directory: string) {
+  const node = await openNode({ self: 'desk', listen, directory });
+  const running = node.run(newADesk, {
+    durable: true,
+    params: { net: node.relaxedMailboxes(Order), seats: 2 },
+  });
+  return { node, running };
 }

@@ -2,13 +2,13 @@
 // Comments and the names of sites ($line_column) give positions in locksvc.tla.
 
 import {
-  BLOCKED, Frame, append, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf,
-  fromValue, head, interval, makeFunction, makeRecord, makeSet, newBoundContext, notEquals,
-  recordShape, site, tail, union, withConstants,
+  BLOCKED, Frame, append, asSet, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf,
+  fromValue, head, interval, makeFunction, makeRecord, makeRecordSet, makeSet, newBoundContext,
+  notEquals, recordShape, schema, site, tail, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of locksvc. */
@@ -17,7 +17,7 @@ export const mpcalModule: MPCalModule = {
   constantNames: ['NumClients'],
   constantOperatorNames: [],
   optionalConstantNames: ['NumClients'],
-  memoSize: 2,
+  memoSize: 4,
 };
 
 const shape$1 = recordShape(['msource', 'mtype']);
@@ -67,6 +67,24 @@ export function unlockRequest(_iface: ArchetypeInterface): Value {
 /** LockGranted, locksvc.tla:19 */
 export function lockGranted(_iface: ArchetypeInterface): Value {
   return 'lkg';
+}
+
+/** ToServer, locksvc.tla:98 */
+export function toServer(iface: ArchetypeInterface): Value {
+  return (iface.memo[2] ??= makeRecordSet(
+    ['mtype', 'msource'],
+    [makeSet([lockRequest(iface), unlockRequest(iface)], $98_21), clientSet(iface)],
+    $98_13
+  ));
+}
+
+/** ToClient, locksvc.tla:99 */
+export function toClient(iface: ArchetypeInterface): Value {
+  return (iface.memo[3] ??= makeRecordSet(
+    ['mtype', 'msource'],
+    [makeSet([lockGranted(iface)], $99_21), makeSet([serverId(iface)], $99_45)],
+    $99_13
+  ));
 }
 
 // -------- archetype AServer --------
@@ -206,6 +224,38 @@ export const AClient: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+// -------- types --------
+
+/**
+ * ClientSet, locksvc.tla:13
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ClientSet = number;
+
+/**
+ * ToServer, locksvc.tla:98
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ToServer = { readonly mtype: 'lkr' | 'ulr'; readonly msource: ClientSet };
+
+/** ToClient, locksvc.tla:99 */
+export type ToClient = { readonly mtype: 'lkg'; readonly msource: 0 };
+/** ToClient, locksvc.tla:99 */
+export const ToClient: Schema<ToClient> = schema.record({
+  mtype: schema.oneOf('lkg'),
+  msource: schema.oneOf(0)
+});
+
+function set$schemas(iface: ArchetypeInterface) {
+  const ClientSet: Schema<ClientSet> = schema.within(
+    schema.integer,
+    () => asSet(interval(1, numClients(iface), $13_14), $13_14),
+    '1..NumClients'
+  );
+  const ToServer: Schema<ToServer> = schema.record({ mtype: schema.oneOf('lkr', 'ulr'), msource: ClientSet });
+  return { ClientSet, ToServer };
+}
+
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
@@ -220,7 +270,7 @@ export interface AServerBindings {
   readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Indexed<never, Readable & Writable>;
+    readonly net: Indexed<never, Readable<ToServer> & Writable<ToClient>>;
   };
 }
 
@@ -239,8 +289,8 @@ export interface AClientBindings {
   readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly net: Indexed<never, Readable & Writable>;
-    readonly hasLock: Indexed<never, Writable>;
+    readonly net: Indexed<never, Readable<ToClient> & Writable<ToServer>>;
+    readonly hasLock: Indexed<never, Writable<boolean>>;
     readonly server: Plain;
   };
 }
@@ -253,7 +303,7 @@ export function newAClient(bindings: AClientBindings, ...configs: MPCalContextCo
 /** The operators, initial values and schemas of locksvc. Give it the constants that they read. */
 export function model(constants: Partial<Constants> = {}) {
   const iface = withConstants(mpcalModule, constants);
-  const schemas = {};
+  const schemas = { ToClient, ...set$schemas(iface) };
   return {
     operators: {
       ServerId: (): number => fromValue(serverId(iface)) as number,
@@ -262,6 +312,8 @@ export function model(constants: Partial<Constants> = {}) {
       LockRequest: (): string => fromValue(lockRequest(iface)) as string,
       UnlockRequest: (): string => fromValue(unlockRequest(iface)) as string,
       LockGranted: (): string => fromValue(lockGranted(iface)) as string,
+      ToServer: (): Plain => fromValue(toServer(iface)),
+      ToClient: (): Plain => fromValue(toClient(iface)),
     },
     initial: {
       get network(): Plain {
@@ -303,4 +355,9 @@ const $69_24b = site('locksvc.tla', 69, 24, 'm.mtype = LockGranted');
 const $80_19 = site('locksvc.tla', 80, 19, '[dst \\in NodeSet |-> [src \\in NodeSet |-> <<>>]]');
 const $80_40 = site('locksvc.tla', 80, 40, '[src \\in NodeSet |-> <<>>]');
 const $81_19 = site('locksvc.tla', 81, 19, '[c \\in ClientSet |-> FALSE]');
+const $98_13 = site('locksvc.tla', 98, 13, '[mtype: {LockRequest, UnlockRequest}, msource: ClientSet]');
+const $98_21 = site('locksvc.tla', 98, 21, '{LockRequest, UnlockRequest}');
+const $99_13 = site('locksvc.tla', 99, 13, '[mtype: {LockGranted}, msource: {ServerId}]');
+const $99_21 = site('locksvc.tla', 99, 21, '{LockGranted}');
+const $99_45 = site('locksvc.tla', 99, 45, '{ServerId}');
 //# sourceMappingURL=locksvc.ts.map

@@ -93,6 +93,17 @@ LockGranted   == "lkg"
 \* BEGIN TRANSLATION
 \* END TRANSLATION
 
+(* Types. *)
+
+ToServer == [mtype: {LockRequest, UnlockRequest}, msource: ClientSet]
+ToClient == [mtype: {LockGranted}, msource: {ServerId}]
+
+\* @reads AServer.net: ToServer
+\* @writes AServer.net: ToClient
+\* @reads AClient.net: ToClient
+\* @writes AClient.net: ToServer
+\* @writes AClient.hasLock: BOOLEAN
+
 (* Safety. *)
 
 Holders == {c \in ClientSet : hasLock[c]}

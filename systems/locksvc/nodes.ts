@@ -1,28 +1,18 @@
 /** Binds the archetypes of specs/locksvc to TCP. Node `id` listens at `addresses[id]`. The server is node 0. */
-import { newHashMap, newOutputChannel, newTcpMailboxes, nodeEnvironment, startHub } from 'mpcal-ts/runtime';
-import type { MPCalContext, Resource } from 'mpcal-ts/runtime';
-import { newAClient, newAServer } from '../../generated/locksvc/locksvc.ts';
-import { oneOf, record, within } from '../shared/shapes.ts';
+import { newHashMap, newOutputChannel, openNode } from 'mpcal-ts/runtime';
+import type { SystemNode } from 'mpcal-ts/runtime';
+import { model, newAClient, newAServer, ToClient } from '../../generated/locksvc/locksvc.ts';
 
-const serverId = 0;
+const server = 0;
 
-async function openNetwork(self: number, addresses: readonly string[]): Promise<Resource> {
-  const listenAddress = addresses[self];
-  if (listenAddress === undefined) throw new RangeError(`node ${self} has no address`);
-  const request = record({ mtype: oneOf('lkr', 'ulr'), msource: within(1, addresses.length - 1) });
-  const grant = record({ mtype: oneOf('lkg'), msource: within(serverId, serverId) });
-  return newTcpMailboxes({
-    hub: await startHub({ environment: nodeEnvironment(), listenAddress }),
-    local: [self],
-    addressOf: (id) => addresses[Number(id)],
-    isAcceptable: self === serverId ? request : grant,
-  });
-}
-
-/** Starts listening and returns the server's context. The caller runs and closes it. */
-export async function openServer(addresses: readonly string[]): Promise<MPCalContext> {
-  const net = await openNetwork(serverId, addresses);
-  return newAServer({ self: serverId, params: { net } });
+/** Starts to listen. `serve` runs the server until the node closes. */
+export async function openServer(
+  addresses: readonly string[],
+): Promise<{ node: SystemNode; serve(): Promise<void> }> {
+  const node = await openNode({ self: server, listen: addresses[server], peers: addresses });
+  const { ToServer } = model({ NumClients: addresses.length - 1 }).schemas;
+  const net = node.tcpMailboxes(ToServer);
+  return { node, serve: () => node.run(newAServer, { params: { net } }) };
 }
 
 /** Acquires the lock as client `self`, runs `work`, and releases the lock even if `work` fails. */
@@ -31,25 +21,18 @@ export async function withLock(
   addresses: readonly string[],
   work: () => Promise<void>,
 ): Promise<void> {
+  const node = await openNode({ self, listen: addresses[self], peers: addresses });
   let outcome: Promise<void> | undefined;
   // With room for one value, `hasLock[self] := FALSE` blocks until the consumer has finished with TRUE.
   const hasLock = newOutputChannel({
     capacity: 1,
     consumer: async (isHeld) => {
-      if (isHeld === false) return client.stop();
+      if (isHeld === false) return node.close();
       outcome = Promise.resolve().then(work);
       await Promise.allSettled([outcome]);
     },
   });
-  const net = await openNetwork(self, addresses);
-  const client: MPCalContext = newAClient({
-    self,
-    params: { net, hasLock: newHashMap([[self, hasLock]]), server: serverId },
-  });
-  try {
-    await client.run();
-  } finally {
-    await client.close();
-  }
+  const params = { net: node.tcpMailboxes(ToClient), hasLock: newHashMap([[self, hasLock]]), server };
+  await node.run(newAClient, { params });
   await outcome;
 }

@@ -8,13 +8,9 @@ const usage = `Serves one lock until SIGINT or SIGTERM.
 
 await runProgram({ name: 'locksvc-server', usage, flags: [nodesFlag], explain }, async (values) => {
   const addresses = nodeAddresses(values);
-  const server = await openServer(addresses);
-  void stopSignal().then(() => server.stop());
+  const { node, serve } = await openServer(addresses);
+  const closed = stopSignal().then(() => node.close());
   console.log(`listening at ${addresses[0]}`);
-  try {
-    await server.run();
-  } finally {
-    await server.close();
-  }
+  await Promise.all([serve(), closed]);
   return exitCodes.ok;
 });

@@ -64,14 +64,17 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
   return { printed: lines.join('\n'), announced: announced.join('\n') };
 }
 
-describe.each(['host-programs.md', 'types.md', 'values.md'])('docs/%s', (page) => {
-  compileSpecs(page);
-  it.each(blocks(page, 'ts'))('the program at $place prints its documented output', async ({ text }) => {
-    const { printed, announced } = await run(text);
-    expect(printed).toBe(announced);
-    expect(announced).not.toBe('');
-  });
-});
+describe.each(['host-programs.md', 'types.md', 'durability.md', 'contexts.md', 'values.md'])(
+  'docs/%s',
+  (page) => {
+    compileSpecs(page);
+    it.each(blocks(page, 'ts'))('the program at $place prints its documented output', async ({ text }) => {
+      const { printed, announced } = await run(text);
+      expect(printed).toBe(announced);
+      expect(announced).not.toBe('');
+    });
+  },
+);
 
 describe.each(['resources.md', 'mailboxes.md'])('docs/%s', (page) => {
   compileSpecs('resources.md');

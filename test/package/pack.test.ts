@@ -120,7 +120,7 @@ describe('the npm package, in an empty folder', () => {
     expect(readdirSync(folder)).toContain('countdown.ts');
     build('main.ts', 'countdown.ts', 'countdown.test.ts');
     expect(readme).toContain('npm run build\nnode dist/main.js\n');
-    expect(run(process.execPath, 'dist/main.js').split('\n')).toEqual(['3', '2', '1', '"liftoff"', '']);
+    expect(run(process.execPath, 'dist/main.js').split('\n')).toEqual(['3', '2', '1', 'liftoff', '']);
   }, 60_000);
 
   it('bundles with a program into one standalone file, without the native code of LevelDB', () => {
@@ -132,7 +132,7 @@ describe('the npm package, in an empty folder', () => {
     try {
       copyFileSync(bundled, join(apart, 'main.mjs'));
       const printed = execFileSync(process.execPath, ['main.mjs'], { cwd: apart, encoding: 'utf8' });
-      expect(printed).toBe('3\n2\n1\n"liftoff"\n');
+      expect(printed).toBe('3\n2\n1\nliftoff\n');
     } finally {
       rmSync(apart, { recursive: true, force: true });
     }

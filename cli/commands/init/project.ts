@@ -17,7 +17,7 @@ export function createProject(folder: string): readonly string[] {
   );
   files.set('package.json', manifestText(tarball));
   // npm leaves .gitignore out of packages, so it cannot be in the template.
-  files.set('.gitignore', 'node_modules/\ndist/\ntickets.ts\ntickets.ts.map\n');
+  files.set('.gitignore', 'node_modules/\ndist/\ndata/\ntickets.ts\ntickets.ts.map\n');
   try {
     refuseExisting(folder, [...files.keys(), tarball]);
     files.set(tarball, packSelf());
@@ -38,8 +38,8 @@ function manifestText(tarball: string): string {
     scripts: {
       check: 'mpcal-ts check tickets.tla',
       build: 'mpcal-ts compile tickets.tla && tsc',
-      desk: 'node dist/desk.js',
-      customer: 'node dist/customer.js',
+      desk: 'node dist/cli.js desk',
+      customer: 'node dist/cli.js customer',
       test: 'npm run build && node dist/tickets.test.js',
     },
     dependencies: { 'mpcal-ts': `file:${tarball}` },

@@ -16,10 +16,10 @@ async function freeAddresses(clients: number): Promise<readonly string[]> {
 
 async function startServer(clients: number): Promise<readonly string[]> {
   const addresses = await freeAddresses(clients);
-  const server = await openServer(addresses);
-  const running = server.run();
+  const { node, serve } = await openServer(addresses);
+  const running = serve();
   onTestFinished(async () => {
-    await Promise.all([server.close(), running]);
+    await Promise.all([node.close(), running]);
   });
   return addresses;
 }
