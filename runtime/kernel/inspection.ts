@@ -5,6 +5,7 @@ import type { Activation } from './activations.ts';
 import { DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalCriticalSection, MPCalJumpTable } from './archetype.ts';
 import { FairChooser } from './chooser.ts';
+import { resourceBehind } from './named-resource.ts';
 import type { Attempt, Resource } from './resource.ts';
 
 /** Where an archetype or a procedure stands. */
@@ -94,14 +95,16 @@ class Probe implements ArchetypeInterface, Attempt {
     this.touched.clear();
   }
 
-  readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
-    this.note(resource, indices);
+  readPath(reference: Resource, indices: readonly Value[]): Value | undefined {
+    this.note(reference, indices);
+    const resource = resourceBehind(reference);
     const [first] = indices;
     if (first === undefined) return resource.read(this);
     return indices.length === 1 ? resource.readAt(this, first) : resource.readPath(this, indices);
   }
 
-  writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
+  writePath(reference: Resource, indices: readonly Value[], value: Value): boolean {
+    const resource = resourceBehind(reference);
     const [first] = indices;
     const isWritten =
       first === undefined
@@ -109,7 +112,7 @@ class Probe implements ArchetypeInterface, Attempt {
         : indices.length === 1
           ? resource.writeAt(this, first, value)
           : resource.writePath(this, indices, value);
-    if (!isWritten) this.note(resource, indices);
+    if (!isWritten) this.note(reference, indices);
     return isWritten;
   }
 

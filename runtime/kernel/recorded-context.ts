@@ -1,7 +1,7 @@
 import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
-import { Disruption, Recorder, VariableText, tracingFault } from '../tracing/index.ts';
-import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
+import { Disruption, Recorder, tracingFault } from '../tracing/index.ts';
+import type { Clock, Listener, TracingOptions, VariableText, Witness } from '../tracing/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { boundValue } from './binding.ts';
@@ -9,31 +9,8 @@ import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
 import { ContextConfigError } from './errors.ts';
-import { Resource } from './resource.ts';
-
-/** A resource with its name in the log. Sections use it in place of the resource, and pass it to procedures. */
-class NamedResource extends Resource {
-  readonly resource: Resource;
-  readonly name: VariableText;
-
-  constructor(resource: Resource, name: string) {
-    super();
-    this.resource = resource;
-    this.name = new VariableText(name);
-  }
-
-  override innerResources(): readonly Resource[] {
-    return [this.resource];
-  }
-
-  override commit(): void {
-    // The wrapped resource commits itself.
-  }
-
-  override abort(): void {
-    // The wrapped resource aborts itself.
-  }
-}
+import { NamedResource } from './named-resource.ts';
+import type { Resource } from './resource.ts';
 
 /** A context that records its attempts. Recording lives in a subclass so that ordinary contexts do not pay for it. */
 export class RecordedContext extends MPCalContext implements Listener, Witness {

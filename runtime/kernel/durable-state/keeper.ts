@@ -5,9 +5,10 @@ import type { Activation, Routine } from '../activations.ts';
 import { DONE } from '../archetype.ts';
 import type { Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
 import { shortName } from '../binding.ts';
+import { resourceBehind } from '../named-resource.ts';
 import { Resource } from '../resource.ts';
 import type { Attempt, CommitScope } from '../resource.ts';
-import { FrameVariable } from '../variable-resource.ts';
+import type { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
@@ -184,9 +185,7 @@ function callsOf(stack: readonly Activation[], labelName: (label: number) => str
     const references = routine.references.map((name) => {
       const reference = referencesIn(frame)[routine.fieldOf(name)] as Resource;
       if (!targets.has(reference)) {
-        // A recording context wraps each reference.
-        const [inner] = reference instanceof FrameVariable ? [reference] : reference.innerResources();
-        const { frame: home, field } = inner as FrameVariable;
+        const { frame: home, field } = resourceBehind(reference) as FrameVariable;
         const homeLevel = stack.findIndex((activation) => activation.frame === home);
         const owner = stack[homeLevel]?.routine;
         const variable = owner?.variables.find((each) => owner.fieldOf(each) === field);

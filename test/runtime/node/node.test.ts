@@ -157,6 +157,16 @@ describe('inspect', () => {
     expect(values).toEqual(['late']);
   });
 
+  it('sees every access of a section that is being recorded', async () => {
+    const node = await testNode();
+    const [api, gate] = [node.endpoint(), rt.newInputChannel()];
+    const params = { a: gate, b: api, gate: rt.newImmutableResource(true) };
+    void node.run(spec.newAPay, { params }, rt.withTracing({ directory: temporaryFolder() }));
+    await settle();
+    expect(node.inspect()[0]?.waitsFor).toEqual(['gate', 'a']);
+    await node.close();
+  });
+
   it('gives the call stack, and follows a context from its creation to its end', async () => {
     const gate = rt.newInputChannel();
     const context = spec.newANested({ self: 1, params: { gate, out: outputTo([]) } });
