@@ -48,6 +48,7 @@ export type {
   KnownDifference,
   Log,
   RestartRules,
+  StepLine,
   ValidationOptions,
 } from './conformance/index.ts';
 export type {

@@ -5,6 +5,7 @@ export { hasOwnConfig, withConstants } from './config/index.ts';
 export { accessName, counted, historiesOf, loggedText } from './conformance/index.ts';
 export { pageMark } from './diagram/index.ts';
 export { NotSaveable } from './explore.ts';
+export { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
 export { StepFailure } from './model/index.ts';
 export type { Formula, Model, ModelProcess, ModelStep, State } from './model/index.ts';
 export type { StepFairness, TemporalProperty } from './model/index.ts';
@@ -21,5 +22,6 @@ export {
   safetyChecksOf,
 } from './search/index.ts';
 export type { BlockStore, Spill, StateGraph } from './search/index.ts';
+export { firstWalk } from './simulate-model.ts';
 export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
-export type { Path } from './trace/index.ts';
+export type { Path, WritableTrace } from './trace/index.ts';

@@ -1,95 +1,131 @@
-import { Buffer } from 'node:buffer';
-import { closeSync, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { TextDecoder } from 'node:util';
+import { readdirSync, statSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import { LogProblem, LogReader } from './conformance/index.ts';
-import type { Log } from './conformance/index.ts';
+import { LogProblem, LogReader, isLogName } from './conformance/index.ts';
+import type { Log, LogReaderOptions } from './conformance/index.ts';
+import type { LogSource } from './log-lines.ts';
+import { fileSource, linesOf } from './log-lines.ts';
 
-export interface ReadLogsOptions {
-  /** Larger logs are read only this far, and the report says so. Default: a twentieth of Node's heap limit. */
+export interface ReadLogsOptions extends LogReaderOptions {
+  /**
+   * Reads only this much of the logs, and the report says so. By default, step logs are read to their end, and
+   * recordings up to a twentieth of Node's heap limit.
+   */
   readonly maxMegabytes?: number | undefined;
   /** The name of a file in messages. Default: its path. */
   readonly nameOf?: (path: string) => string;
 }
 
-const chunkBytes = 1 << 16;
-const mostLineCharacters = 1 << 26;
 /** A short line still costs the memory of an event. */
 const leastLineCost = 300;
-
-/** Expands paths to a list of distinct files. A folder contributes its .log, .jsonl and .ndjson files. */
-export function logFilesIn(paths: readonly string[]): readonly string[] {
-  const files = paths.flatMap((path) => {
-    if (!statSync(path).isDirectory()) return [path];
-    return readdirSync(path, { withFileTypes: true })
-      .filter((entry) => !entry.isDirectory() && /^[^.].*\.(?:log|jsonl|ndjson)$/i.test(entry.name))
-      .map(({ name }) => join(path, name))
-      .sort();
-  });
-  return [...new Map(files.map((file) => [resolve(file), file])).values()];
-}
+/** Validation reads the rest of a step log on demand, so it keeps only enough for a page. */
+export const megabytesOfKeptSteps = 32;
+/** The number of lines that decide whether a file with an unusual name is a log. */
+const probedLines = 1000;
+/** The specs, pages and program output that belong in the folder of a run. */
+const neverLogs = /\.(?:tla|cfg|html|md|[cm]?[jt]s)$|^output\.txt$/i;
 
 /** Reads log files and folders. Throws LogProblem or a file system error. */
-export function readLogs(
-  paths: readonly string[],
-  { maxMegabytes, nameOf = (path) => path }: ReadLogsOptions = {},
-): readonly Log[] {
-  const reader = new LogReader();
-  const files = logFilesIn(paths).map((path) => ({
-    parser: reader.open(nameOf(path)),
-    lines: linesOf(path, nameOf(path)),
-    time: -Infinity,
-  }));
-  let budget = maxMegabytes === undefined ? getHeapStatistics().heap_size_limit / 20 : maxMegabytes * 2 ** 20;
-  let open = files;
-  try {
-    while (open.length > 0) {
-      // Read in time order, so that all logs are cut at the same moment if the budget runs out.
-      const file = open.reduce((earliest, other) => (other.time < earliest.time ? other : earliest));
-      const { parser } = file;
-      const { log } = parser;
-      const line = file.lines.next();
-      if (line.done === true || budget <= 0) {
-        if (line.done !== true) log.unread = { file: log.file, line: parser.lines + 1 };
-        open = open.filter((other) => other !== file);
-        continue;
-      }
-      budget -= Math.max(line.value.length, leastLineCost);
-      parser.add(line.value);
-      file.time = log.events.at(-1)?.time ?? log.steps.at(-1)?.sequence ?? parser.lines;
+export function readLogs(paths: readonly string[], options: ReadLogsOptions = {}): readonly Log[] {
+  return readSources(logSourcesIn(paths, options), options);
+}
+
+/** Expands paths to distinct files. Throws LogProblem if a folder holds a log that its name would leave out. */
+export function logSourcesIn(paths: readonly string[], options: ReadLogsOptions): readonly LogSource[] {
+  const { nameOf = (path) => path } = options;
+  const named = new Set(paths.map((path) => resolve(path)));
+  const files = paths.flatMap((path) => {
+    if (!statSync(path).isDirectory()) return [path];
+    const entries = entriesOf(path);
+    const logs = entries.filter(isLogFile);
+    for (const entry of logs.length === 0 ? [] : entries) {
+      const other = logs.includes(entry) ? undefined : logAt(entry, named, options);
+      if (other !== undefined)
+        throw new LogProblem(
+          nameOf(other),
+          `This looks like a log too, but only the .log, .jsonl and .ndjson files directly in ${nameOf(path)} are read. Name it as well, or move it away.`,
+        );
     }
-  } finally {
-    for (const { lines } of files) lines.return();
+    return logs;
+  });
+  const distinct = new Map(files.map((file) => [resolve(file), file]));
+  return [...distinct.values()].map((path) => fileSource(path, nameOf(path)));
+}
+
+function entriesOf(folder: string): readonly string[] {
+  return readdirSync(folder)
+    .sort()
+    .map((name) => join(folder, name));
+}
+
+function isLogFile(path: string): boolean {
+  return isLogName(basename(path)) && !statSync(path).isDirectory();
+}
+
+/** The file at this path if it has events, or a log file directly inside it. Paths in `named` are read anyway. */
+function logAt(path: string, named: ReadonlySet<string>, options: ReadLogsOptions): string | undefined {
+  const status = statSync(path, { throwIfNoEntry: false });
+  const name = basename(path);
+  if (status === undefined || named.has(resolve(path)) || name.startsWith('.')) return undefined;
+  if (status.isDirectory())
+    return entriesOf(path).find((entry) => isLogFile(entry) && !named.has(resolve(entry)));
+  if (!status.isFile() || neverLogs.test(name)) return undefined;
+  if (/\.(?:log|jsonl|ndjson)\b.*\.(?:zst|bz2|xz|zip|lz4)$/i.test(name)) return path;
+  // A JSON document, such as a file of assumptions, may have a line that looks like a step.
+  return hasEvents(path, name.endsWith('.json') ? 1 : probedLines, options) ? path : undefined;
+}
+
+function hasEvents(path: string, mostLines: number, options: ReadLogsOptions): boolean {
+  const parser = new LogReader(options).open(path);
+  const { events, steps, starts } = parser.log;
+  try {
+    for (const line of linesOf(fileSource(path, path))()) {
+      parser.add(line);
+      if (parser.lines >= mostLines || events.length + steps.length + starts.length > 0) break;
+    }
+  } catch (error) {
+    if (!(error instanceof LogProblem)) throw error;
+  }
+  return events.length + steps.length + starts.length > 0;
+}
+
+/** `keptMegabytes` limits the steps that stay in memory. Throws LogProblem or a file system error. */
+export function readSources(
+  sources: readonly LogSource[],
+  options: ReadLogsOptions,
+  keptMegabytes = Infinity,
+): readonly Log[] {
+  const { maxMegabytes } = options;
+  const reader = new LogReader(options);
+  const files = sources.map((source) => {
+    const read = linesOf(source);
+    return { parser: reader.open(source.name), read, lines: read(), time: -Infinity };
+  });
+  let budget = maxMegabytes === undefined ? getHeapStatistics().heap_size_limit / 20 : maxMegabytes * 2 ** 20;
+  let hasSteps = false;
+  let open = files;
+  while (open.length > 0) {
+    // Read in time order, so that all logs are cut at the same moment if the budget runs out.
+    const file = open.reduce((earliest, other) => (other.time < earliest.time ? other : earliest));
+    const { parser } = file;
+    const { log } = parser;
+    const line = file.lines.next();
+    if (line.done === true || budget <= 0) {
+      if (line.done !== true && hasSteps && maxMegabytes === undefined) parser.defer(file.read);
+      else if (line.done !== true) {
+        log.unread = { file: log.file, line: parser.lines + 1 };
+        log.isLimited = maxMegabytes !== undefined;
+      }
+      open = open.filter((other) => other !== file);
+      continue;
+    }
+    const { skipped } = log;
+    parser.add(line.value);
+    if (log.skipped === skipped) budget -= Math.max(line.value.length, leastLineCost);
+    if (!hasSteps && log.steps.length > 0 && maxMegabytes === undefined)
+      budget = Math.min(budget, keptMegabytes * 2 ** 20);
+    hasSteps ||= log.steps.length > 0;
+    file.time = log.events.at(-1)?.time ?? log.steps.at(-1)?.sequence ?? parser.lines;
   }
   return files.map(({ parser }) => parser.log);
-}
-
-function* linesOf(path: string, name: string): Generator<string, void> {
-  const descriptor = openSync(path, 'r');
-  try {
-    const chunk = Buffer.allocUnsafe(chunkBytes);
-    let decoder: TextDecoder | undefined;
-    let rest = '';
-    for (let length = readSync(descriptor, chunk); length > 0; length = readSync(descriptor, chunk)) {
-      const bytes = chunk.subarray(0, length);
-      decoder ??= decoderFor(bytes, name);
-      const lines = decoder.decode(bytes, { stream: true }).split('\n');
-      lines[0] = rest + (lines[0] ?? '');
-      rest = lines.pop() ?? '';
-      if (rest.length > mostLineCharacters)
-        throw new LogProblem(name, 'A line is longer than 64 MiB. A log needs one JSON object on each line.');
-      yield* lines;
-    }
-    if (rest !== '') yield rest;
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-/** PowerShell redirects output as UTF-16 with a byte order mark. */
-function decoderFor(start: Buffer, name: string): TextDecoder {
-  const mark = start.toString('hex', 0, 2);
-  if (mark === '1f8b') throw new LogProblem(name, 'The file is compressed. Unpack it with gunzip first.');
-  return new TextDecoder(mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8');
 }

@@ -11,6 +11,8 @@ import type { TlcStatistics, Model } from './model/index.ts';
 import { prints } from './model/index.ts';
 import { parallelSimulation, pause } from './host.ts';
 import { inOwnRun } from './run.ts';
+import type { WritableTrace } from './trace/index.ts';
+import { traceOf } from './trace/index.ts';
 import { translationNotes } from './translation.ts';
 import { Simulation } from './simulate/index.ts';
 import type { SimulationOptions, SimulationOutcome } from './simulate/index.ts';
@@ -40,6 +42,25 @@ export function simulateModel(prepared: PreparedModel, options: SimulateOptions)
   return inOwnRun(prepared, options, (threads) =>
     simulated(prepared, options, prints(prepared.model) ? 1 : threads),
   );
+}
+
+/** Takes the first walk of a simulation again. Undefined if there is no initial state. */
+export function firstWalk(
+  prepared: PreparedModel,
+  { depth, seed, traceExpressions: texts = [] }: Omit<SimulateOptions, 'walks'>,
+): Promise<WritableTrace | undefined> {
+  const { model, config } = prepared;
+  return inOwnRun(prepared, { onPrint: () => undefined }, () => {
+    const simulation = new Simulation(model, { walks: 1, depth, seed });
+    simulation.advance(1);
+    const path = { ...simulation.lastWalk, end: undefined };
+    const expressions = traceExpressions(model, config, texts);
+    return Promise.resolve(
+      path.states.length === 0
+        ? undefined
+        : traceOf(model, path, { result: 'walk', violated: undefined }, expressions),
+    );
+  });
 }
 
 async function simulated(

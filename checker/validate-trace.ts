@@ -8,14 +8,14 @@ import { emptyConfig, parseConfig, withConstants } from './config/index.ts';
 import type { Config } from './config/index.ts';
 import {
   LogProblem,
-  compileSpec,
+  SpecCompiler,
   isStepRun,
   parseAssumptions,
-  validateLogs,
+  validateRecordings,
   validateSteps,
 } from './conformance/index.ts';
 import type { Assumptions, ConformanceReport, Log, ValidationOptions } from './conformance/index.ts';
-import { readLogs } from './log-files.ts';
+import { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
 import type { ReadLogsOptions } from './log-files.ts';
 
 /** The source text of a spec and its configuration. */
@@ -27,7 +27,9 @@ export interface TraceSpec {
   readonly constants?: readonly string[];
 }
 
-/** Validates logs that are already in memory. Throws SpecProblem and LogProblem. */
+const compilers = new WeakMap<TraceSpec, SpecCompiler>();
+
+/** Validates logs that are already in memory. Pass the same `texts` again to save compiling. Throws SpecProblem and LogProblem. */
 export function validateRun(
   texts: TraceSpec,
   logs: readonly Log[],
@@ -41,7 +43,9 @@ export function validateRun(
     const isEmpty = logs.every(({ events, starts }) => events.length + starts.length === 0);
     if (isStepRun(logs)) return valueOf(validateSteps(spec, logs, options));
     if (isEmpty) return valueOf(validateSteps(spec, logs, {}));
-    const report = validateLogs(valueOf(compileSpec(spec)), logs, options);
+    const compiler = compilers.get(texts) ?? new SpecCompiler();
+    compilers.set(texts, compiler);
+    const report = valueOf(validateRecordings(spec, logs, options, compiler));
     if (recorded.length === 0) return report;
     return { ...report, notes: [`Constants from the logs: ${recorded.join(', ')}.`, ...report.notes] };
   } catch (thrown) {
@@ -70,7 +74,8 @@ function recordedConstants(logs: readonly Log[], { values, replacements }: Confi
     .filter((text) => !hasErrors(parseConfig(new Source('log', `CONSTANT ${text}`)).diagnostics));
 }
 
-export interface ValidateTraceOptions extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes'> {
+export interface ValidateTraceOptions
+  extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps'> {
   /** The path of the .tla file. The modules that it extends must be beside it. */
   readonly spec: string;
   /** The path of the configuration. Default: `<spec>.cfg`, `models/<spec>.cfg` or `models/MC.cfg`. */
@@ -101,7 +106,8 @@ export async function validateTrace(options: ValidateTraceOptions): Promise<Conf
   };
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readFileSync(assumptions, 'utf8'));
-  return validateRun(texts, readLogs([logs].flat(), options), withAssumptions(options, listed));
+  const read = readSources(logSourcesIn([logs].flat(), options), options, megabytesOfKeptSteps);
+  return validateRun(texts, read, withAssumptions(options, listed));
 }
 
 /** Adds the assumptions of a file to the options. */

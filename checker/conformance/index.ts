@@ -8,15 +8,18 @@
  */
 export { parseAssumptions } from '../config/assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from '../config/assumptions.ts';
-export { compileSpec } from './logged-spec.ts';
+export { SpecCompiler, compileSpec } from './logged-spec.ts';
 export type { LoggedSpec } from './logged-spec.ts';
 export { historiesOf } from './logs/histories.ts';
-export { LogProblem, accessName, loggedText, placeText, splitName } from './logs/log.ts';
-export type { Log, LoggedAccess } from './logs/log.ts';
+export { LogProblem, accessName, loggedText, placeText, splitName, stepsOf } from './logs/log.ts';
+export type { Log, LoggedAccess, LoggedStep } from './logs/log.ts';
 export { assertConforms, conformanceMatchers } from './report/matchers.ts';
 export { fileNotes } from './report/notes.ts';
 export type { ValidationOptions } from './options.ts';
 export { LogReader, isStepRun } from './logs/read-log.ts';
+export type { LogReaderOptions } from './logs/read-log.ts';
+export type { StepLine } from './logs/formats/steps.ts';
+export { isLogName, rotatedTogether } from './logs/rotation.ts';
 export { conformanceText, differenceLines } from './report/report-text.ts';
 export { counted } from './report/report.ts';
 export type {
@@ -29,4 +32,4 @@ export type {
 export { validateSteps } from './steps/validate-steps.ts';
 export { timelineOf } from './logs/timeline.ts';
 export type { TimelineEvent } from './logs/timeline.ts';
-export { validateLogs } from './validate.ts';
+export { validateLogs, validateRecordings } from './validate.ts';

@@ -1,10 +1,11 @@
-import type { FindModule, ModelSection, PhaseResult, Source } from '../../compiler/internals.ts';
-import { errorAt } from '../../compiler/internals.ts';
+import type { FindModule, LoweredSpec, ModelSection, PhaseResult, Source } from '../../compiler/internals.ts';
+import { checkWithUnits, errorAt, specDigest } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { makeSet } from '../../runtime/tla/index.ts';
+import { makeSet, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import type { LoadedProgram, MachineSpec, Population, ProcessPlace, Program } from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
+import type { LoggedContext } from './logs/log.ts';
 import { withNarrowedReads, withRangeMacros, withValidateOperators } from './search/yielded-choices.ts';
 
 /** The algorithm that recorded logs come from, compiled to the sections that the checker runs. */
@@ -13,6 +14,14 @@ export interface LoggedSpec extends MachineSpec {
   readonly sections: readonly ModelSection[];
   readonly program: Program;
   readonly population: Population;
+  /** The population, as logs name it. */
+  readonly processes: readonly { readonly archetype: string; readonly self: Value }[];
+  /** The index of a process, or -1 if the spec has no such process. */
+  processOf(context: LoggedContext): number;
+  readonly config: Config;
+  readonly compiled: CompiledSpec;
+  /** The `specDigest` of code that is up to date. */
+  digest(): string;
   readonly constantsByName: ReadonlyMap<string, Value>;
   /** Compiles a state function. Throws ExpressionProblem. */
   expression(text: string): (state: readonly Value[]) => Value;
@@ -26,7 +35,28 @@ export interface SpecToCompile {
   readonly config: Config;
 }
 
-/** Compiles the algorithm of a spec. Invariants and properties of the configuration play no part. Pure. */
+const mostKeptConfigs = 16;
+
+/** Compiles one spec with one configuration file, and keeps the results for further runs with the same constants. */
+export class SpecCompiler {
+  private readonly kept = new Map<string, PhaseResult<LoggedSpec | undefined>>();
+  private written: LoweredSpec | undefined;
+
+  /** The spec without its configuration. Undefined if it has errors. */
+  lowered(spec: SpecToCompile): LoweredSpec | undefined {
+    return (this.written ??= checkWithUnits(spec.source, spec, []).value?.spec);
+  }
+
+  compile(spec: SpecToCompile): PhaseResult<LoggedSpec | undefined> {
+    const key = spec.config.values.map(({ name, value }) => `${name.text}=${toTlaString(value)}`).join();
+    const result = this.kept.get(key) ?? compileSpec(spec);
+    if (this.kept.size >= mostKeptConfigs) this.kept.clear();
+    this.kept.set(key, result);
+    return result;
+  }
+}
+
+/** Compiles the algorithm of a spec. Pure. */
 export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undefined> {
   const front = new FrontEnd(spec);
   const { value: bound, diagnostics } = front.bound([]);
@@ -53,12 +83,23 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
   const { value: population, diagnostics: ofIds } = instancesOf(compiled, program);
   const wrongTypes = population === undefined ? [] : compiled.wrongTypes(program);
   if (wrongTypes.length > 0) return { value: undefined, diagnostics: [...diagnostics, ...wrongTypes] };
+  const expressions = new Map<string, ReturnType<CompiledSpec['expression']>>();
+  let digest: string | undefined;
+  const processes = (population?.places ?? []).map(({ declaration, self = false }) => ({
+    archetype: layout.declarations[declaration]?.body.name ?? '',
+    self,
+  }));
   return {
     value: population && {
-      ...{ name, layout, sections, program, constants, runtime, population },
+      ...{ name, layout, sections, program, constants, runtime, population, processes, compiled },
+      config: spec.config,
+      processOf: ({ archetype, self }) =>
+        processes.findIndex((process) => process.archetype === archetype && sameValue(process.self, self)),
+      digest: () => (digest ??= specDigest(front.written ?? bound.spec)),
       constantsByName: new Map([...bound.values].map(([symbol, value]) => [symbol.name, value])),
       expression: (text) => {
-        const evaluate = compiled.expression(text, { program, population });
+        const evaluate = expressions.get(text) ?? compiled.expression(text, { program, population });
+        expressions.set(text, evaluate);
         return (state) => evaluate(state, state);
       },
       detailed: () => {

@@ -2,9 +2,15 @@ import type { Assumptions } from '../config/assumptions.ts';
 import { LogProblem } from './logs/log.ts';
 
 export interface ValidationOptions extends Assumptions {
+  /** Also fails on a violated invariant, on an inferred step that `unlogged` does not name, and on a key that names a variable. */
+  readonly strict?: boolean | undefined;
+  /** Accepts a run of which only a part can be judged, for example because a log is missing. */
+  readonly partial?: boolean | undefined;
+  /** Constants that take their values from the ids in the logs. */
+  readonly ids?: readonly string[] | undefined;
   /** The search gives up after trying this many steps. Default: 500,000, plus 50 for each event. */
   readonly maxAttempts?: number | undefined;
-  /** For step logs: the most unlogged steps before each event. Default: 4. */
+  /** For step logs: the most unlogged steps before each event. By default, the bound rises from 4 to 64 as needed. */
   readonly maxUnlogged?: number | undefined;
   /** For step logs: labels that the program logs only sometimes. */
   readonly unlogged?: readonly string[] | undefined;
@@ -14,8 +20,9 @@ export function attemptLimit({ maxAttempts }: ValidationOptions, events: number)
   return atLeast(1, 'maxAttempts', maxAttempts ?? 500_000 + 50 * events);
 }
 
-export function unloggedLimit({ maxUnlogged = 4 }: ValidationOptions): number {
-  return atLeast(0, 'maxUnlogged', maxUnlogged);
+/** The bounds on unlogged steps to try, in order. */
+export function unloggedLimits({ maxUnlogged }: ValidationOptions): readonly number[] {
+  return maxUnlogged === undefined ? [4, 8, 16, 64] : [atLeast(0, 'maxUnlogged', maxUnlogged)];
 }
 
 function atLeast(minimum: number, option: string, limit: number): number {

@@ -1,61 +1,133 @@
+import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { assumedSteps } from './search/assumed-steps.ts';
-import { bindLogs } from './search/bind-logs.ts';
-import type { BoundLogs } from './search/bind-logs.ts';
-import type { BoundEvent } from './search/bound-event.ts';
-import type { LoggedSpec } from './logged-spec.ts';
-import { differencesAt } from './report/diagnosis.ts';
-import { FurthestPrefixes } from './search/furthest-prefixes.ts';
-import type { Log } from './logs/log.ts';
+import { sameValue } from '../../runtime/tla/index.ts';
+import type { SlotValues } from '../model/internals.ts';
+import { Invariants } from './invariants.ts';
+import type { LoggedSpec, SpecCompiler, SpecToCompile } from './logged-spec.ts';
+import type { Log, LoggedContext } from './logs/log.ts';
 import { LogProblem, placeText } from './logs/log.ts';
+import type { ValidationOptions } from './options.ts';
+import { attemptLimit } from './options.ts';
+import { differencesAt } from './report/diagnosis.ts';
+import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
 import {
   assumedStepsNote,
   constantNotes,
   fileNotes,
   limitNote,
+  partialNote,
   scopeNotes,
+  staleCodeNote,
   truncationNote,
+  unreadNotes,
 } from './report/notes.ts';
-import type { ValidationOptions } from './options.ts';
-import { attemptLimit } from './options.ts';
 import type { ConformanceReport } from './report/report.ts';
 import { reportOf } from './report/report.ts';
+import { Tally } from './report/tally.ts';
+import { failureInSpec, missingDurability } from './report/violations.ts';
+import type { Violation } from './report/warnings.ts';
+import { Warnings } from './report/warnings.ts';
+import type { IdSource } from './run-time-ids.ts';
+import { withLoggedIds } from './run-time-ids.ts';
+import { statesOf } from './search/behaviour.ts';
+import type { BoundLogs } from './search/bind-logs.ts';
+import { bindLogs } from './search/bind-logs.ts';
+import type { BoundEvent } from './search/bound-event.ts';
+import { decide } from './search/decide.ts';
 import { Restarts } from './search/restarts.ts';
-import type { Move, SearchPrefix } from './search/search.ts';
-import { Search } from './search/search.ts';
+import type { Move } from './search/search.ts';
 import { StepRunner } from './search/step-runner.ts';
 
-interface Decision {
-  readonly result: 'conforms' | 'differs' | 'undecided';
-  /** The last move of the behaviour, or of the longest prefix. */
-  readonly last: Move | undefined;
-  readonly prefixes: readonly SearchPrefix[];
-  /** The parts of the state that ruled out every behaviour. */
-  readonly blamed: ReadonlySet<number>;
-  /** The search with assumed steps ran out of attempts. */
-  readonly gaveUpAssuming?: boolean;
+/** Compiles a spec for recorded logs, with their ids if it needs them, and validates them. Throws LogProblem. */
+export function validateRecordings(
+  given: SpecToCompile,
+  logs: readonly Log[],
+  options: ValidationOptions,
+  compiler: SpecCompiler,
+): PhaseResult<ConformanceReport | undefined> {
+  const contexts = new Set<LoggedContext>();
+  for (const { starts, events } of logs) {
+    for (const { context } of starts) contexts.add(context);
+    for (const { context, clock } of events) {
+      contexts.add(context);
+      for (const entry of clock) contexts.add(entry.context);
+    }
+  }
+  const { ids: wanted = [] } = options;
+  const configured = compiler.compile(given);
+  const fits = [...contexts].every((context) => (configured.value?.processOf(context) ?? -1) >= 0);
+  const ids =
+    fits && wanted.length === 0
+      ? undefined
+      : withLoggedIds(given, idsOfContexts([...contexts]), wanted, compiler);
+  const { value: spec, diagnostics } = ids === undefined ? configured : compiler.compile(ids.spec);
+  if (spec === undefined) return { value: undefined, diagnostics };
+  const stale = staleCodeNote(logs, spec);
+  try {
+    const report = validateLogs(spec, logs, options, ids !== undefined);
+    const notes = [ids?.note, ...report.notes, stale].filter((note) => note !== undefined);
+    return { value: { ...report, notes }, diagnostics };
+  } catch (error) {
+    if (error instanceof LogProblem && stale !== undefined) error.message += ` ${stale}`;
+    throw error;
+  }
 }
 
-/** Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. Throws LogProblem. */
+function idsOfContexts(contexts: readonly LoggedContext[]): IdSource {
+  const has = (ids: readonly Value[], id: Value): boolean => ids.some((other) => sameValue(other, id));
+  return {
+    idsOf(name, declarations) {
+      // The logs do not say which of two declarations of an archetype a process belongs to.
+      const archetypes = declarations
+        .filter((own) => own.name === name)
+        .map(({ owners }) => owners.at(-1))
+        .filter((archetype) => declarations.filter(({ owners }) => owners.at(-1) === archetype).length === 1);
+      const own = contexts.filter(({ archetype }) => archetypes.includes(archetype));
+      return [...new Map(own.map((context) => [context.name, context.self])).values()];
+    },
+    areStandIns: (configured, logged) => !logged.some((id) => has(configured, id)),
+  };
+}
+
+/**
+ * Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. `hasLoggedIds` is true if the
+ * processes were taken from the logs. Throws LogProblem.
+ */
 export function validateLogs(
   spec: LoggedSpec,
   logs: readonly Log[],
   options: ValidationOptions = {},
+  hasLoggedIds = false,
 ): ConformanceReport {
   const begin = performance.now();
+  const warnings = new Warnings(options.strict);
+  const invariants = Invariants.of(spec.config, spec.compiled, (text) => spec.expression(text), warnings);
   const runner = new StepRunner(spec);
   const bound = bindLogs(logs, spec, runner, options);
-  const restarts = new Restarts(spec, bound, options.restarts);
+  const unsafe = missingDurability(bound.histories, options.restarts);
+  const restarts = new Restarts(spec, bound, runner, options.restarts);
   runner.restarts = restarts;
   const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;
   const limit = attemptLimit(options, judged);
-  const { result, last, prefixes, blamed, gaveUpAssuming = false } = decide(runner, bound, initial, limit);
-  const moves: Move[] = [];
-  for (let move = last; move !== undefined; move = move.previous) moves.push(move);
-  moves.reverse();
+  const {
+    result,
+    moves,
+    start,
+    prefixes,
+    blamed,
+    gaveUpAssuming = false,
+  } = decide(runner, bound, initial, limit);
+  const tally = new Tally();
+  for (const { event, change } of moves)
+    if (isAttempt(event))
+      tally.add({
+        place: event.logged.place,
+        step: event.logged.isAborted ? undefined : event.step,
+        known: change.known ?? [],
+      });
   const isTruncated = logs.some(
     ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
   );
@@ -64,101 +136,72 @@ export function validateLogs(
   const mayNeedUnjudged = bound.unjudgedReads.some(
     ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
   );
-  const isInconclusive = result === 'differs' && (mayNeedUnjudged || (isTruncated && blamed.size > 0));
-  return reportOf({
+  const senders = unseenSenders(logs, bound, runner, { differences, blamed }, hasLoggedIds);
+  const doubts = {
+    conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
+    undecided: [limitNote(limit)],
+    differs: [
+      ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),
+      ...(senders.length > 0
+        ? [`The stuck event may have read a message from ${senders.join(' or ')}. Add the missing logs.`]
+        : []),
+    ],
+  }[result];
+  const broken = invariants && start && firstViolation(invariants, start, moves, bound, spec);
+  const violation = unsafe ?? failureInSpec(bound.histories, tally.events) ?? warnings.fatal(broken);
+  const assumed = moves.filter(({ event }) => event.isAssumed);
+  const report = reportOf({
     spec: spec.name,
-    result: judged === 0 ? 'nothing-checked' : isInconclusive ? 'undecided' : result,
+    // The lack of durability explains whatever the search stumbled over.
+    result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
     judged,
     unjudged: bound.unjudged.reduce((sum, { count }) => sum + count, 0),
     isTruncated,
-    explained: moves
-      .filter(({ event }) => isAttempt(event))
-      .map(({ event: { logged, step }, known }) => ({
-        place: logged.place,
-        step: logged.isAborted ? undefined : step,
-        known,
-      })),
+    tally,
     steps: runner.sections.steps,
     listed: options.knownDifferences ?? [],
     differences,
+    violation,
+    warnings: warnings.texts,
     notes: [
       ...constantNotes(logs, spec),
       ...fileNotes(logs),
-      ...scopeNotes(bound),
-      ...moves
-        .filter(({ event }) => event.isAssumed)
-        .map(
-          ({ event: { logged } }) =>
-            `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
-        ),
-      ...(result === 'undecided' ? [limitNote(limit)] : []),
+      ...scopeNotes(bound, options.restarts),
+      ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0 ? unreadNotes(bound) : []),
+      ...assumed.map(
+        ({ event: { logged } }) =>
+          `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
+      ),
       ...(gaveUpAssuming ? [assumedStepsNote] : []),
-      ...(isInconclusive ? [truncationNote] : []),
+      ...doubts,
     ],
-    seconds: (performance.now() - begin) / 1000,
   });
+  return { ...report, seconds: (performance.now() - begin) / 1000 };
 }
 
 function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {
   return !isAssumed && restarted === undefined;
 }
 
-/** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
-function decide(
-  runner: StepRunner,
-  bound: BoundLogs,
-  initial: readonly (readonly Value[])[],
-  limit: number,
-): Decision {
-  let decision = search(runner, bound, initial, limit);
-  if (
-    decision.result !== 'conforms' &&
-    bound.timeline.some(({ shared }) => shared.some(({ known }) => known !== undefined))
-  ) {
-    runner.acceptsKnownDifferences = true;
-    decision = search(runner, bound, initial, limit);
-  }
-  if (decision.result !== 'differs') return decision;
-  const { blamed } = decision;
-  const assumed = assumedSteps(bound, runner);
-  if (!assumed.some(({ touched }) => touched.some(({ part, isWritten }) => isWritten && blamed.has(part))))
-    return decision;
-  const events = bound.events.map((own, process) => [
-    ...own,
-    ...assumed.filter((event) => event.process === process),
-  ]);
-  const further = search(
-    runner,
-    { ...bound, events },
-    initial,
-    Math.min(limit, 10_000 + 10 * bound.timeline.length),
-  );
-  return further.result === 'conforms'
-    ? further
-    : { ...decision, gaveUpAssuming: further.result === 'undecided' };
-}
-
-function search(
-  runner: StepRunner,
-  { events, parts }: BoundLogs,
-  initial: readonly (readonly Value[])[],
-  limit: number,
-): Decision {
-  const prefixes = new FurthestPrefixes<SearchPrefix>();
-  const blamed = new Set<number>();
-  const failure = (result: Decision['result']): Decision => ({
-    result,
-    last: prefixes.furthest[0]?.last,
-    prefixes: prefixes.furthest,
-    blamed,
-  });
-  const budget = { attempts: limit };
-  for (const state of initial) {
-    runner.begin(state);
-    const outcome = new Search(runner, events, parts, prefixes).run(budget);
-    if (outcome.kind === 'explained') return { result: 'conforms', last: outcome.last, prefixes: [], blamed };
-    if (outcome.kind === 'undecided') return failure('undecided');
-    for (const part of outcome.blamed) blamed.add(part);
-  }
-  return failure('differs');
+function firstViolation(
+  invariants: Invariants,
+  start: SlotValues,
+  moves: readonly Move[],
+  { parts }: BoundLogs,
+  { layout }: LoggedSpec,
+): Violation | undefined {
+  const first = moves[0]?.event;
+  const states = statesOf(start, moves, parts, layout.sharedSize);
+  for (const [{ logged, label }, state, explained] of first && !invariants.hold(start)
+    ? [[first, start, 0] as const]
+    : states)
+    if (!invariants.hold(state))
+      return {
+        ...logged.place,
+        process: logged.context.name,
+        label,
+        explained,
+        ...invariants.failure(state),
+      };
+  return undefined;
 }

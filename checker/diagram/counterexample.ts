@@ -1,12 +1,12 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import { faultDetails, stepName } from '../trace/index.ts';
-import type { Trace, TraceEnd, TraceState, TraceStep } from '../trace/index.ts';
+import type { WritableTrace, TraceEnd, TraceState, TraceStep } from '../trace/index.ts';
 import type { Box, Diagram } from './diagram.ts';
 import { inferredArrows } from './inferred-arrows.ts';
 
 /** Draws a counterexample of `check` or `simulate`. The page opens at its last step. */
-export function diagramOfTrace({ spec, states, end }: Trace, verdict: string): Diagram {
+export function diagramOfTrace({ spec, states, end }: WritableTrace, verdict: string): Diagram {
   const lastStep = end?.kind === 'stuttering' ? undefined : end?.step;
   const names = [...states.map(({ step }) => step), lastStep].flatMap((step) =>
     step === undefined ? [] : [stepName(step)],

@@ -6,10 +6,12 @@ import {
   isStepRun,
   loggedText,
   placeText,
+  rotatedTogether,
   splitName,
+  stepsOf,
   timelineOf,
 } from '../conformance/index.ts';
-import type { ConformanceReport, Log } from '../conformance/index.ts';
+import type { ConformanceReport, Difference, Log, LoggedStep } from '../conformance/index.ts';
 import { plainPainter } from '../trace/index.ts';
 import type { Box, Diagram } from './diagram.ts';
 import { loggedArrows } from './logged-arrows.ts';
@@ -18,11 +20,14 @@ type Drawing = Pick<Diagram, 'lanes' | 'nodes' | 'boxes' | 'arrows'>;
 
 /** Longer runs make a page that browsers open too slowly. */
 const mostBoxes = 100_000;
+const boxesAfterFailure = 1000;
 const mostReasons = 20;
 
 /** Draws logs. With the report of a failed validation, the page opens at the failure. Throws LogProblem. */
 export function diagramOfLogs(title: string, logs: readonly Log[], report?: ConformanceReport): Diagram {
-  const { boxes, arrows, ...processes } = isStepRun(logs) ? drawSteps(logs) : drawEvents(logs);
+  const { boxes, arrows, ...processes } = isStepRun(logs)
+    ? drawSteps(logs, report?.differences[0])
+    : drawEvents(logs);
   const problems = new Map(
     report?.differences.map((difference) => [
       placeText(difference),
@@ -31,7 +36,7 @@ export function diagramOfLogs(title: string, logs: readonly Log[], report?: Conf
   );
   const [failure] = problems.keys();
   const focus = boxes.findIndex(({ place }) => place === failure);
-  const end = Math.min(boxes.length, Math.max(mostBoxes, focus + 1000));
+  const end = Math.min(boxes.length, Math.max(mostBoxes, focus + boxesAfterFailure));
   const start = Math.max(0, end - mostBoxes);
   return {
     title,
@@ -40,7 +45,10 @@ export function diagramOfLogs(title: string, logs: readonly Log[], report?: Conf
       ...(end - start < boxes.length
         ? [`The page shows events ${start + 1} to ${end} of ${boxes.length}.`]
         : []),
-      ...(report?.notes ?? fileNotes(logs)),
+      ...logs
+        .filter(({ laterSteps }) => laterSteps !== undefined)
+        .map(({ file }) => `The page shows only a part of ${file}.`),
+      ...(report === undefined ? fileNotes(logs) : [...report.notes, ...report.warnings]),
       ...(report?.knownDifferences ?? []).map(
         ({ variable, count, reason }) => `Known difference in ${variable} (${count}): ${reason}`,
       ),
@@ -87,15 +95,27 @@ function drawEvents(logs: readonly Log[]): Drawing {
   return { lanes, nodes: lives.map((life) => lives.indexOf(life)), boxes, arrows: loggedArrows(timeline) };
 }
 
+/** The steps in memory, or those around a failure that lies beyond them. */
+function shownSteps(log: Log, failure: Difference | undefined): readonly LoggedStep[] {
+  if (log.file !== failure?.file || failure.line <= (log.steps.at(-1)?.place.line ?? 0)) return log.steps;
+  const steps: LoggedStep[] = [];
+  for (const step of stepsOf(log)) {
+    if (step.place.line > failure.line + boxesAfterFailure) break;
+    if (step.place.line > failure.line - mostBoxes) steps.push(step);
+  }
+  return steps;
+}
+
 /** Step logs do not name their messages, so they have no arrows. */
-function drawSteps(logs: readonly Log[]): Drawing {
-  const lines = logs
-    .flatMap(({ steps }) => {
-      // A line without a sequence number stays after its predecessor. Files without any interleave by line number.
+function drawSteps(logs: readonly Log[], failure: Difference | undefined): Drawing {
+  const lines = rotatedTogether(logs)
+    .flatMap((parts) => {
+      const steps = parts.flatMap((log) => shownSteps(log, failure));
+      // A line without a sequence number stays after its predecessor. Files without any take turns.
       let sequence = steps.find((step) => step.sequence !== undefined)?.sequence;
-      return steps.map((step) => {
+      return steps.map((step, position) => {
         sequence = step.sequence ?? sequence;
-        return { step, order: sequence ?? step.place.line };
+        return { step, order: sequence ?? position };
       });
     })
     .sort((a, b) => a.order - b.order)
@@ -104,12 +124,15 @@ function drawSteps(logs: readonly Log[]): Drawing {
       return { ...step, name: typeof process === 'string' ? process : JSON.stringify(process) };
     });
   const lanes = sortedNames(lines.map(({ name }) => name));
-  const boxes = lines.map(({ name, label = 'step', place, variables }): Box => ({
+  const boxes = lines.map(({ name, label = 'step', args, place, variables }): Box => ({
     lane: lanes.indexOf(name),
     label,
     kind: 'step',
     place: placeText(place),
-    details: Object.entries(variables).map(([variable, value]) => [variable, JSON.stringify(value)]),
+    details: Object.entries({ ...(args && { arguments: args }), ...variables }).map(([variable, value]) => [
+      variable,
+      JSON.stringify(value),
+    ]),
   }));
   return { lanes, boxes, arrows: [] };
 }

@@ -21,7 +21,7 @@ import type { Problems } from './problems.ts';
 export function assemble(
   lowered: LoweredModel,
   problems: Problems,
-  settings: Pick<SpecSettings, 'context' | 'front'> = {},
+  settings: Pick<SpecSettings, 'context' | 'front' | 'notedActions'> = {},
 ): ExecutableModel | undefined {
   const { source, roles, bigIntegers, tuning } = lowered;
   const hasRestarts = lowered.restarts !== undefined;

@@ -4,7 +4,7 @@ import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
 import { assemble } from './assemble.ts';
-import type { CompiledSpec } from './compiled-spec.ts';
+import type { CompiledSpec, SpecSettings } from './compiled-spec.ts';
 import { withConstantsDrawn } from './drawn-constants.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
@@ -17,6 +17,7 @@ import type { NamedRole, Role } from './plan/plan.ts';
 import type { RestartRequest } from './plan/restart-plan.ts';
 import { UnfoldingTooLarge } from './plan/unfolding-budget.ts';
 import { Problems } from './problems.ts';
+import type { ValueModel } from './value-model.ts';
 
 /** A model that was built from a spec. */
 export interface BuiltModel extends Model {
@@ -25,6 +26,7 @@ export interface BuiltModel extends Model {
   readonly context: EvaluationContext;
   /** Undefined unless restarts are explored. */
   readonly crashes: CrashSteps | undefined;
+  newValueModel(): ValueModel;
 }
 
 /** What the command line adds to a configuration, as texts. */
@@ -41,7 +43,7 @@ export interface ModelOverrides {
   readonly restarts?: RestartRequest;
 }
 
-export interface BuildModelOptions {
+export interface BuildModelOptions extends Pick<SpecSettings, 'notedActions'> {
   /** The root module: that with the algorithm, or one that extends it. */
   readonly source: Source;
   readonly findModule: FindModule;
@@ -109,6 +111,7 @@ class ModelBuilder {
     const settings = { checksDeadlock, bigIntegers, tuning, restarts: overrides?.restarts };
     return assemble({ source, ...draw(bound), roles, ...settings }, this.problems, {
       context,
+      notedActions: this.options.notedActions,
       front: {
         expression: (source) => front.expression(source),
         bound: (units) => {

@@ -35,6 +35,7 @@ import { SectionRunner } from './machine/section-runner.ts';
 import { StepOracle } from './machine/step-oracle.ts';
 import type { SlotValues } from './model.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
+import type { NotedActions } from './plan/noted-calls.ts';
 import { bodyOf } from './plan/plan.ts';
 import { tlcIntegers } from './plan/tlc-integers.ts';
 import { Unfolding } from './plan/unfold.ts';
@@ -58,6 +59,8 @@ export interface SpecSettings {
   readonly hasRestarts?: boolean;
   /** Default: a new context. */
   readonly context?: EvaluationContext | undefined;
+  /** The actions whose applications a `ValueModel` reports. */
+  readonly notedActions?: NotedActions | undefined;
   /** Compiles further expressions. Worker threads have none. */
   readonly front?: Pick<FrontEnd, 'bound' | 'expression'> | undefined;
 }
@@ -104,7 +107,7 @@ export class CompiledSpec implements MachineSpec {
         : layout;
     this.sections = modelSections(this.layout);
     this.levels = new Levels([...operators, ...bound.added]);
-    this.unfolding = new Unfolding(operators, this.levels);
+    this.unfolding = new Unfolding(operators, this.levels, settings.notedActions);
     this.operators = this.unfolding.operators(operators);
     this.constants = bound.constants.flatMap((constant) =>
       constant.arity === 0 ? [bound.values.get(constant) ?? false] : [],

@@ -122,7 +122,7 @@ export function recorderOf(parts: ModelParts, { instances }: Engine): Recorder {
   const { program, choices, guards } = value;
   const machine = parts.spec.newMachine({ ...parts, program });
   const runner = newStepping({ ...parts, program }, machine, instances);
-  return { machine, runner, choices, guards, layout: parts.layout };
+  return { machine, program, runner, choices, guards, layout: parts.layout };
 }
 
 /** The two front ends meet here: the sections of an algorithm, or the actions of a plain specification. */

@@ -46,6 +46,7 @@ import { Random } from './random.ts';
 import type { RowFormula } from './rows/index.ts';
 import { RowReceiver, RowSender, RowSymmetry, asRow, fingerprintOfWord, rowCollector } from './rows/index.ts';
 import { siteOf } from './sites.ts';
+import { ValueModel } from './value-model.ts';
 import { pack, unpack } from './words/packing.ts';
 
 /** Presents an `Engine` as a `Model`, and applies the configuration's filters, VIEW and SYMMETRY. */
@@ -326,6 +327,10 @@ export class ExecutableModel implements Model {
 
   private recording(): Recorder {
     return (this.recorder ??= recorderOf(this.parts, this.engine));
+  }
+
+  newValueModel(): ValueModel {
+    return new ValueModel(this, this.parts, this.engine, this.allowed);
   }
 
   valuesOf(state: State): SlotValues {

@@ -1,6 +1,7 @@
 /** The model's machinery, for log validation, which runs single sections instead of whole steps. */
 export { CompiledSpec } from './compiled-spec.ts';
 export type { LoadedProgram } from './compiled-spec.ts';
+export type { SlotValues } from './model.ts';
 export { Machine, force, noInitialState } from './machine/machine.ts';
 export type { MachineSpec, ProcessPlace } from './machine/machine.ts';
 export type { Odometer } from './machine/odometer.ts';
@@ -10,8 +11,9 @@ export type { MappingBodies, Program } from './machine/program.ts';
 export type { Reference } from './machine/reference.ts';
 export { restartsOf } from './machine/references.ts';
 export { afterModelledCrashes, modelledCrashes, partIn, recovered, setPart } from './machine/restart.ts';
-export type { StatePart } from './machine/restart.ts';
+export type { ModelledCrash, StatePart } from './machine/restart.ts';
 export { SectionRunner } from './machine/section-runner.ts';
 export type { RunnerProcess, RunnerStep } from './machine/section-runner.ts';
 export { FrontEnd } from './plan/front-end.ts';
 export { Reasons } from './reasons/reasons.ts';
+export type { Branch, ValueModel } from './value-model.ts';

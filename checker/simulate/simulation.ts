@@ -122,6 +122,11 @@ export class Simulation {
     return this.#nextWalk;
   }
 
+  /** The latest walk. Its states are valid until the next one begins. */
+  get lastWalk(): { readonly states: readonly State[]; readonly steps: readonly number[] } {
+    return { states: this.#walkStates, steps: this.#walkSteps };
+  }
+
   get statistics(): SimulationStatistics {
     return {
       walks: this.#walks,

@@ -15,6 +15,7 @@ export type {
   TraceState,
   TraceStep,
   ViolationKind,
+  WritableTrace,
 } from './trace.ts';
 export { placeOf, placeText, traceOf } from './trace.ts';
 export { isListable, differences } from './difference.ts';

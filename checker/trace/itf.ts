@@ -5,7 +5,7 @@ import { fromItf, toItf } from './itf-values.ts';
 import { jsonFault, readEnd, readStep } from './json.ts';
 import type { JsonReader } from './json-reader.ts';
 import type { RecordedState, RecordedTrace } from './recorded.ts';
-import type { Trace, TraceState, TraceStep } from './trace.ts';
+import type { WritableTrace, TraceState, TraceStep } from './trace.ts';
 import { violationKinds } from './trace.ts';
 
 /** A trace in Apalache's Informal Trace Format (ADR 015). Our extra data goes in the free-form `#meta` fields. */
@@ -17,7 +17,7 @@ export interface ItfTrace {
   readonly states: readonly Readonly<Record<string, unknown>>[];
 }
 
-export function traceToItf(trace: Trace): ItfTrace {
+export function traceToItf(trace: WritableTrace): ItfTrace {
   const { end } = trace;
   const last = trace.states.length - 1;
   const loop = end?.kind === 'lasso' ? end.backTo : end?.kind === 'stuttering' ? last : undefined;
@@ -27,7 +27,7 @@ export function traceToItf(trace: Trace): ItfTrace {
       format: 'ITF',
       'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html',
       source: trace.spec,
-      status: 'violation',
+      status: trace.result === 'walk' ? 'ok' : 'violation',
       result: trace.result,
       violated: trace.violated ?? null,
       end: end === undefined ? null : { ...end, step: 'step' in end ? metaOf(end.step) : null },
@@ -63,7 +63,7 @@ function aliasNames(state: TraceState | undefined): readonly string[] {
  * ITF requires the same variables in every state. The alias can replace them only if it always evaluates to the same
  * fields.
  */
-function hasAliasThroughout({ states }: Trace): boolean {
+function hasAliasThroughout({ states }: WritableTrace): boolean {
   const names = aliasNames(states[0]).join();
   return names !== '' && states.every((state) => aliasNames(state).join() === names);
 }

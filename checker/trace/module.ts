@@ -1,7 +1,7 @@
 import { TlaParseError, parseTlaValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { stepName } from './text.ts';
-import type { Trace, TraceStep } from './trace.ts';
+import type { WritableTrace, TraceStep } from './trace.ts';
 
 /** A trace as a TLA+ module, with a configuration that assigns its constants. */
 export interface TraceModule {
@@ -23,7 +23,7 @@ type StateTexts = readonly (readonly [variable: string, text: string])[];
  * Model values become constants. Values without a TLA+ literal, such as functions on infinite sets, become descriptive
  * strings.
  */
-export function traceToModule(trace: Trace, name: string): TraceModule {
+export function traceToModule(trace: WritableTrace, name: string): TraceModule {
   const states = trace.states.map(({ values }): StateTexts =>
     [...values].map(([variable, value]) => [variable, textOf(value)]),
   );
@@ -56,7 +56,7 @@ export function traceToModule(trace: Trace, name: string): TraceModule {
 }
 
 /** A specification whose only behaviour is the trace. */
-function walk({ states, variables, ...trace }: Trace, names: Names): readonly string[] {
+function walk({ states, variables, ...trace }: WritableTrace, names: Names): readonly string[] {
   const { position } = names;
   const all = [...variables, position].join(', ');
   const isLast = `${position} = ${states.length}`;
@@ -93,11 +93,11 @@ function modulesFor(texts: readonly string[]): readonly string[] {
 /** A marker at the top of both files. It identifies files that may be overwritten. */
 export const writtenBy = 'A trace that mpcal-ts wrote';
 
-function titleOf({ spec, result, violated }: Trace): string {
+function titleOf({ spec, result, violated }: WritableTrace): string {
   return `${result}${violated === undefined ? '' : ` ${violated}`} of ${spec}`;
 }
 
-function loopOf({ end, states }: Trace): number | undefined {
+function loopOf({ end, states }: WritableTrace): number | undefined {
   if (end?.kind === 'lasso') return end.backTo + 1;
   return end?.kind === 'stuttering' ? states.length : undefined;
 }

@@ -109,6 +109,9 @@ export interface Trace {
   readonly end: TraceEnd | undefined;
 }
 
+/** A counterexample, or a walk that violates nothing. */
+export type WritableTrace = Omit<Trace, 'result'> & { readonly result: ViolationKind | 'walk' };
+
 /** A behaviour in terms of a model's states and step indices. */
 export interface Path {
   /** Never empty. `states[0]` is an initial state. */
@@ -151,12 +154,12 @@ function sourceFrom({ source, start }: Span): string {
 }
 
 /** Builds a trace from a path, adding each step's process, source position, choices and changes. */
-export function traceOf(
+export function traceOf<Result extends WritableTrace['result']>(
   model: Model,
   path: Path,
-  violation: { readonly result: ViolationKind; readonly violated: string | undefined },
+  violation: { readonly result: Result; readonly violated: string | undefined },
   expressions: readonly TraceExpression[] = [],
-): Trace {
+): WritableTrace & { readonly result: Result } {
   const states: TraceState[] = [];
   const alias = expressions.find(({ isAlias }) => isAlias === true);
   const shown = expressions.filter((expression) => expression !== alias);

@@ -6,6 +6,7 @@ import {
   prepareModel,
   reportToJson,
 } from '../../checker/index.ts';
+import type { WritableTrace } from '../../checker/internals.ts';
 import type { CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
 import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
@@ -148,11 +149,12 @@ export function printReport(
   report: CheckReport,
   request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,
   terminal: Terminal,
+  trace: WritableTrace | undefined = report.trace,
 ): void {
   if (request.json) terminal.out(jsonText(reportToJson(report)));
   else {
     const { coverage, statistics } = request;
     terminal.out(reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));
   }
-  writeTraceFiles(report, request, terminal);
+  writeTraceFiles({ trace, message: report.message }, request, terminal);
 }

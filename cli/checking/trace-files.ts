@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { diagramOfTrace, traceToItf, traceToModule } from '../../checker/index.ts';
 import { writtenBy } from '../../checker/internals.ts';
-import type { CheckReport } from '../../checker/index.ts';
+import type { WritableTrace } from '../../checker/internals.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { probeOutput, readText, refuseOutput, writeAtomically, writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
@@ -35,11 +35,16 @@ export function refuseTraceFiles({ itf, traceTla, html }: TraceFiles, terminal: 
 
 /** Writes the trace of a report, if it has one. Throws InputProblem. */
 export function writeTraceFiles(
-  { trace, message }: CheckReport,
+  { trace, message }: { readonly trace: WritableTrace | undefined; readonly message: string },
   { itf, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): void {
-  if (trace === undefined) return;
+  if (trace === undefined) {
+    const names = [itf, traceTla, html].filter((name) => name !== undefined);
+    if (names.length > 0)
+      terminal.error(`There is no trace, so ${names.join(' and ')} will not be written.\n`);
+    return;
+  }
   if (html !== undefined) {
     writePage(html, diagramOfTrace(trace, message), terminal);
   }

@@ -34,4 +34,5 @@ export { hasEffects, impureDefinitions, impureUses } from './impurity.ts';
 export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
 export { SpecTypes } from './types/derive.ts';
+export { specDigest } from './spec-digest.ts';
 export { readyToEmit } from './on-demand.ts';

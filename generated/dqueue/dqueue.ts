@@ -14,6 +14,7 @@ import type {
 /** Metadata shared by the archetypes of dqueue. */
 export const mpcalModule: MPCalModule = {
   name: 'dqueue',
+  digest: '8662e729',
   constantNames: ['NumProducers', 'NumConsumers', 'BufferSize', 'NumItems'],
   constantOperatorNames: [],
   optionalConstantNames: ['NumProducers', 'NumConsumers', 'BufferSize', 'NumItems'],

@@ -18,6 +18,7 @@ import type {
 /** Metadata shared by the archetypes of jobqueue. */
 export const mpcalModule: MPCalModule = {
   name: 'jobqueue',
+  digest: '7304275c',
   constantNames: ['Workers', 'JobIds', 'MostCalls', 'LeaseTime', 'EndOfTime'],
   constantOperatorNames: [],
   optionalConstantNames: ['Workers', 'JobIds', 'MostCalls', 'LeaseTime', 'EndOfTime'],

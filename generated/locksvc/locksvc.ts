@@ -14,6 +14,7 @@ import type {
 /** Metadata shared by the archetypes of locksvc. */
 export const mpcalModule: MPCalModule = {
   name: 'locksvc',
+  digest: '9f01436c',
   constantNames: ['NumClients'],
   constantOperatorNames: [],
   optionalConstantNames: ['NumClients'],

@@ -19,6 +19,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
+  digest: 'd316af58',
   constantNames: [
     'NumServers',
     'NumClients',

@@ -91,6 +91,8 @@ export interface MPCalProc {
 /** The parts of a compiled module that all its archetypes share. */
 export interface MPCalModule {
   readonly name: string;
+  /** A checksum of the spec's code, for recordings. Older modules have none. */
+  readonly digest?: string;
   readonly constantNames: readonly string[];
   readonly constantOperatorNames: readonly string[];
   /** Constants and constant operators that no archetype uses. A program need not define them. */

@@ -154,7 +154,7 @@ export function bindStore(
   return store;
 }
 
-function* durableResources(resource: Resource): Generator<Resource> {
+export function* durableResources(resource: Resource): Generator<Resource> {
   if (resource.durableStorage !== undefined) yield resource;
   for (const inner of resource.innerResources()) yield* durableResources(inner);
 }

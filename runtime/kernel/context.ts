@@ -95,7 +95,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private stopRequested = false;
   private readonly refParams: ReadonlyMap<string, Resource>;
   private readonly owned: OwnedResources;
-  private readonly pending = new PendingEffects((error) => this.failOutside(error));
+  protected readonly pending = new PendingEffects((error) => this.failOutside(error));
   private underWay: Run | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 

@@ -4,7 +4,7 @@ import { Disruption, Recorder, tracingFault } from '../tracing/index.ts';
 import type { Clock, Listener, TracingOptions, VariableText, Witness } from '../tracing/index.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
-import { boundValue } from './binding.ts';
+import { boundValue, durableResources } from './binding.ts';
 import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
@@ -46,7 +46,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
             boundValue(archetype, `the constant ${name}`, given),
           ]),
         ),
+        spec: archetype.module,
         isDurable: settings.durableState !== undefined,
+        stored: [...settings.refParams]
+          .filter(([, resource]) => durableResources(resource).next().done !== true)
+          .map(([name]) => `${archetype.name}.${name}`),
       },
       options,
       this.scheduler,
@@ -94,6 +98,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   protected override commitTouched(next: number): void {
     this.clock = this.recorder.commit(
       next === DONE ? `${this.archetype.name}.Done` : (this.sections[next] as MPCalCriticalSection).name,
+      this.dependsOnStores !== undefined,
     );
     super.commitTouched(next);
   }
@@ -101,7 +106,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   protected override end(error: unknown): void {
     // The reads of a failed attempt often show why it failed.
     if (this.running !== undefined) this.recorder.abort();
-    this.recorder.end(error === undefined ? undefined : String(error));
+    const fail = (cause: unknown): void => this.recorder.end(String(cause));
+    // An orderly end says that nothing was lost, so it waits for the disk.
+    if (error === undefined) this.pending.release(() => this.recorder.end(undefined), fail);
+    else fail(error);
     super.end(error);
   }
 
@@ -109,6 +117,15 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   learn(clock: Clock | undefined): void {
     this.recorder.learn(clock);
+  }
+
+  override release(effect: () => void, lost?: (cause: Error) => void): void {
+    // A section prints before it is logged.
+    const count = this.recorder.count + (this.running === undefined ? 0 : 1);
+    super.release(() => {
+      if (this.dependsOnStores !== undefined) this.recorder.released(count);
+      effect();
+    }, lost);
   }
 
   override touch(resource: Resource): void {

@@ -46,6 +46,9 @@ export interface RecordedProcess {
   readonly archetype: string;
   readonly self: Value;
   readonly constants: ReadonlyMap<string, Value>;
+  readonly spec?: { readonly name: string; readonly digest?: string };
+  /** The parameters whose resources are on disk. */
+  readonly stored?: readonly string[];
   /** The context resumes with its label and variables after a restart. */
   readonly isDurable?: boolean;
 }
@@ -57,7 +60,8 @@ export class Recorder {
   private readonly context: string;
   private readonly linePrefix: string;
   private readonly clockPrefix: string;
-  private count = 0;
+  /** The number of events so far. */
+  count = 0;
   /** The last clock entry logged for each context. */
   private readonly logged = new Map<string, LoggedEntry>();
   private label = '';
@@ -71,7 +75,7 @@ export class Recorder {
   private readonly aborts = new RecentAborts();
 
   constructor(
-    { archetype, self, constants, isDurable }: RecordedProcess,
+    { archetype, self, constants, spec, stored = [], isDurable }: RecordedProcess,
     options: TracingOptions,
     host: TraceHost,
   ) {
@@ -84,7 +88,9 @@ export class Recorder {
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
+      ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
+      ...(stored.length > 0 && { stored }),
       origin: performance.timeOrigin,
       start: nowMicroseconds(),
       constants: Object.fromEntries([...constants].map(([name, value]) => [name, toTlaString(value)])),
@@ -144,10 +150,18 @@ export class Recorder {
       this.log(isWaiting ? endings.waiting : endings.refused);
   }
 
-  /** Logs the attempt as committed. Returns the clock that its messages carry. */
-  commit(next: string): Clock {
+  /**
+   * Logs the attempt as committed. Returns the clock that its messages carry.
+   * @param isHeld True if the context's messages and outputs wait for a disk.
+   */
+  commit(next: string, isHeld = false): Clock {
     this.aborts.commits += 1;
-    return this.log(`],"next":"${next}"`);
+    return this.log(`],"next":"${next}"${isHeld ? ',"held":true' : ''}`);
+  }
+
+  /** Logs that the messages and outputs of an event are leaving. So all that it depends on is on disk. */
+  released(count: number): void {
+    this.files.mark(`{"released":${count}}\n`);
   }
 
   end(failure: string | undefined): void {

@@ -28,6 +28,8 @@ export class TraceFiles {
   private readonly host: TraceHost;
   private readonly queue: TraceFiles[];
   private pending = '';
+  private pendingMark = '';
+  private readonly hasDefaultLimit: boolean;
   private descriptor: number | undefined = undefined;
   private fileBytes = 0;
   private totalBytes = 0;
@@ -37,6 +39,7 @@ export class TraceFiles {
     this.directory = options.directory;
     this.maxFileBytes = options.maxFileBytes ?? 1 << 26;
     this.maxBytes = options.maxBytes ?? 1 << 30;
+    this.hasDefaultLimit = options.maxBytes === undefined;
     lastSerial += 1;
     this.name = `${name}-${lastSerial}`;
     this.header = header;
@@ -66,7 +69,7 @@ export class TraceFiles {
   isRecording(): boolean {
     if (this.descriptor === undefined) return false;
     if (this.totalBytes + this.pending.length >= this.maxBytes) {
-      this.close({ stopped: 'limit' });
+      this.close({ stopped: 'limit', ...(this.hasDefaultLimit && { default: true }) });
       this.warn(`at the limit of ${this.maxBytes} bytes. Raise MPCAL_TRACE_MAX_BYTES to record more.`);
       return false;
     }
@@ -83,9 +86,16 @@ export class TraceFiles {
     this.pending += line;
   }
 
+  /** Adds a line that makes the previous mark needless, if that is not written yet. */
+  mark(line: string): void {
+    if (this.pending.length + this.pendingMark.length === 0) this.scheduleFlush();
+    this.pendingMark = line;
+  }
+
   /** Writes the pending lines and a last line that says why the log ends. */
   close(trailer: object): void {
-    this.pending += `${JSON.stringify(trailer)}\n`;
+    this.flush();
+    this.pending = `${JSON.stringify(trailer)}\n`;
     this.flush();
     this.closeFile();
   }
@@ -103,6 +113,8 @@ export class TraceFiles {
 
   private flush(): void {
     const { descriptor } = this;
+    this.pending += this.pendingMark;
+    this.pendingMark = '';
     const fits = this.pending.length * 3 <= scratch.length;
     const bytes = fits ? scratch : Buffer.from(this.pending);
     const length = fits ? scratch.write(this.pending) : bytes.length;

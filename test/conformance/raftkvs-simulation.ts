@@ -53,7 +53,11 @@ export async function recordSimulation(
     'SnapshotPart <- OneElement',
   ];
   const { inputs = [], restarts } = raftkvsAssumptions;
-  const withLosses = { inputs: [...inputs, 'isLearner'], restarts: { ...restarts, rollback: true } };
+  const withLosses = {
+    ...raftkvsAssumptions,
+    inputs: [...inputs, 'isLearner'],
+    restarts: { ...restarts, rollback: true },
+  };
   return (text) =>
     validateRun(
       recordedSpec(text, constants, smallPortions),

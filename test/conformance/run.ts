@@ -24,9 +24,9 @@ async function judgeDefect(system: System, spec: string, mutant: SpecMutant): Pr
     runs += 1;
     const { result, differences } = recording(spec);
     if (result !== 'differs') continue;
-    // The control shows that the defect causes the rejection.
+    // The control shows that the defect causes the rejection. Its run may end in a failed assertion.
     const control = system.hasDefectiveBindings === true ? undefined : recording(text);
-    if (control === undefined || control.result === 'conforms')
+    if (control === undefined || control.events === control.judged)
       return { mutant, isRejected: true, verdict: `run ${runs} rejected at \`${differences[0]?.label}\`` };
     fail(`${mutant.name} rejects its own run:\n${conformanceText(control)}`);
     break;
@@ -50,8 +50,7 @@ async function judge(system: System): Promise<SystemResults> {
     console.log(
       `${name}, ${description}:\n  ${report.result}, ${counted(report.events, 'event')}, ${report.seconds.toFixed(1)} s`,
     );
-    // A kill may cut off the last slice of a server, but no more.
-    if (report.result !== 'conforms' || report.unjudged > report.judged / 20) fail(conformanceText(report));
+    if (report.result !== 'conforms') fail(conformanceText(report));
   }
   const defects: DefectResult[] = [];
   for (const mutant of mutantsOf[name] ?? []) {

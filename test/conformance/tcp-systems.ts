@@ -100,7 +100,9 @@ function overTcp(nodes: readonly Node[], quota: Quota, bindings: Bindings): Prom
 function recording(name: string, constants: string, logs: readonly Log[]): Recording {
   const config = new Source(`${name}.cfg`, `CONSTANTS ${constants}`);
   return (text) =>
-    validateRun({ source: new Source(`${name}.tla`, text), findModule: () => undefined, config }, logs);
+    validateRun({ source: new Source(`${name}.tla`, text), findModule: () => undefined, config }, logs, {
+      strict: true,
+    });
 }
 
 /** Five clients take the lock `rounds` times in all. */
@@ -119,7 +121,7 @@ export async function recordLocksvc(
   }));
   return recording(
     'locksvc',
-    'NumClients = 5',
+    'NumClients = 5 INVARIANTS MutualExclusion HolderIsFirst NobodyWaitsTwice',
     await overTcp([{ self: 0, archetype: AServer, configs: [] }, ...clients], quota, {}),
   );
 }
@@ -143,5 +145,9 @@ export async function recordDqueue(items: number, bindings: Bindings = {}): Prom
   }));
   // A link of the spec is the sender's buffer and the receiver's together.
   const constants = `NumProducers = 2 NumConsumers = 2 NumItems = ${items} BufferSize = ${2 * channelSize}`;
-  return recording('dqueue', constants, await overTcp([...producers, ...consumers], quota, bindings));
+  return recording(
+    'dqueue',
+    `${constants} INVARIANT BufferBounded`,
+    await overTcp([...producers, ...consumers], quota, bindings),
+  );
 }

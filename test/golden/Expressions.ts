@@ -14,6 +14,7 @@ import type { ArchetypeInterface, MPCalModule, Plain, Value } from 'mpcal-ts/run
 /** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {
   name: 'Expressions',
+  digest: '811c9dc5',
   constantNames: ['Nodes', 'Threshold'],
   constantOperatorNames: ['Weight'],
   optionalConstantNames: ['Nodes', 'Threshold', 'Weight'],
@@ -355,7 +356,7 @@ export function model(constants: Partial<Constants> = {}) {
       Odd: (n: Plain): Plain => fromValue(odd(iface, toValue(n, 'n of Odd'))),
       Twice: (Op: (x: Plain) => Plain, x_2: Plain): Plain =>
         fromValue(twice(iface, (x) => toValue(Op(fromValue(x)), 'Op of Twice'), toValue(x_2, 'x of Twice'))),
-      Quadruple: (n: Plain): number => fromValue(quadruple(iface, toValue(n, 'n of Quadruple'))) as number,
+      Quadruple: (n: Plain): Plain => fromValue(quadruple(iface, toValue(n, 'n of Quadruple'))),
       Total: (s: Plain): Plain => fromValue(total(iface, toValue(s, 's of Total'))),
       Sorted: (s: Plain): Plain => fromValue(sorted(iface, toValue(s, 's of Sorted'))),
       Count: (s: Plain, Test: (x: Plain) => Plain): number =>

@@ -13,6 +13,7 @@ import type {
 /** Metadata shared by the archetypes of Names. */
 export const mpcalModule: MPCalModule = {
   name: 'Names',
+  digest: '55859bd9',
   constantNames: ['default', 'iface', 'class'],
   constantOperatorNames: [],
   memoSize: 0,

@@ -13,6 +13,7 @@ import type {
 /** Metadata shared by the archetypes of Procedures. */
 export const mpcalModule: MPCalModule = {
   name: 'Procedures',
+  digest: '37446a85',
   constantNames: [],
   constantOperatorNames: [],
   memoSize: 0,

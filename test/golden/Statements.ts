@@ -15,6 +15,7 @@ import type {
 /** Metadata shared by the archetypes of Statements. */
 export const mpcalModule: MPCalModule = {
   name: 'Statements',
+  digest: '0b8373d2',
   constantNames: ['Nodes', 'Limit'],
   constantOperatorNames: ['Cost'],
   memoSize: 0,

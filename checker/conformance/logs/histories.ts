@@ -1,4 +1,4 @@
-import type { Log, LogPlace, LoggedContext, LoggedEvent, LoggedStop } from './log.ts';
+import type { Log, LogPlace, LoggedContext, LoggedEvent, LoggedStart, LoggedStop } from './log.ts';
 import { LogProblem, placeText } from './log.ts';
 
 /** The events of one context from all files, in order. */
@@ -7,7 +7,13 @@ export interface History {
   readonly place: LogPlace;
   readonly time: number;
   readonly events: LoggedEvent[];
+  /** One of its headers. PGo writes none. */
+  start: LoggedStart | undefined;
   stop: LoggedStop | undefined;
+  /** The number of the last event whose messages or outputs are known to have left, or 0. */
+  released: number;
+  /** The index of the first event that follows a missing one. */
+  gap: number | undefined;
 }
 
 /** The number of an event in its context, from 1; undefined if its clock does not say. */
@@ -21,20 +27,39 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
   const historyOf = ({ context, place, time }: Pick<History, 'context' | 'place' | 'time'>): History => {
     let history = histories.get(context);
     if (history === undefined)
-      histories.set(context, (history = { context, place, time, events: [], stop: undefined }));
+      histories.set(
+        context,
+        (history = {
+          context,
+          place,
+          time,
+          events: [],
+          start: undefined,
+          stop: undefined,
+          released: 0,
+          gap: undefined,
+        }),
+      );
     return history;
   };
   for (const { starts, events, stops } of logs) {
-    starts.forEach(historyOf);
+    for (const start of starts) {
+      const history = historyOf(start);
+      history.start ??= start;
+      history.released = Math.max(history.released, start.released ?? 0);
+    }
     for (const event of events) historyOf(event).events.push(event);
     for (const stop of stops) (histories.get(stop.context) as History).stop = stop;
   }
-  for (const { events } of histories.values()) {
+  for (const history of histories.values()) {
+    const { events } = history;
     // Rotated files may be given in any order. The lines of one file may not.
     checkOrder(events, (a, b) => a.file === b.file);
     events.sort((a, b) => (ownCount(a) ?? 0) - (ownCount(b) ?? 0));
     checkOrder(events, () => true);
     checkClocks(events);
+    const gap = events.findIndex((event, position) => (ownCount(event) ?? position + 1) !== position + 1);
+    if (gap >= 0) history.gap = gap;
   }
   return [...histories.values()].sort((a, b) => a.time - b.time);
 }

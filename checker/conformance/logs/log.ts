@@ -77,6 +77,8 @@ export interface LoggedEvent {
   readonly isAborted: boolean;
   /** A condition of the section aborted the attempt, so the spec must be blocked too. */
   readonly isWaiting?: boolean;
+  /** Its messages and outputs wait for a disk. See `LoggedStart.released`. */
+  readonly isHeld?: boolean;
   readonly accesses: readonly LoggedAccess[];
   /** May omit entries that follow from earlier events. */
   readonly clock: readonly ClockEntry[];
@@ -92,6 +94,14 @@ export interface LoggedStart {
   readonly place: LogPlace;
   readonly time: number;
   readonly constants: ReadonlyMap<string, string>;
+  /** The spec that the code was compiled from. Older programs do not name it. */
+  readonly spec?: { readonly name: string; readonly digest: string } | undefined;
+  /** The context stores its label, its local variables and its stack. */
+  readonly isDurable?: boolean;
+  /** The parameters whose resources are on disk: `ABroker.jobs`. */
+  readonly stored?: readonly string[];
+  /** The number of the last event whose messages or outputs have left, according to this file. */
+  released?: number;
 }
 
 /** The last line of a context that did not crash. */
@@ -100,6 +110,8 @@ export interface LoggedStop {
   readonly place: LogPlace;
   readonly reason: 'end' | 'failure' | 'limit';
   readonly message: string;
+  /** The limit was the recorder's default, so the user did not ask for it. */
+  readonly isDefault?: boolean;
 }
 
 /** A line of a step log, which any program can print. Values are JSON. */
@@ -107,6 +119,8 @@ export interface LoggedStep {
   readonly place: LogPlace;
   readonly process: unknown;
   readonly label: string | undefined;
+  /** The arguments of the action, by position or by name. */
+  readonly args?: readonly unknown[] | Readonly<Record<string, unknown>> | undefined;
   /** Values after the step, by variable or element. */
   readonly variables: Readonly<Record<string, unknown>>;
   /** Orders steps across files. */
@@ -122,6 +136,20 @@ export interface Log {
   readonly stops: LoggedStop[];
   /** The last line, if it was cut off. */
   torn: LogPlace | undefined;
-  /** The first line that did not fit into memory. */
+  /** The first line that was not read. */
   unread: LogPlace | undefined;
+  /** The user's own limit caused `unread`. */
+  isLimited?: boolean;
+  /** Reads the steps after `steps`, which did not fit into memory. */
+  laterSteps?: () => Iterable<LoggedStep>;
+  /** The lines that are not steps. */
+  skipped?: { readonly count: number; readonly first: LogPlace } | undefined;
+  /** The keys of a step log that mean nothing to validation, each with its first line. */
+  readonly otherKeys?: Map<string, LogPlace>;
+}
+
+/** All steps of a file. Throws LogProblem. */
+export function* stepsOf({ steps, laterSteps }: Log): Generator<LoggedStep> {
+  yield* steps;
+  if (laterSteps !== undefined) yield* laterSteps();
 }

@@ -3,13 +3,29 @@ import type { Fields } from './formats/fields.ts';
 import { Interner, isFields } from './formats/fields.ts';
 import { pgoEvent } from './formats/pgo.ts';
 import { RecordedLines } from './formats/recorded.ts';
-import { loggedStep } from './formats/steps.ts';
-import type { Log, LogPlace } from './log.ts';
+import type { StepLine } from './formats/steps.ts';
+import { StepLines } from './formats/steps.ts';
+import { isCutOff, objectIn, resemblesEvent } from './line-text.ts';
+import type { Log, LogPlace, LoggedStep } from './log.ts';
 import { LogProblem } from './log.ts';
+
+export interface LogReaderOptions {
+  /**
+   * Turns a line of any format into steps. It returns nothing for a line that is not a step. Long logs are read more
+   * than once, so it must give the same steps for a line each time.
+   */
+  readonly toSteps?:
+    ((line: string, place: LogPlace) => StepLine | readonly StepLine[] | undefined) | undefined;
+}
 
 /** Reads the logs of one run: ours, PGo's, or step logs. Use one reader for all files of the run. Pure. */
 export class LogReader {
   private readonly interner = new Interner();
+  private readonly options: LogReaderOptions;
+
+  constructor(options: LogReaderOptions = {}) {
+    this.options = options;
+  }
 
   /** Throws LogProblem. */
   read(file: string, text: string): Log {
@@ -19,7 +35,7 @@ export class LogReader {
   }
 
   open(file: string): LineParser {
-    return new LineParser(file, this.interner);
+    return new LineParser(file, this.interner, this.options);
   }
 }
 
@@ -28,11 +44,27 @@ export class LineParser {
   readonly log: Log;
   lines = 0;
   private readonly interner: Interner;
+  private readonly options: LogReaderOptions;
+  private readonly stepLines: StepLines;
   private recorded: RecordedLines | undefined = undefined;
+  /** The last line was cut off, and may have been an event. */
+  private isEventTorn = false;
 
-  constructor(file: string, interner: Interner) {
-    this.log = { file, events: [], steps: [], starts: [], stops: [], torn: undefined, unread: undefined };
+  constructor(file: string, interner: Interner, options: LogReaderOptions, stepLines = new StepLines()) {
+    const { otherKeys } = stepLines;
+    this.log = {
+      file,
+      events: [],
+      steps: [],
+      starts: [],
+      stops: [],
+      torn: undefined,
+      unread: undefined,
+      otherKeys,
+    };
     this.interner = interner;
+    this.options = options;
+    this.stepLines = stepLines;
   }
 
   /** Throws LogProblem. */
@@ -41,12 +73,45 @@ export class LineParser {
     this.lines += 1;
     const text = line.trim();
     if (text === '') return;
-    if (log.torn !== undefined) throw notJson(log.torn);
+    if (log.torn !== undefined) {
+      if (this.isEventTorn) throw notJson(log.torn);
+      this.skip(log.torn);
+      log.torn = undefined;
+    }
     const place = { file: log.file, line: this.lines };
-    const fields = parsed(text);
-    if (isFields(fields)) this.addFields(fields, place);
-    else if (isCutOff(text)) log.torn = place;
-    else throw notJson(place);
+    if (this.options.toSteps === undefined) this.addText(text, place);
+    else this.addConverted(line.replace(/\r$/, ''), place);
+    if (log.skipped !== undefined && log.events.length + log.starts.length > 0)
+      throw notJson(log.skipped.first);
+  }
+
+  /** Gives the log the remaining lines of a step log, to be parsed on demand. `read` returns all lines of the file. */
+  defer(read: () => Iterable<string>): void {
+    const { log, lines: first, isEventTorn, interner, options, stepLines } = this;
+    const { torn, skipped } = log;
+    log.laterSteps = function* () {
+      const parser = new LineParser(log.file, interner, options, stepLines);
+      const later = Object.assign(parser.log, { torn, skipped });
+      parser.isEventTorn = isEventTorn;
+      for (const line of read()) {
+        if (parser.lines < first) parser.lines += 1;
+        else parser.add(line);
+        const event = later.events[0] ?? later.starts[0];
+        if (event !== undefined) throw mixture(log.steps[0]?.place ?? event.place, later);
+        if (later.steps.length > 0) yield* later.steps.splice(0);
+      }
+      Object.assign(log, { torn: later.torn, skipped: later.skipped });
+    };
+  }
+
+  private addText(text: string, place: LogPlace): void {
+    const fields = objectIn(text);
+    if (fields !== undefined) this.addFields(fields, place);
+    else if (isCutOff(text)) {
+      this.log.torn = place;
+      this.isEventTorn = resemblesEvent(text);
+    } else if (resemblesEvent(text)) throw notJson(place);
+    else this.skip(place);
   }
 
   private addFields(fields: Fields, place: LogPlace): void {
@@ -56,33 +121,55 @@ export class LineParser {
       log.starts.push(this.recorded.start);
     } else if (recorded !== undefined) {
       if ('stopped' in fields) log.stops.push(recorded.stop(fields, place));
+      else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));
     } else if ('csElements' in fields || 'archetypeName' in fields) {
       log.events.push(pgoEvent(fields, place, interner));
-    } else if ('accesses' in fields || 'stopped' in fields) {
+    } else if (
+      Array.isArray(fields['accesses']) ||
+      (typeof fields['stopped'] === 'string' && this.lines === 1)
+    ) {
       throw new LogProblem(
         place,
         'The header of the recording is missing. Use the whole file, in its original order.',
       );
     } else {
-      log.steps.push(loggedStep(fields, place));
+      const step = this.stepLines.step(fields, place);
+      if (step === undefined) this.skip(place);
+      else log.steps.push(step);
     }
   }
-}
 
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
+  private addConverted(line: string, place: LogPlace): void {
+    let given: readonly unknown[];
+    try {
+      given = JSON.parse(
+        JSON.stringify([this.options.toSteps?.(line, place) ?? []].flat(), asJson),
+      ) as unknown[];
+    } catch (error) {
+      throw Object.assign(new LogProblem(place, `toSteps failed: ${String(error)}`), { cause: error });
+    }
+    if (given.length === 0) this.skip(place);
+    for (const fields of given) {
+      const step: LoggedStep | undefined = isFields(fields) ? this.stepLines.step(fields, place) : undefined;
+      if (step === undefined)
+        throw new LogProblem(
+          place,
+          'toSteps must return steps with "label", "action" or "vars", or undefined.',
+        );
+      this.log.steps.push(step);
+    }
+  }
+
+  private skip(place: LogPlace): void {
+    const { count = 0, first = place } = this.log.skipped ?? {};
+    this.log.skipped = { count: count + 1, first };
   }
 }
 
-/** A crash leaves an unclosed object, or zero bytes. A complete line with a syntax error is a mistake. */
-function isCutOff(text: string): boolean {
-  if (!text.startsWith('{')) return text.startsWith('\0');
-  const structure = text.replace(/\\./g, '').replace(/"[^"]*(?:"|$)/g, '');
-  return structure.split('{').length > structure.split('}').length;
+function asJson(_key: string, value: unknown): unknown {
+  if (value instanceof Map) return Object.fromEntries(value);
+  return value instanceof Set ? [...value] : value;
 }
 
 function notJson(place: LogPlace): LogProblem {
@@ -92,14 +179,17 @@ function notJson(place: LogPlace): LogProblem {
   );
 }
 
+function mixture(step: LogPlace, recorded: Log): LogProblem {
+  return new LogProblem(
+    step,
+    `This is a step log, but ${recorded.file} is a recording. Pass only one kind of log.`,
+  );
+}
+
 /** True for step logs, false for recorded ones. Throws LogProblem for a mixture. */
 export function isStepRun(logs: readonly Log[]): boolean {
   const step = logs.find(({ steps }) => steps.length > 0)?.steps[0];
   const recorded = logs.find(({ events }) => events.length > 0);
-  if (step !== undefined && recorded !== undefined)
-    throw new LogProblem(
-      step.place,
-      `This is a step log, but ${recorded.file} is a recording. Pass only one kind of log.`,
-    );
+  if (step !== undefined && recorded !== undefined) throw mixture(step.place, recorded);
   return step !== undefined;
 }

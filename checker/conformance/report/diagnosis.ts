@@ -76,7 +76,7 @@ function diagnose(
     let lightest = Infinity;
     const outcomes = runner.outcomesOf(event, (mismatch) => {
       lightest = Math.min(lightest, weight(mismatch));
-      const reason = reasonOf(event, mismatch, runner, detailed);
+      const reason = reasonOf(event, mismatch, runner, detailed, events);
       found.push({ reason, progress: runner.progress, distance: distanceOf(mismatch) });
     });
     if (outcomes.length > 0) return [];

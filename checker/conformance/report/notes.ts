@@ -1,30 +1,45 @@
 import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { RestartRules } from '../../config/assumptions.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log } from '../logs/log.ts';
-import { Digest, placeText } from '../logs/log.ts';
+import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import { counted } from './report.ts';
+
+const mostMailboxes = 5;
 
 /** Lists the parts of the files that are missing or were not read. */
 export function fileNotes(logs: readonly Log[]): readonly string[] {
-  return logs.flatMap(({ file, events, steps, starts, stops, torn, unread }) => {
-    const notes: string[] = [];
-    if (torn !== undefined) notes.push(`${placeText(torn)} was cut off and does not count.`);
-    if (unread !== undefined)
-      notes.push(`${file} was not read from line ${unread.line} on, to stay within --max-megabytes.`);
-    else if (events.length + steps.length + starts.length === 0) notes.push(`${file} has no events.`);
-    for (const { context, place, reason, message } of stops) {
-      if (reason === 'limit')
-        notes.push(`The recording of ${context.name} reached its size limit at ${placeText(place)}.`);
-      if (reason === 'failure')
-        notes.push(`${context.name} failed at ${placeText(place)}: ${message.split('\n')[0]}`);
-    }
-    return notes;
-  });
+  return logs.flatMap(
+    ({ file, events, steps, starts, stops, torn, unread, isLimited, skipped, laterSteps }) => {
+      const notes: string[] = [];
+      if (torn !== undefined) notes.push(`${placeText(torn)} was cut off and does not count.`);
+      if (unread !== undefined)
+        notes.push(
+          `${file} was not read from line ${unread.line} on, ${isLimited === true ? 'to stay within' : 'to save memory. Raise'} --max-megabytes.`,
+        );
+      else if (events.length + steps.length + starts.length === 0 && laterSteps === undefined)
+        notes.push(`${file} has no events.`);
+      if (skipped !== undefined)
+        notes.push(
+          `Skipped ${counted(skipped.count, 'line')} without a step, first ${placeText(skipped.first)}.`,
+        );
+      for (const { context, place, reason, message } of stops) {
+        if (reason === 'limit')
+          notes.push(`The recording of ${context.name} reached its size limit at ${placeText(place)}.`);
+        if (reason === 'failure')
+          notes.push(`${context.name} failed at ${placeText(place)}: ${message.split('\n')[0]}`);
+      }
+      return notes;
+    },
+  );
 }
 
 /** Lists the events, values and processes that validation did not fully check. */
-export function scopeNotes({ unjudged, absent, timeline }: BoundLogs): readonly string[] {
+export function scopeNotes(
+  { unjudged, absent, timeline }: BoundLogs,
+  rules: RestartRules | undefined,
+): readonly string[] {
   const notes = unjudged.map(
     ({ first, count, missing }) =>
       `Not judged: ${counted(count, 'event')} from ${placeText(first.place)} on, because an earlier event of ${missing.name} is in no log.`,
@@ -37,7 +52,46 @@ export function scopeNotes({ unjudged, absent, timeline }: BoundLogs): readonly 
   if (digests > 0) notes.push(`Compared by digest: ${counted(digests, 'long value')}.`);
   const restarts = timeline.filter(({ restarted }) => restarted !== undefined).length;
   if (restarts > 0) notes.push(`The run has ${counted(restarts, 'restart')}.`);
+  for (const key of ['nodes', 'mayCrash'] as const)
+    if (rules?.[key] !== undefined) notes.push(`restarts.${key} applies only to check and simulate.`);
   return notes;
+}
+
+/** A finite run cannot prove that a message was lost, but many unread ones suggest it. */
+export function unreadNotes({ timeline, parts, consumed }: BoundLogs): readonly string[] {
+  const accesses = timeline.flatMap(({ logged, shared }) => (logged.isAborted ? [] : shared));
+  const noMailboxes = new Set(
+    accesses
+      .filter(({ kind, isMessage }) => kind === 'read' && isMessage === false)
+      .map(({ part }) => parts.slotOf(part)),
+  );
+  const boxes = new Map<number, { name: string; unread: number }>();
+  for (const access of accesses) {
+    const { kind, part, isOutput } = access;
+    if (isOutput || !consumed.has(parts.slotOf(part)) || noMailboxes.has(parts.slotOf(part))) continue;
+    const box = boxes.get(part) ?? {
+      name: accessName({ ...access, variable: splitName(access.variable)[1] }),
+      unread: 0,
+    };
+    box.unread += kind === 'write' ? 1 : -1;
+    boxes.set(part, box);
+  }
+  const full = [...boxes.values()].filter(({ unread }) => unread > 0).sort((a, b) => b.unread - a.unread);
+  const total = full.reduce((sum, { unread }) => sum + unread, 0);
+  const list = full.slice(0, mostMailboxes).map(({ name, unread }) => `${unread} to ${name}`);
+  if (full.length > mostMailboxes) list.push('…');
+  return total === 0 ? [] : [`Sent, but never received: ${counted(total, 'message')} (${list.join(', ')}).`];
+}
+
+/** Names the first log whose code was compiled from another text than the spec has now. */
+export function staleCodeNote(logs: readonly Log[], spec: LoggedSpec): string | undefined {
+  const starts = logs.flatMap((log) => log.starts).filter((start) => start.spec !== undefined);
+  const digest = starts.length > 0 ? spec.digest() : undefined;
+  const stale = starts.find((start) => start.spec?.digest !== digest);
+  return (
+    stale &&
+    `The code is stale: ${stale.context.name} in ${stale.place.file} was compiled from another version of ${stale.spec?.name}. Compile the spec again and record a new run, or validate against that version.`
+  );
 }
 
 /** Lists the constants that the program and the configuration disagree on. */
@@ -57,6 +111,9 @@ export function constantNotes(logs: readonly Log[], { constantsByName }: LoggedS
 export function limitNote(attempts: number): string {
   return `The search stopped after ${counted(attempts, 'attempt')}. Raise --max-attempts to search further.`;
 }
+
+export const partialNote =
+  'Only a part of the run was judged. Add the missing logs, or pass --partial to accept that.';
 
 export const truncationNote = 'The missing ends of the logs might explain the stuck event.';
 

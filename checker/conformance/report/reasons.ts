@@ -9,6 +9,7 @@ import type { LoadedProgram } from '../../model/internals.ts';
 import type { LoggedValue } from '../logs/log.ts';
 import { Digest, accessName, loggedText } from '../logs/log.ts';
 import type { Mismatch } from '../search/mismatch.ts';
+import type { SharedVariable } from '../search/process-variables.ts';
 import type { Reason } from './report.ts';
 import type { StepRunner } from '../search/step-runner.ts';
 
@@ -22,6 +23,7 @@ export function reasonOf(
   mismatch: Mismatch,
   runner: StepRunner,
   { choices, refusals, waits }: LoadedProgram,
+  events: readonly (readonly BoundEvent[])[],
 ): Reason {
   const { machine, sections } = runner;
   const { noted, refusal, wait } = machine;
@@ -33,7 +35,13 @@ export function reasonOf(
     mismatch.kind === 'value' && (mismatch.access.kind === 'read' || mismatch.found === undefined);
   const variable = isOfVariable ? runner.variables[event.process]?.get(mismatch.access.variable) : undefined;
   const macro = variable?.kind === 'shared' ? variable.macro : undefined;
+  const isFromOutside =
+    mismatch.kind === 'value' &&
+    mismatch.access.kind === 'read' &&
+    variable?.kind === 'shared' &&
+    !isWritten(variable, events, runner, event.process);
   return {
+    input: isFromOutside ? variable.names[0] : undefined,
     macro: macro && { name: macro.name, place: placeOf(macro.span) },
     message: messageOf(event, mismatch),
     place: failurePlace(mismatch) ?? (span && placeOf(span)),
@@ -49,6 +57,24 @@ export function reasonOf(
       return choice === undefined ? [] : [choiceText(choice, value)];
     }),
   };
+}
+
+/** True if the run writes a variable. A mapped one may be an input although its own process writes it too. */
+function isWritten(
+  { slot, macro }: SharedVariable,
+  events: readonly (readonly BoundEvent[])[],
+  { variables }: StepRunner,
+  reader: number,
+): boolean {
+  return events.some(
+    (own, process) =>
+      (process !== reader || macro === undefined) &&
+      own.some(({ shared }) =>
+        shared.some(
+          ({ kind, variable }) => kind === 'write' && variables[process]?.get(variable)?.slot === slot,
+        ),
+      ),
+  );
 }
 
 export function choiceText({ kind, name, span }: LoadedProgram['choices'][number], value: Value): string {

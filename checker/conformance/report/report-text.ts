@@ -22,6 +22,7 @@ export function conformanceText(
   const lines = [
     ...(coverage ? [...coverageLines(report, painter), ''] : []),
     ...report.notes.flatMap((note) => wrapped('Note: ', note)),
+    ...report.warnings.flatMap((warning) => wrapped('Warning: ', warning)),
     ...report.knownDifferences.flatMap(({ variable, count, first: place, reason }) =>
       wrapped(
         'Known: ',
@@ -34,7 +35,8 @@ export function conformanceText(
   ];
   if (first !== undefined) {
     if (report.result === 'undecided') lines.push(`  ${placeText(first)}`);
-    lines.push(...differenceLines(first, mostReasons, painter), ...adviceLines(first));
+    lines.push(...differenceLines(first, mostReasons, painter));
+    if (report.result === 'differs') lines.push(...adviceLines(first));
   }
   if (others.length > 0) lines.push('', painter.heading('Also stuck at the furthest points of the search:'));
   for (const other of others.slice(0, mostOthers))
@@ -76,11 +78,13 @@ function reasonLines(
 }
 
 function adviceLines({ reasons: [closest] }: Difference): readonly string[] {
-  if (closest?.macro === undefined) return [];
-  return wrapped(
-    '  ',
-    `The resource did something that ${closest.macro.name} excludes. Fix the binding, or widen the macro and check the spec again.`,
-  );
+  const { input, macro } = closest ?? {};
+  const advice = [
+    input && `If ${input} comes from a user or the environment, pass --input ${input}.`,
+    macro &&
+      `${input === undefined ? 'The' : 'Otherwise the'} resource did something that ${macro.name} excludes. Fix the binding, or widen the macro and check the spec again.`,
+  ].filter((text) => text !== undefined);
+  return advice.length === 0 ? [] : wrapped('  ', advice.join(' '));
 }
 
 function coverageLines({ coverage }: ConformanceReport, painter: Painter): readonly string[] {

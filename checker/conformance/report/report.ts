@@ -4,13 +4,15 @@ import type { SourcePosition } from '../../trace/index.ts';
 import type { KnownDifference } from '../../config/assumptions.ts';
 import type { LogPlace } from '../logs/log.ts';
 import { placeText } from '../logs/log.ts';
+import type { Tally } from './tally.ts';
+import type { Violation } from './warnings.ts';
 
 export type ConformanceResult =
   /** Some behaviour of the spec explains all judged events. */
   | 'conforms'
-  /** No behaviour does. */
+  /** No behaviour does, or the run has a fault such as a failed assertion. */
   | 'differs'
-  /** A limit prevented a verdict; see `notes`. */
+  /** A limit or missing events prevented a verdict; see `notes`. */
   | 'undecided'
   /** There was no event to judge. */
   | 'nothing-checked';
@@ -32,6 +34,8 @@ export interface Reason {
   readonly choices: readonly string[];
   /** The mapping macro that disagrees with the program's resource. */
   readonly macro?: { readonly name: string; readonly place: SourcePosition } | undefined;
+  /** The parameter that was read, if the run suggests that it is an input. */
+  readonly input?: string | undefined;
 }
 
 /** An event that the spec does not allow. */
@@ -72,50 +76,54 @@ export interface ConformanceReport {
   readonly differences: readonly Difference[];
   readonly knownDifferences: readonly KnownDifferenceUse[];
   readonly coverage: readonly LabelEvents[];
+  /** The findings that would fail a strict validation. */
+  readonly warnings: readonly string[];
   /** Everything that limits the verdict. */
   readonly notes: readonly string[];
   readonly seconds: number;
 }
 
-/** An event with the step of the spec that explains it. */
-export interface ExplainedEvent {
-  readonly place: LogPlace;
-  /** Undefined for an aborted attempt. */
-  readonly step: number | undefined;
-  readonly known: readonly KnownDifference[];
-}
-
 /** The result of a search, for either kind of log. */
 export interface Findings extends Pick<
   ConformanceReport,
-  'spec' | 'result' | 'judged' | 'unjudged' | 'differences' | 'notes' | 'seconds'
+  'spec' | 'result' | 'judged' | 'unjudged' | 'differences' | 'warnings' | 'notes'
 > {
-  readonly explained: readonly ExplainedEvent[];
+  readonly tally: Tally;
   readonly steps: readonly ModelStep[];
   readonly listed: readonly KnownDifference[];
   /** The end of some log was not read or not recorded. */
   readonly isTruncated: boolean;
+  /** Fails the run, unless the search has found a difference already. */
+  readonly violation: Violation | undefined;
 }
 
-export function reportOf(findings: Findings): ConformanceReport {
-  const { spec, result, judged, unjudged, differences, notes, seconds, explained, listed } = findings;
+export function reportOf(findings: Findings): Omit<ConformanceReport, 'seconds'> {
+  const { spec, judged, unjudged, warnings, notes, tally, listed, violation } = findings;
+  const result = judged === 0 ? 'nothing-checked' : findings.result;
+  let verdict = { result, message: messageOf({ ...findings, result }), differences: findings.differences };
+  if (violation !== undefined && result !== 'differs') {
+    const { summary, ...difference } = violation;
+    verdict = {
+      result: 'differs',
+      message: `${placeText(violation)}: ${summary}`,
+      differences: [difference],
+    };
+  }
   const knownDifferences = listed.map((entry) => {
-    const uses = explained.filter(({ known }) => known.includes(entry));
-    return { ...entry, count: uses.length, first: uses[0]?.place };
+    const { count = 0, first } = tally.known.get(entry) ?? {};
+    return { ...entry, count, first };
   });
   const coverage = coverageOf(findings);
   return {
     spec,
-    result,
-    message: messageOf(findings),
-    events: explained.length,
+    ...verdict,
+    events: tally.events,
     judged,
     unjudged,
-    differences,
     knownDifferences,
     coverage,
+    warnings,
     notes,
-    seconds,
   };
 }
 
@@ -129,16 +137,15 @@ function messageOf({
   result,
   judged,
   unjudged,
-  explained,
+  tally: { events, excused },
   isTruncated,
   differences: [first],
 }: Findings): string {
+  const isPartial = isTruncated || unjudged > 0;
   switch (result) {
     case 'nothing-checked':
       return 'Nothing was checked: the logs have no event to judge';
     case 'conforms': {
-      const excused = explained.filter(({ known }) => known.length > 0).length;
-      const isPartial = isTruncated || unjudged > 0;
       return (
         `${spec} has a behaviour that explains ${isPartial || judged === 1 ? '' : 'all '}${counted(judged, 'event')}` +
         (excused > 0 ? `, ${excused} of them by known differences` : '') +
@@ -146,13 +153,13 @@ function messageOf({
       );
     }
     case 'undecided':
-      return `No verdict: ${spec} explains ${counted(explained.length, 'event')}, and a limit left the rest open`;
+      return `No verdict: ${spec} explains ${counted(events, 'event')}, but ${isPartial && events === judged ? 'the rest of the run was not judged' : 'the rest is open; see the notes'}`;
     case 'differs':
       return `${first === undefined ? '' : `${placeText(first)}: `}${spec} has no behaviour that explains this event`;
   }
 }
 
-function coverageOf({ steps, explained }: Findings): readonly LabelEvents[] {
+function coverageOf({ steps, tally }: Findings): readonly LabelEvents[] {
   const labels = new Map<string, LabelEvents & { events: number }>();
   const byStep = steps.map(({ owner, label, span }) => {
     const entry = labels.get(`${owner}.${label}`) ?? {
@@ -164,9 +171,9 @@ function coverageOf({ steps, explained }: Findings): readonly LabelEvents[] {
     labels.set(`${owner}.${label}`, entry);
     return entry;
   });
-  for (const { step = -1 } of explained) {
+  for (const [step, events] of tally.byStep) {
     const entry = byStep[step];
-    if (entry !== undefined) entry.events += 1;
+    if (entry !== undefined) entry.events += events;
   }
   return [...labels.values()];
 }

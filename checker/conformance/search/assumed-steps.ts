@@ -8,13 +8,14 @@ import type { StepRunner } from './step-runner.ts';
  * clock.
  */
 export function assumedSteps(
-  { events, timeline, parts, lastLives }: BoundLogs,
+  { events, timeline, parts, lives }: BoundLogs,
   runner: StepRunner,
 ): readonly BoundEvent[] {
   const onlyReads = timeline.some(({ causes }) => causes.length > 0);
   return events.flatMap((own, process): readonly BoundEvent[] => {
     const last = own.at(-1);
-    if (last === undefined || last.next === 'Done' || lastLives.get(process)?.stop !== undefined) return [];
+    if (last === undefined || last.next === 'Done' || lives.get(process)?.at(-1)?.stop !== undefined)
+      return [];
     const touched = new Map<number, boolean>();
     for (const variable of runner.variables[process]?.values() ?? [])
       if (variable.kind === 'shared')

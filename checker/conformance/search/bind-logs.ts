@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
+import { toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
 import type { Assumptions } from '../../config/assumptions.ts';
 import type { BoundEvent, PrivateAccess, SharedAccess } from './bound-event.ts';
@@ -7,7 +7,7 @@ import type { LoggedSpec } from '../logged-spec.ts';
 import { Exemptions } from './exemptions.ts';
 import type { History } from '../logs/histories.ts';
 import { historiesOf } from '../logs/histories.ts';
-import type { Log, LogPlace, LoggedAccess, LoggedContext } from '../logs/log.ts';
+import type { Log, LogPlace, LoggedAccess } from '../logs/log.ts';
 import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
@@ -27,8 +27,12 @@ export interface BoundLogs {
   /** The parts that missing or unjudged events may have changed by reading, as when they took a message. */
   readonly unjudgedReads: readonly { readonly reader: string; readonly part: number }[];
   readonly parts: Parts;
-  /** The last judged life of each process. */
-  readonly lastLives: ReadonlyMap<number, History>;
+  /** The slots that some process changes by reading, as a mailbox. */
+  readonly consumed: ReadonlySet<number>;
+  /** All histories, including their unjudged events. */
+  readonly histories: readonly History[];
+  /** The judged lives of each process, oldest first. */
+  readonly lives: ReadonlyMap<number, readonly History[]>;
   /** The names of the processes without a log. */
   readonly absent: readonly string[];
 }
@@ -60,7 +64,6 @@ class Binder {
   private readonly runner: StepRunner;
   private readonly exemptions: Exemptions;
   private readonly parts = new Parts();
-  private readonly processes: readonly { readonly archetype: string; readonly self: Value }[];
   /** For each process, the variable that each reference parameter of a procedure is currently bound to. */
   private readonly handed: readonly Map<string, string>[];
   /** Inputs by digest: the recorder writes a long input in full only once. */
@@ -69,11 +72,7 @@ class Binder {
   constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
     this.spec = spec;
     this.runner = runner;
-    this.processes = spec.population.places.map(({ declaration, self = false }) => ({
-      archetype: spec.layout.declarations[declaration]?.body.name ?? '',
-      self,
-    }));
-    this.handed = this.processes.map(() => new Map());
+    this.handed = this.spec.processes.map(() => new Map());
     const variables = runner.variables.flatMap((own) => [...own.values()]);
     this.exemptions = new Exemptions(
       assumptions,
@@ -86,21 +85,28 @@ class Binder {
     const histories = historiesOf(logs);
     const present = new Set(histories.map((history) => this.processOf(history)));
     const { judged, unjudged } = withoutUnjudged(histories);
-    const ordered = timelineOf(judged, this.processes.length, (history) => this.processOf(history));
+    const ordered = timelineOf(judged, this.spec.processes.length, (history) => this.processOf(history));
     const drafts = ordered.map((event) => this.draftOf(event));
     const timeline = ordered.map((event, index) => this.bound(event, drafts[index] as Draft));
-    const events = this.processes.map((): BoundEvent[] => []);
+    const events = this.spec.processes.map((): BoundEvent[] => []);
     for (const event of timeline) events[event.process]?.push(event);
+    const lives = new Map<number, History[]>();
+    for (const history of judged) {
+      const process = this.processOf(history);
+      lives.set(process, [...(lives.get(process) ?? []), history]);
+    }
     return {
       events,
       timeline,
       unjudged,
       unjudgedReads: this.unjudgedReads(histories, unjudged),
       parts: this.parts,
-      lastLives: new Map(judged.map((history) => [this.processOf(history), history])),
-      absent: this.processes
-        .filter((_, process) => !present.has(process))
-        .map(({ archetype, self }) => `${archetype}(${toTlaString(self)})`),
+      consumed: new Set(
+        this.runner.variables.flatMap((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot)),
+      ),
+      histories,
+      lives,
+      absent: this.runner.names.filter((_, process) => !present.has(process)),
     };
   }
 
@@ -113,7 +119,7 @@ class Binder {
     const consumers = this.consumersByPart(histories);
     const incomplete = new Set(unjudged.flatMap(({ first, missing }) => [first.context, missing]));
     return [...incomplete].flatMap((context) =>
-      [...(this.runner.variables[this.findProcess(context)]?.values() ?? [])]
+      [...(this.runner.variables[this.spec.processOf(context)]?.values() ?? [])]
         .filter(isConsumed)
         .flatMap(({ slot }) => this.parts.partsOf(slot))
         .filter((part) => consumers[part]?.has(context.name) ?? true)
@@ -124,7 +130,7 @@ class Binder {
   private consumersByPart(histories: readonly History[]): readonly ReadonlySet<string>[] {
     const consumers: Set<string>[] = [];
     for (const { context, events } of histories) {
-      const variables = this.runner.variables[this.findProcess(context)];
+      const variables = this.runner.variables[this.spec.processOf(context)];
       for (const { kind, variable: name, indices } of events.flatMap(({ accesses }) => accesses)) {
         const variable = variables?.get(name);
         if (kind === 'read' && isConsumed(variable))
@@ -134,16 +140,9 @@ class Binder {
     return consumers;
   }
 
-  /** Returns -1 if the spec has no such process. */
-  private findProcess({ archetype, self }: LoggedContext): number {
-    return this.processes.findIndex(
-      (process) => process.archetype === archetype && sameValue(process.self, self),
-    );
-  }
-
   private processOf({ context, place }: History): number {
     const { archetype, name } = context;
-    const found = this.findProcess(context);
+    const found = this.spec.processOf(context);
     if (found >= 0) return found;
     const archetypes = new Set(this.spec.layout.declarations.map(({ body }) => body.name));
     if (!archetypes.has(archetype))
@@ -151,12 +150,12 @@ class Binder {
         place,
         `The log is from ${name}, but ${this.spec.name} runs only ${[...archetypes].join(', ')}. ${otherSpecHint}`,
       );
-    const selves = this.processes
+    const selves = this.spec.processes
       .filter((process) => process.archetype === archetype)
       .map((process) => toTlaString(process.self));
     throw new LogProblem(
       place,
-      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const.`,
+      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const, or take the ids from the logs with --ids CONSTANT.`,
     );
   }
 
@@ -218,16 +217,28 @@ class Binder {
   ): BoundEvent {
     const [owner, label] = splitName(logged.label);
     const touched = new Map<number, boolean>();
-    const shared = draft.shared.map(({ access, target: { slot, names, isChangedByReads } }): SharedAccess => {
-      const { kind, indices } = access;
-      const part = this.parts.numberOf(slot, indices);
-      const isInput = kind === 'read' && this.exemptions.isInput(names);
-      const changes = !logged.isAborted && (kind === 'write' || isChangedByReads);
-      if (!isInput) touched.set(part, changes || touched.get(part) === true);
-      const value = isInput ? this.inputOf(access, logged.place) : access.value;
-      const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
-      return { kind, variable: names[0], indices, value, part, isInput, known };
-    });
+    const shared = draft.shared.map(
+      ({ access, target: { slot, names, isChangedByReads, isOutput = false } }): SharedAccess => {
+        const { kind, indices, isMessage } = access;
+        const part = this.parts.numberOf(slot, indices);
+        const isInput = kind === 'read' && this.exemptions.isInput(names);
+        const changes = !logged.isAborted && (kind === 'write' || isChangedByReads);
+        if (!isInput) touched.set(part, changes || touched.get(part) === true);
+        const value = isInput ? this.inputOf(access, logged.place) : access.value;
+        const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
+        return {
+          kind,
+          variable: names[0],
+          indices,
+          value,
+          part,
+          isInput,
+          known,
+          isMessage,
+          isOutput: isOutput && kind === 'write',
+        };
+      },
+    );
     const { sections } = this.runner;
     const step = sections.stepAt(process, label);
     return {

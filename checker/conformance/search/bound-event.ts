@@ -13,6 +13,10 @@ export interface SharedAccess {
   /** The part of the state that it uses; see `Parts`. */
   readonly part: number;
   readonly isInput: boolean;
+  /** A write that the world outside the spec sees. */
+  readonly isOutput: boolean;
+  /** See `LoggedAccess.isMessage`. */
+  readonly isMessage: boolean | undefined;
   readonly known: KnownDifference | undefined;
 }
 

@@ -47,13 +47,9 @@ export class DeadEnds {
   }
 
   /** Returns the blamed parts if the event has led to a known dead end. */
-  find({ touched }: BoundEvent, count: number): ReadonlySet<number> | undefined {
+  find(event: BoundEvent, count: number): ReadonlySet<number> | undefined {
     for (const { parts, known, latest } of this.groups.values())
-      if (
-        count <= latest + maxAge &&
-        touched.some(({ part }) => parts.has(part)) &&
-        known.has(this.keyOf([...parts]))
-      )
+      if (count <= latest + maxAge && leadsTo(event, parts) && known.has(this.keyOf([...parts])))
         return parts;
     return undefined;
   }
@@ -65,11 +61,16 @@ export class DeadEnds {
     });
     for (const process of this.undetermined) {
       contents.push(String(this.order.explained[process]));
-      for (const { slot } of this.runner.variables[process]?.values() ?? [])
+      for (const slot of this.runner.slotsOf(process))
         contents.push(keyOfValue(this.runner.state[slot] as Value));
     }
     return `${contents.join(' ')} ${this.order.nextTouches(parts).join(' ')}`;
   }
+}
+
+/** True if a dead end that blames these parts is worth remembering after the event. A restart also sets local variables. */
+export function leadsTo({ touched, restarted }: BoundEvent, parts: ReadonlySet<number>): boolean {
+  return restarted !== undefined || touched.some(({ part }) => parts.has(part));
 }
 
 function keyOfValue(value: Value): string {

@@ -29,6 +29,10 @@ export class Exemptions {
     });
   }
 
+  get hasKnown(): boolean {
+    return this.known.length > 0;
+  }
+
   isInput(names: readonly string[]): boolean {
     return names.some((name) => this.inputs.includes(name));
   }

@@ -1,13 +1,14 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { except, toTlaString } from '../../../runtime/tla/index.ts';
-import { elementOf } from './locals.ts';
+import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { StatePart } from '../../model/internals.ts';
+import { partIn, setPart } from '../../model/internals.ts';
 
 /** Numbers the parts of the state. A part is one element of a variable that the logs always index, and otherwise a whole variable. */
 export class Parts {
   private readonly slots = new Set<number>();
   private readonly whole = new Set<number>();
   private readonly numbers = new Map<string, number>();
-  private readonly places: { readonly slot: number; readonly index: Value | undefined }[] = [];
+  private readonly places: StatePart[] = [];
 
   /** Call this for every access before the first call of `numberOf`. */
   note(slot: number, indices: readonly Value[]): void {
@@ -35,23 +36,21 @@ export class Parts {
     return this.slots.has(slot);
   }
 
+  placeOf(part: number): StatePart {
+    return this.places[part] as StatePart;
+  }
+
   /** The contents of a part in a state; undefined if there is no such element. */
   valueOf(part: number, state: readonly Value[]): Value | undefined {
-    const { slot, index } = this.places[part] as (typeof this.places)[number];
-    const whole = state[slot] as Value;
-    if (index === undefined) return whole;
-    return elementOf(whole, [index]);
+    return partIn(state, this.placeOf(part));
   }
 
   slotOf(part: number): number {
-    return (this.places[part] as (typeof this.places)[number]).slot;
+    return this.placeOf(part).slot;
   }
 
   /** Copies a part from one state to another. */
   copy(part: number, from: readonly Value[], to: Value[]): void {
-    const { slot, index } = this.places[part] as (typeof this.places)[number];
-    const value = this.valueOf(part, from);
-    if (value !== undefined && value !== this.valueOf(part, to))
-      to[slot] = index === undefined ? value : except(to[slot] as Value, index, value);
+    setPart(to, this.placeOf(part), this.valueOf(part, from));
   }
 }

@@ -1,5 +1,5 @@
-import type { ModelLayout } from '../../../compiler/internals.ts';
-import { stepsWithin, slotOf } from '../../../compiler/internals.ts';
+import type { ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
+import { anyCore, slotOf, stepExpressions, stepsWithin } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../../model/internals.ts';
 
 /** The variable behind a reference parameter. */
@@ -11,6 +11,8 @@ export interface SharedVariable {
   readonly macro?: ModelLayout['mappingMacros'][number] | undefined;
   /** True if a read changes the variable, for example by taking a message. */
   readonly isChangedByReads: boolean;
+  /** True if writes are meant for the world outside the spec. */
+  readonly isOutput?: boolean;
 }
 
 /** A variable that only its process has. */
@@ -27,6 +29,40 @@ export interface HandedVariable {
 
 export type ProcessVariable = SharedVariable | PrivateVariable | HandedVariable;
 
+/** The library's macros whose writes leave the program, although the spec reads them too. */
+const answering = ['Endpoint', 'Task'];
+
+const readByLayout = new WeakMap<ModelLayout, ReadonlySet<ModelVariable | undefined>>();
+
+/** The variables that some archetype reads through a parameter, or passes to a procedure. */
+function readVariables(layout: ModelLayout): ReadonlySet<ModelVariable | undefined> {
+  const known = readByLayout.get(layout);
+  if (known !== undefined) return known;
+  const read = new Set<ModelVariable | undefined>();
+  for (const { body, instance } of layout.declarations) {
+    const steps = stepsWithin(body.sections.flatMap((section) => section.body));
+    const cores = [
+      ...steps.flatMap(stepExpressions),
+      ...body.variables.flatMap(({ initial }) => initial?.value ?? []),
+    ];
+    const given = steps.flatMap((step): readonly object[] =>
+      step.kind === 'call' ? step.args : step.kind === 'read' ? [step] : [],
+    );
+    body.params.forEach((parameter, position) => {
+      const argument = instance?.args[position];
+      if (
+        given.some((use) => 'parameter' in use && use.parameter === parameter) ||
+        cores.some((core) =>
+          anyCore(core, (node) => node.kind === 'nestedRead' && node.parameter === parameter),
+        )
+      )
+        read.add(layout.bySymbol.get(argument?.kind === 'variable' ? argument.variable : parameter));
+    });
+  }
+  readByLayout.set(layout, read);
+  return read;
+}
+
 /** The variables that a process can name, by the names that logs use: `AClient.net`, `report.box`. */
 export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyMap<string, ProcessVariable> {
   const found = new Map<string, ProcessVariable>();
@@ -42,6 +78,7 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
       found.set(`${owner.name}.${symbol.name}`, { kind, slot: slotOf(variable, place.base) });
     }
   }
+  const read = readVariables(layout);
   body.params.forEach((parameter, position) => {
     const argument = instance?.args[position];
     if (!parameter.ref || argument === undefined) return;
@@ -56,6 +93,7 @@ export function variablesOf(place: ProcessPlace, layout: ModelLayout): ReadonlyM
       macro,
       slot: slotOf(variable, place.base),
       isChangedByReads,
+      isOutput: answering.includes(macro?.name ?? '') || !read.has(variable),
     });
   });
   return found;

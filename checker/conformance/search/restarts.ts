@@ -1,109 +1,167 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { isFunctionLike } from '../../../runtime/tla/index.ts';
-import { ExpressionProblem } from '../../model/index.ts';
+import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
 import { suggestion } from '../../config/assumptions.ts';
+import { ExpressionProblem } from '../../model/index.ts';
+import type { ModelledCrash, SlotValues } from '../../model/internals.ts';
+import { afterModelledCrashes, modelledCrashes, recovered } from '../../model/internals.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import type { History } from '../logs/histories.ts';
+import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
-import type { LoggedSpec } from '../logged-spec.ts';
-import { LogProblem } from '../logs/log.ts';
-import type { Parts } from './parts.ts';
+import { unseenWrites } from './seen-events.ts';
+import type { StepRunner } from './step-runner.ts';
 
-/** The parts that only the restarted processes use. */
+/** The effect of one restart. */
 interface Plan {
-  readonly durable: readonly number[];
+  /** The parts that only the restarted processes use, and that survive. */
+  readonly durable: ReadonlySet<number>;
+  /** Their other parts. */
   readonly volatile: readonly number[];
-  /** The durable writes that the crash may have lost, newest first. */
+  /** The variables whose mapping macros define what a crash does. */
+  readonly crashes: readonly ModelledCrash[];
+  /** The durable archetypes, each with the label of its next event. */
+  readonly resumed: ReadonlyMap<number, string | undefined>;
+  /** The durable steps that the crash may have lost, newest first. */
   readonly losable: readonly BoundEvent[];
 }
 
-/**
- * Computes the shared state after a restart. A disk may lose its latest writes, but none that another node has
- * observed.
- */
+/** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
 export class Restarts {
   private readonly spec: LoggedSpec;
-  private readonly parts: Parts;
-  private readonly recovery: ((state: readonly Value[]) => Value) | undefined;
+  private readonly bound: BoundLogs;
+  private readonly runner: StepRunner;
+  private readonly recovery: ((state: SlotValues) => Value) | undefined;
   private readonly plans = new Map<BoundEvent, Plan>();
   /** The state before each losable event, on the current path of the search. */
-  private readonly before = new Map<BoundEvent, readonly Value[]>();
+  private readonly before = new Map<BoundEvent, SlotValues>();
 
   /** Sets the parts that each restart touches. Throws LogProblem. */
-  constructor(spec: LoggedSpec, { timeline, parts }: BoundLogs, rules: RestartRules | undefined) {
+  constructor(spec: LoggedSpec, bound: BoundLogs, runner: StepRunner, rules: RestartRules | undefined) {
+    const { timeline } = bound;
     this.spec = spec;
-    this.parts = parts;
-    const restarts = timeline.filter(({ restarted }) => restarted !== undefined);
-    const first = restarts[0]?.logged;
-    if (first !== undefined && rules === undefined)
-      throw new LogProblem(
-        first.place,
-        `${first.context.name} starts a second time. Record each run into its own folder. If the process restarted, describe "restarts" in a file for --assumptions.`,
-      );
-    const durableSlots = new Set(rules?.durable?.map((name) => this.slotOf(name, 'restarts.durable')));
+    this.bound = bound;
+    this.runner = runner;
+    const listed = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
     this.recovery = rules?.recovery === undefined ? undefined : this.compiled(rules.recovery);
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
-    for (const restart of restarts) {
-      const node = new Set(restart.restarted);
-      const own = users.flatMap((processes, part) =>
-        [...processes].every((process) => node.has(process)) ? [part] : [],
-      );
-      const durable = own.filter((part) => durableSlots.has(parts.slotOf(part)));
+    for (const [index, restart] of timeline.entries()) {
+      if (restart.restarted === undefined) continue;
+      const plan = this.planOf(restart, users, listed, rules !== undefined);
       const writes = timeline
-        .slice(0, timeline.indexOf(restart))
-        .filter(({ touched }) => touched.some(({ part, isWritten }) => isWritten && durable.includes(part)));
-      const losable = (rules?.rollback === true ? writes : unobservedWrites(writes, timeline)).toReversed();
+        .slice(0, index)
+        .filter(
+          ({ touched, logged, process, restarted = [process] }) =>
+            touched.some(({ part, isWritten }) => isWritten && plan.durable.has(part)) ||
+            (!logged.isAborted && restarted.some((each) => plan.resumed.has(each))),
+        );
+      const losable = rules?.rollback === true ? writes : unseenWrites(writes, bound, plan.stored);
       for (const event of losable) this.before.set(event, []);
-      restart.touched = own.map((part) => ({ part, isWritten: true }));
-      this.plans.set(restart, { durable, volatile: own.filter((part) => !durable.includes(part)), losable });
+      const modelled = plan.crashes.flatMap(({ slot }) => bound.parts.partsOf(slot));
+      const touched = new Set([...plan.durable, ...plan.volatile, ...modelled]);
+      restart.touched = [...touched].map((part) => ({ part, isWritten: true }));
+      this.plans.set(restart, { ...plan, losable: losable.toReversed() });
     }
+  }
+
+  /** `stored` has the slots that are on disk, according to the user or to the logs. */
+  private planOf(
+    { logged, restarted: node = [] }: BoundEvent,
+    users: readonly ReadonlySet<number>[],
+    listed: readonly number[],
+    hasRules: boolean,
+  ): Omit<Plan, 'losable'> & { readonly stored: ReadonlySet<number> } {
+    const { layout, program, population } = this.spec;
+    const { parts, lives } = this.bound;
+    const resumed = new Map<number, string | undefined>();
+    const stored = new Set(listed);
+    for (const process of node) {
+      const own = lives.get(process) ?? [];
+      const index = own.findIndex(({ context }) => context.life === logged.context.life);
+      const { start, events } = own[index] as History;
+      if (start?.isDurable === true && own[index - 1]?.start?.isDurable === true)
+        resumed.set(process, events[0]?.label);
+      for (const name of start?.stored ?? [])
+        stored.add(this.runner.variables[process]?.get(name)?.slot ?? -1);
+    }
+    const crashes = modelledCrashes({ layout, program, places: population.places }, node, [
+      ...resumed.keys(),
+    ]);
+    if (!hasRules && resumed.size + crashes.length === 0)
+      throw new LogProblem(
+        logged.place,
+        `${logged.context.name} starts a second time. Record each run into its own folder. If the process restarted, describe "restarts" in a file for --assumptions.`,
+      );
+    const survives = (part: number): boolean =>
+      stored.has(parts.slotOf(part)) || crashes.some(({ slot }) => slot === parts.slotOf(part));
+    const own = users.flatMap((processes, part) =>
+      [...processes].every((process) => node.includes(process)) ? [part] : [],
+    );
+    const volatile = own.filter((part) => !survives(part));
+    return { durable: new Set(own.filter(survives)), volatile, crashes, resumed, stored };
   }
 
   /** Call this with the state in which an event is tried. */
-  note(event: BoundEvent, state: readonly Value[]): void {
+  note(event: BoundEvent, state: SlotValues): void {
     if (this.before.has(event)) this.before.set(event, state.slice());
   }
 
-  /** The possible states after a restart, the one that loses nothing first. Local variables are unchanged. */
-  statesAfter(restart: BoundEvent, present: readonly Value[], initial: readonly Value[]): readonly Value[][] {
-    const { durable, volatile, losable } = this.plans.get(restart) as Plan;
-    const state = present.slice();
-    for (const part of volatile) this.parts.copy(part, initial, state);
-    const states = [this.recovered(state, volatile)];
+  /** The processes that begin again at their first label. */
+  startingAfresh(restart: BoundEvent): readonly number[] {
+    return (restart.restarted ?? []).filter(
+      (process) => this.plans.get(restart)?.resumed.has(process) !== true,
+    );
+  }
+
+  /** The possible states after a restart, those that lose the fewest steps first. It leaves `startingAfresh` alone. */
+  statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly SlotValues[] {
+    const { durable, volatile, crashes, resumed, losable } = this.plans.get(restart) as Plan;
+    const { parts } = this.bound;
+    const disks = [present.slice()];
     for (const event of losable) {
+      const state = (disks.at(-1) as Value[]).slice();
+      const before = this.before.get(event) as SlotValues;
       for (const { part, isWritten } of event.touched)
-        if (isWritten && durable.includes(part))
-          this.parts.copy(part, this.before.get(event) as readonly Value[], state);
-      states.push(this.recovered(state, volatile));
+        if (isWritten && durable.has(part)) parts.copy(part, before, state);
+      for (const process of event.restarted ?? [event.process])
+        if (resumed.has(process))
+          for (const slot of this.runner.slotsOf(process)) state[slot] = before[slot] as Value;
+      disks.push(state);
     }
-    return states;
+    const fitting = disks.filter((state) =>
+      [...resumed].every(
+        ([process, label]) => label?.endsWith(`.${this.runner.labelOf(process, state)}`) ?? true,
+      ),
+    );
+    // If none fits, the next event shows the difference.
+    return (fitting.length > 0 ? fitting : disks.slice(0, 1)).flatMap((state) => {
+      for (const part of volatile) parts.copy(part, initial, state);
+      return afterModelledCrashes(this.runner.machine, state, crashes).map((after) =>
+        this.withRecovery(after, volatile),
+      );
+    });
   }
 
-  private recovered(state: readonly Value[], volatile: readonly number[]): Value[] {
-    const result = state.slice();
-    const computed = this.withRecovery(state);
-    for (const part of volatile) this.parts.copy(part, computed, result);
-    return result;
-  }
-
-  /** The state after every node has run its recovery. Nodes also do that at their first start. */
-  withRecovery(state: readonly Value[]): readonly Value[] {
+  /** The state after recovery: of every node, as at their first start, or only of the `volatile` parts. */
+  withRecovery(state: SlotValues, volatile?: readonly number[]): SlotValues {
     if (this.recovery === undefined) return state;
     const record = this.recovery(state);
-    if (!isFunctionLike(record))
-      throw new LogProblem(
-        'restarts.recovery',
-        'The value must be a record of variables, such as [cache |-> disk].',
+    try {
+      return recovered(
+        state,
+        record,
+        this.spec.layout,
+        volatile?.map((part) => this.bound.parts.placeOf(part)),
       );
-    const computed = state.slice();
-    for (let field = 0; field < record.size; field += 1)
-      computed[this.slotOf(String(record.keyAt(field)), 'restarts.recovery')] = record.valueAt(field);
-    return computed;
+    } catch (error) {
+      throw error instanceof TlaEvaluationError ? new LogProblem('restarts.recovery', error.message) : error;
+    }
   }
 
-  private compiled(text: string): (state: readonly Value[]) => Value {
+  private compiled(text: string): (state: SlotValues) => Value {
     try {
       return this.spec.expression(text);
     } catch (error) {
@@ -111,35 +169,20 @@ export class Restarts {
     }
   }
 
-  private slotOf(name: string, where: string): number {
-    const { variables } = this.spec.layout;
-    const place = variables.find((variable) => variable.name === name)?.place;
-    if (place?.kind === 'shared') return place.slot;
-    const names = variables
-      .filter((variable) => variable.place.kind === 'shared')
-      .map((variable) => variable.name);
-    throw new LogProblem(where, `The spec has no global variable ${name}. ${suggestion(name, names)}`);
+  /** The slots of a durable variable, or none for an archetype. */
+  private slotsOf(name: string): readonly number[] {
+    const { variables, declarations } = this.spec.layout;
+    const archetypes = declarations.map(({ body }) => body.name);
+    const globals = variables.flatMap(({ name, place }) =>
+      place.kind === 'shared' ? [{ names: [name], ...place }] : [],
+    );
+    const parameters = this.runner.variables.flatMap((own) =>
+      [...own.values()].filter((variable) => variable.kind === 'shared'),
+    );
+    const all = [...globals, ...parameters];
+    const slots = all.filter(({ names }) => names.includes(name)).map(({ slot }) => slot);
+    if (slots.length > 0 || archetypes.includes(name)) return slots;
+    const hint = suggestion(name, [...all.flatMap(({ names }) => names), ...archetypes]);
+    throw new LogProblem('restarts.durable', `The spec has no global variable or archetype ${name}. ${hint}`);
   }
-}
-
-/** The last writes of a life that no event of another life depends on. */
-function unobservedWrites(
-  writes: readonly BoundEvent[],
-  timeline: readonly BoundEvent[],
-): readonly BoundEvent[] {
-  const life = writes.at(-1)?.logged.context.life;
-  const observed: number[] = [];
-  for (const { logged, causes, restarted } of timeline) {
-    if (logged.context.life === life || restarted !== undefined) continue;
-    for (const cause of causes) {
-      if (cause.logged.context.life !== life) continue;
-      cause.needs.forEach((count, process) => {
-        observed[process] = Math.max(observed[process] ?? 0, process === cause.process ? count + 1 : count);
-      });
-    }
-  }
-  const lastSafe = writes.findLastIndex(
-    ({ process, position, restarted }) => restarted !== undefined || position < (observed[process] ?? 0),
-  );
-  return writes.slice(lastSafe + 1);
 }

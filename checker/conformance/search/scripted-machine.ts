@@ -136,13 +136,6 @@ export class ScriptedSections extends SectionRunner {
     return { process, own };
   }
 
-  /** Resets the local variables, the stack and the label of a process in `machine.next`. */
-  restartWithArguments(number: number, program: Program): void {
-    const { process } = this.prepare(this.steps.findIndex((step) => step.process === number));
-    program.initArguments[process.declaration]?.(this.scripted);
-    this.restart(number);
-  }
-
   /** Runs the section of a prepared step; false if it is blocked. */
   section(process: RunnerProcess, own: RunnerStep): boolean {
     return this.runBody(process, own);

@@ -1,9 +1,8 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
-import type { KnownDifference } from '../../config/assumptions.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
 import type { StuckPrefix, FurthestPrefixes } from './furthest-prefixes.ts';
-import { DeadEnds } from './dead-ends.ts';
+import { DeadEnds, leadsTo } from './dead-ends.ts';
 import { Order } from './order.ts';
 import type { Parts } from './parts.ts';
 import type { StepRunner } from './step-runner.ts';
@@ -11,7 +10,7 @@ import type { StepRunner } from './step-runner.ts';
 /** An explained event, linked to those before it. */
 export interface Move {
   readonly event: BoundEvent;
-  readonly known: readonly KnownDifference[];
+  readonly change: Change;
   readonly previous: Move | undefined;
 }
 
@@ -151,7 +150,7 @@ export class Search {
     for (let node = path.at(-1); node !== undefined; node = path.at(-1)) {
       const event = node.candidates[node.index] as BoundEvent;
       // The blamed parts have not changed since this event.
-      if (event.touched.some(({ part }) => reasons.has(part))) this.deadEnds.add(reasons, this.count);
+      if (leadsTo(event, reasons)) this.deadEnds.add(reasons, this.count);
       this.undo(node, event);
       if (!this.canJumpOver(node, event, reasons)) {
         for (const part of reasons) node.reasons.add(part);
@@ -189,7 +188,7 @@ export class Search {
 
   private take(node: Node, event: BoundEvent, change: Change): void {
     node.undo = this.runner.apply(change);
-    this.last = { event, known: change.known ?? [], previous: this.last };
+    this.last = { event, change, previous: this.last };
     (this.order.explained[event.process] as number) += 1;
     if (!event.isAssumed) this.count += 1;
   }

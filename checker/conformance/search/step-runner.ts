@@ -1,5 +1,5 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { TlaEvaluationError, asEvaluationError, sameValue } from '../../../runtime/tla/index.ts';
+import { TlaEvaluationError, asEvaluationError, sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { Program } from '../../model/internals.ts';
 import { force, noInitialState } from '../../model/internals.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
@@ -16,6 +16,8 @@ import { ScriptedSections, ScriptedMachine } from './scripted-machine.ts';
 export class StepRunner {
   /** The variables that each process can name. */
   readonly variables: readonly ReadonlyMap<string, ProcessVariable>[];
+  /** `AClient(1)` for each process. */
+  readonly names: readonly string[];
   readonly sections: ScriptedSections;
   /** The current state. */
   readonly state: Value[] = [];
@@ -25,14 +27,14 @@ export class StepRunner {
   restarts: Restarts | undefined = undefined;
   acceptsKnownDifferences = false;
   private readonly script = new Script();
-  private readonly spec: LoggedSpec;
+  private readonly ownSlots: readonly (readonly number[])[];
   private readonly pcSlots: readonly number[];
   private initial: readonly Value[] = [];
 
   constructor(spec: LoggedSpec, program: Program = spec.program) {
     const { layout, population, sections } = spec;
-    this.spec = spec;
     this.variables = population.places.map((place) => variablesOf(place, layout));
+    this.names = spec.processes.map(({ archetype, self }) => `${archetype}(${toTlaString(self)})`);
     this.machine = new ScriptedMachine(spec, this.script);
     this.machine.populate(population.places, population.procSet);
     this.sections = new ScriptedSections(
@@ -44,6 +46,17 @@ export class StepRunner {
       this.variables,
     );
     this.pcSlots = this.sections.pcSlots;
+    this.ownSlots = population.places.map(({ declaration, base }, process) => {
+      const size = layout.declarations[declaration]?.size ?? 0;
+      // The variables of a process that is not one of a set have fixed slots.
+      const locals = [...(this.variables[process]?.values() ?? [])].filter(({ kind }) => kind !== 'shared');
+      return [
+        ...new Set([
+          ...Array.from({ length: size }, (_, at) => base + at),
+          ...locals.map(({ slot }) => slot),
+        ]),
+      ];
+    });
   }
 
   initialStates(): readonly (readonly Value[])[] {
@@ -59,6 +72,15 @@ export class StepRunner {
       this.state[slot] = value;
       this.next[slot] = value;
     });
+  }
+
+  /** The slots of a process's label, local variables and stack. */
+  slotsOf(process: number): readonly number[] {
+    return this.ownSlots[process] as readonly number[];
+  }
+
+  labelOf(process: number, state: readonly Value[]): string {
+    return state[this.pcSlots[process] as number] as string;
   }
 
   /** Applies a change and returns its inverse. */
@@ -85,7 +107,7 @@ export class StepRunner {
   /** The distinct outcomes of an event in the present state; none if the spec rules it out. `report` receives each mismatch. */
   outcomesOf(event: BoundEvent, report?: (mismatch: Mismatch) => void): readonly Change[] {
     this.restarts?.note(event, this.state);
-    if (event.restarted !== undefined) return this.restartOutcomes(event, event.restarted);
+    if (event.restarted !== undefined) return this.restartOutcomes(event, this.restarts as Restarts);
     const strict = this.stepOutcomes(event, false, report);
     if (
       strict.length > 0 ||
@@ -104,7 +126,7 @@ export class StepRunner {
     const { script, machine, sections, next, state } = this;
     script.begin(event, isLenient);
     machine.beginRun();
-    const label = state[this.pcSlots[event.process] as number] as string;
+    const label = this.labelOf(event.process, state);
     const step = sections.stepAt(event.process, label);
     const early: Mismatch | undefined =
       step === undefined || (step !== event.step && !event.isAssumed)
@@ -139,18 +161,18 @@ export class StepRunner {
     return outcomes;
   }
 
-  private restartOutcomes(event: BoundEvent, processes: readonly number[]): readonly Change[] {
-    const { machine, sections, state, spec } = this;
+  private restartOutcomes(event: BoundEvent, restarts: Restarts): readonly Change[] {
+    const { machine, sections, state } = this;
     const outcomes: Change[] = [];
     this.script.begin(undefined);
-    for (const shared of (this.restarts as Restarts).statesAfter(event, state, this.initial)) {
+    for (const shared of restarts.statesAfter(event, state, this.initial)) {
       machine.choices.reset();
       do {
         const next = shared.slice();
         machine.state = next;
         machine.next = next;
         this.attempt(() => {
-          for (const process of processes) sections.restartWithArguments(process, spec.program);
+          for (const process of restarts.startingAfresh(event)) sections.restart(process);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
           add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)) });
           return true;

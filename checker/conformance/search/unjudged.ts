@@ -1,5 +1,4 @@
 import type { History } from '../logs/histories.ts';
-import { ownCount } from '../logs/histories.ts';
 import type { LoggedContext, LoggedEvent } from '../logs/log.ts';
 
 /** The end of a history that depends on an event which no log has. */
@@ -50,10 +49,9 @@ function initialCuts(histories: readonly History[]): ReadonlyMap<LoggedContext, 
   const cuts = new Map<LoggedContext, Cut>();
   const latest = new Map<string, Cut>();
   for (const history of histories) {
-    const { context, events, stop } = history;
-    const gap = events.findIndex((event, position) => (ownCount(event) ?? position + 1) !== position + 1);
-    const isBroken = gap >= 0 || stop?.reason === 'limit';
-    const end = gap < 0 ? events.length : gap;
+    const { context, events, stop, gap } = history;
+    const isBroken = gap !== undefined || stop?.reason === 'limit';
+    const end = gap ?? events.length;
     const cut = { history, previous: latest.get(context.name), end, missing: context, seen: 0, isBroken };
     cuts.set(context, cut);
     latest.set(context.name, cut);

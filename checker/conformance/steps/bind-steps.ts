@@ -1,131 +1,215 @@
+import { levelOf } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
-import type { Model, ModelProcess, State } from '../../model/index.ts';
 import type { KnownDifference } from '../../config/assumptions.ts';
 import { suggestion } from '../../config/assumptions.ts';
-import { Exemptions } from '../search/exemptions.ts';
-import { valueIn } from '../logs/formats/fields.ts';
-import { elementOf } from '../search/locals.ts';
-import type { Log, LoggedStep } from '../logs/log.ts';
+import type { BuiltModel, Model, ModelProcess, ModelStep } from '../../model/index.ts';
+import type { Branch, SlotValues, ValueModel } from '../../model/internals.ts';
+import type { LoggedStep } from '../logs/log.ts';
 import { LogProblem, splitName } from '../logs/log.ts';
 import type { ValidationOptions } from '../options.ts';
-import { keyText, matchesJson } from './json-values.ts';
+import { counted } from '../report/report.ts';
+import { Exemptions } from '../search/exemptions.ts';
+import { elementAt, keyText, matchesJson, pathOf } from './json-values.ts';
+import { kindOf } from './lanes.ts';
 
 /** One logged variable or element. */
 export interface Observation {
   readonly name: string;
   readonly json: unknown;
   readonly known: KnownDifference | undefined;
-  valueIn(state: State): Value | undefined;
+  readonly valueIn: (state: SlotValues) => Value | undefined;
+}
+
+/** The meaning of a process and a label. */
+export interface StepKind {
+  readonly process: number | undefined;
+  /** The steps of the model that the line may stand for. */
+  readonly steps: readonly number[];
+  /** The label names an action inside those steps, so only some of their branches count. */
+  readonly isInner: boolean;
+  /** The label names the initial predicate. */
+  readonly isInitial: boolean;
+  /** The names of the parameters, if the label names a definition. */
+  readonly parameters: readonly string[] | undefined;
 }
 
 export interface BoundStep {
   readonly logged: LoggedStep;
-  readonly process: number | undefined;
-  /** The steps of the model that the line may stand for. */
-  readonly steps: readonly number[];
+  readonly kind: StepKind;
   readonly observations: readonly Observation[];
-  /** The first sequence number in the file from this line on, or Infinity if there is none. */
-  readonly nextSequence: number;
 }
 
-export interface BoundSteps {
-  /** The lines of each file. */
-  readonly lanes: readonly (readonly BoundStep[])[];
-  /** The steps of the model that may happen without a line. */
-  readonly unlogged: readonly number[];
-}
+const mostCached = 100_000;
 
 export function processName({ name, self }: ModelProcess): string {
   return self === undefined ? name : `${name}(${toTlaString(self)})`;
 }
 
 /** The observations that a state contradicts. */
-export function contradicted({ observations, logged }: BoundStep, state: State): readonly Observation[] {
+export function contradicted({ observations, logged }: BoundStep, state: SlotValues): readonly Observation[] {
   return observations.filter((observation) => {
     const value = observation.valueIn(state);
     return value === undefined || !matchesJson(value, observation.json, logged.place);
   });
 }
 
-/** Resolves the names of step logs in a model. Throws LogProblem. */
-export function bindSteps(logs: readonly Log[], model: Model, options: ValidationOptions): BoundSteps {
-  const labels = model.steps.map(({ label }) => label);
-  const exemptions = new Exemptions(options, model.variables, labels);
-  const meanings = new Map<string, Pick<BoundStep, 'process' | 'steps'>>();
-  const lanes = logs.map(({ steps }) => {
-    const sequences = nextSequences(steps);
-    return steps.map((logged, position): BoundStep => {
-      const key = JSON.stringify([logged.process, logged.label]);
-      const meaning = meanings.get(key) ?? meaningOf(logged, model);
-      meanings.set(key, meaning);
-      const observations = Object.keys(logged.variables).map((name) =>
-        observationOf(name, logged, meaning.process, model, exemptions),
-      );
-      return { logged, ...meaning, observations, nextSequence: sequences[position] as number };
-    });
-  });
-  const { unlogged: optional = [] } = options;
-  for (const label of optional)
-    if (label !== '*' && !labels.includes(label))
-      throw new LogProblem(
-        '--unlogged',
-        `${model.name} has no label or action ${label}. ${suggestion(label, labels)}`,
-      );
-  const labelled = lanes.flat().filter(({ logged }) => logged.label !== undefined);
-  const lines = labelled.length > 0 ? labelled : lanes.flat();
-  const loggedSteps = [...new Set(lines.flatMap(({ steps }) => steps))].flatMap(
-    (step) => model.steps[step] ?? [],
-  );
-  const unlogged = model.steps.flatMap(({ process, owner, label }, step) => {
-    const isLogged =
-      loggedSteps.some((other) => other.process === process) &&
-      loggedSteps.some((other) => other.owner === owner && other.label === label);
-    return isLogged && !optional.includes(label) && !optional.includes('*') ? [] : [step];
-  });
-  return { lanes, unlogged };
-}
+/** Resolves the names of step logs in a model. Its methods throw LogProblem. */
+export class StepBinder {
+  readonly model: BuiltModel;
+  readonly values: ValueModel;
+  private readonly initialName: string;
+  private readonly exemptions: Exemptions;
+  private readonly kinds = new Map<string, StepKind>();
+  private readonly readers = new Map<string, Observation['valueIn']>();
 
-/** Computes `BoundStep.nextSequence` for each line of a file. Throws LogProblem if the numbers go backwards. */
-function nextSequences(steps: readonly LoggedStep[]): readonly number[] {
-  const sequences: number[] = [];
-  for (const [position, { sequence, place }] of steps.entries()) {
-    if (sequence === undefined) continue;
-    const previous = sequences.at(-1) ?? -Infinity;
-    if (sequence < previous)
+  constructor(model: BuiltModel, initialName: string, options: ValidationOptions) {
+    this.model = model;
+    this.values = model.newValueModel();
+    this.initialName = initialName;
+    this.exemptions = new Exemptions(options, model.variables, this.labelsOf(model.steps));
+  }
+
+  readonly bind = (logged: LoggedStep): BoundStep => {
+    const { variables, label = '', place } = logged;
+    const kind = this.kindOf(logged);
+    if (logged.args !== undefined) checkArguments(logged.args, kind, logged);
+    const observations = Object.keys(variables).map((name): Observation => {
+      const json = variables[name];
+      const valueIn = cached(this.readers, `${kind.process} ${name}`, () =>
+        this.readerOf(name, logged, kind),
+      );
+      const known = this.exemptions.hasKnown
+        ? this.exemptions.knownDifference([pathOf(name, place).variable], splitName(label)[1], (listed) =>
+            matchesJson(listed, json, place),
+          )
+        : undefined;
+      return { name, json, known, valueIn };
+    });
+    return { logged, kind, observations };
+  };
+
+  kindOf(logged: LoggedStep): StepKind {
+    return cached(this.kinds, kindOf(logged), () => this.newKind(logged));
+  }
+
+  /** The labels of steps, and the names of all actions. */
+  labelsOf(steps: readonly ModelStep[]): readonly string[] {
+    const { operators, levels } = this.model.spec;
+    const actions = operators.filter(({ symbol }) => levels.ofDefinition(symbol) === levelOf.action);
+    return [...steps.map(({ label }) => label), ...actions.map(({ symbol }) => symbol.name)];
+  }
+
+  /** The arguments of each call of the line's action in a branch. For a label, they are `self` and the names of `with`. */
+  argumentsIn(
+    { logged, kind }: BoundStep,
+    step: number,
+    branch: Branch,
+  ): readonly ReadonlyMap<string, Value>[] {
+    const { parameters } = kind;
+    if (parameters !== undefined)
+      return branch.calls
+        .filter(({ name }) => name === logged.label)
+        .map(({ args }) => new Map(args.map((value, position) => [parameters[position] as string, value])));
+    const self = this.model.processes[this.model.steps[step]?.process ?? -1]?.self;
+    const chosen = Array.isArray(logged.args) ? [] : branch.choices.filter(({ kind }) => kind === 'with');
+    const named = chosen.map(({ name = '', value }) => [name, value] as const);
+    return [new Map(self === undefined ? named : [['self', self], ...named])];
+  }
+
+  /** True if a branch of a step is the action of a line, with its arguments. */
+  isAction(line: BoundStep, step: number, branch: Branch): boolean {
+    const { args, place } = line.logged;
+    if (args === undefined && !line.kind.isInner) return true;
+    return this.argumentsIn(line, step, branch).some((found) =>
+      Object.entries(args ?? []).every(([key, json]) => {
+        const value = Array.isArray(args) ? [...found.values()][Number(key)] : found.get(key);
+        return value !== undefined && matchesJson(value, json, place);
+      }),
+    );
+  }
+
+  private newKind(logged: LoggedStep): StepKind {
+    const { model } = this;
+    const { label: wanted, place } = logged;
+    const process = processOf(logged, model);
+    const own = [...model.steps.keys()].filter(
+      (step) => process === undefined || model.steps[step]?.process === process,
+    );
+    const named = own.filter((step) => {
+      const { owner, label } = model.steps[step] as ModelStep;
+      return wanted === undefined || wanted === label || wanted === `${owner}.${label}`;
+    });
+    const through =
+      wanted === undefined ? [] : this.values.stepsThrough(wanted).filter((step) => own.includes(step));
+    const isInner = named.length === 0;
+    const steps = isInner ? through : named;
+    const isInitial = steps.length === 0 && wanted === this.initialName;
+    if (steps.length === 0 && wanted !== undefined && !isInitial) {
+      const subject =
+        process === undefined ? model.name : processName(model.processes[process] as ModelProcess);
+      const labels = this.labelsOf(own.map((step) => model.steps[step] as ModelStep));
       throw new LogProblem(
         place,
-        `"seq" goes backwards, from ${previous} to ${sequence}. Sort the lines by it.`,
+        labels.includes(wanted)
+          ? `${wanted} is not part of the next-state relation of ${subject}. Check the configuration.`
+          : `${subject} has no label or action ${wanted}. ${suggestion(wanted, labels)}`,
       );
-    while (sequences.length <= position) sequences.push(sequence);
+    }
+    const definition = model.spec.operators.find(
+      ({ symbol }) => through.length > 0 && symbol.name === wanted,
+    );
+    return { process, steps, isInner, isInitial, parameters: definition?.params.map(({ name }) => name) };
   }
-  return steps.map((_, position) => sequences[position] ?? Infinity);
+
+  private readerOf(name: string, { place }: LoggedStep, { process }: StepKind): Observation['valueIn'] {
+    const { model } = this;
+    const { variable, indices } = pathOf(name, place);
+    if (!model.variables.includes(variable))
+      throw new LogProblem(
+        place,
+        `${model.name} has no variable ${variable}. ${suggestion(variable, model.variables)}`,
+      );
+    const local = model.slots.findIndex(
+      (slot) => process !== undefined && slot.variable === variable && slot.process === process,
+    );
+    const read = local < 0 ? this.values.reader(variable) : (state: SlotValues) => state[local] as Value;
+    return (state) => elementAt(read(state), indices);
+  }
 }
 
-function meaningOf(logged: LoggedStep, model: Model): Pick<BoundStep, 'process' | 'steps'> {
-  const process = processOf(logged, model);
-  const own = [...model.steps.entries()].filter(
-    ([, step]) => process === undefined || step.process === process,
-  );
-  const wanted = logged.label;
-  const steps = own.filter(
-    ([, { owner, label }]) => wanted === undefined || wanted === label || wanted === `${owner}.${label}`,
-  );
-  if (steps.length > 0 || wanted === undefined) return { process, steps: steps.map(([step]) => step) };
-  const subject = process === undefined ? model.name : processName(model.processes[process] as ModelProcess);
-  throw new LogProblem(
-    logged.place,
-    `${subject} has no label or action ${wanted}. ${suggestion(
-      wanted,
-      own.map(([, { label }]) => label),
-    )}`,
-  );
+function cached<T>(cache: Map<string, T>, key: string, make: () => T): T {
+  let value = cache.get(key);
+  if (value === undefined) {
+    if (cache.size >= mostCached) cache.clear();
+    cache.set(key, (value = make()));
+  }
+  return value;
 }
 
-/** Undefined if the line names no process, or the spec has none. */
-function processOf(
+function checkArguments(args: object, { parameters }: StepKind, { label, place }: LoggedStep): void {
+  if (Array.isArray(args) && args.length > 1 && parameters === undefined)
+    throw new LogProblem(
+      place,
+      `The only argument of the label ${label} is its process. Name other values as "with" does: "args": {"x": 1}.`,
+    );
+  if (parameters === undefined) return;
+  if (Array.isArray(args) && args.length !== parameters.length)
+    throw new LogProblem(
+      place,
+      `${label} takes ${counted(parameters.length, 'argument')}, but "args" has ${args.length}.`,
+    );
+  const unknown = Array.isArray(args)
+    ? undefined
+    : Object.keys(args).find((key) => !parameters.includes(key));
+  if (unknown !== undefined)
+    throw new LogProblem(place, `${label} has no parameter ${unknown}. ${suggestion(unknown, parameters)}`);
+}
+
+/** The process that a line names: -1 if there is no such process, and undefined if the line or the spec has none. */
+export function findProcess(
   { process: given, place }: LoggedStep,
-  { name, processes, steps }: Model,
+  { processes, steps }: Model,
 ): number | undefined {
   if (given === undefined || processes.every(({ self }) => self === undefined)) return undefined;
   const byId = processes.findIndex(
@@ -137,45 +221,14 @@ function processOf(
       (owner) => given === owner || given === processName({ name: owner, self: process.self }),
     ),
   );
-  if (byName.length === 1) return byName[0]?.[0];
-  throw new LogProblem(
-    place,
-    `${JSON.stringify(given)} does not name one process of ${name} under this configuration. ${suggestion('', processes.map(processName))}`,
-  );
+  return byName.length === 1 ? byName[0]?.[0] : -1;
 }
 
-function observationOf(
-  name: string,
-  logged: LoggedStep,
-  process: number | undefined,
-  model: Model,
-  exemptions: Exemptions,
-): Observation {
-  const { place, label = '' } = logged;
-  const [, variable = name, path = ''] = /^(\w+)((?:\[[^\]]+\]|\.\w+)*)$/.exec(name) ?? [];
-  if (!model.variables.includes(variable))
-    throw new LogProblem(
-      place,
-      `${model.name} has no variable ${variable}. ${suggestion(variable, model.variables)}`,
-    );
-  const indices = [...path.matchAll(/\[([^\]]+)\]|\.(\w+)/g)].map(
-    ([, index, field]) => field ?? valueIn(index, name, place),
+function processOf(logged: LoggedStep, model: Model): number | undefined {
+  const process = findProcess(logged, model);
+  if (process !== -1) return process;
+  throw new LogProblem(
+    logged.place,
+    `${JSON.stringify(logged.process)} does not name one process of ${model.name} under this configuration. ${suggestion('', model.processes.map(processName))} For ids that the program chooses, pass --ids CONSTANT.`,
   );
-  const local =
-    process === undefined
-      ? -1
-      : model.slots.findIndex((slot) => slot.variable === variable && slot.process === process);
-  const json = logged.variables[name];
-  return {
-    name,
-    json,
-    known: exemptions.knownDifference([variable], splitName(label)[1], (listed) =>
-      matchesJson(listed, json, place),
-    ),
-    valueIn: (state) =>
-      elementOf(
-        local < 0 ? model.variableValue(state, variable) : (model.valuesOf(state)[local] as Value),
-        indices,
-      ),
-  };
 }

@@ -5,6 +5,7 @@ import {
   TlaTuple,
   defaultInitValue,
   isFunctionLike,
+  modelValue,
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
@@ -43,4 +44,34 @@ export function matchesJson(value: Value, json: unknown, place: LogPlace): boole
 /** A value as the key of a JSON object: a string as it is, anything else in TLA+ notation. */
 export function keyText(value: Value): string {
   return typeof value === 'string' ? value : toTlaString(value);
+}
+
+/** Splits a key of "vars", such as `node["a"].term`. Throws LogProblem. */
+export function pathOf(
+  key: string,
+  place: LogPlace,
+): { readonly variable: string; readonly indices: readonly Value[] } {
+  const [, variable = key, path = ''] = /^(\w+)((?:\[(?:"[^"]*"|[^\]"])+\]|\.\w+)*)$/.exec(key) ?? [];
+  const indices = [...path.matchAll(/\[((?:"[^"]*"|[^\]"])+)\]|\.(\w+)/g)].map(([, index, field]) => {
+    if (field !== undefined) return field;
+    // `f[a, b]` is `f[<<a, b>>]`.
+    const tuple = valueIn(`<<${index}>>`, key, place) as TlaTuple;
+    return tuple.size === 1 ? tuple.valueAt(0) : tuple;
+  });
+  return { variable, indices };
+}
+
+/** `whole[i][j]`, where a string and the model value of that name are the same index. Undefined if there is none. */
+export function elementAt(whole: Value, indices: readonly Value[]): Value | undefined {
+  return indices.reduce<Value | undefined>((value, index) => {
+    if (value === undefined || !isFunctionLike(value)) return undefined;
+    let found = value.get(index) ?? (typeof index === 'string' ? value.get(modelValue(index)) : undefined);
+    for (let at = 0; found === undefined && typeof index === 'object' && at < value.size; at += 1)
+      if (unquoted(value.keyAt(at)) === unquoted(index)) found = value.valueAt(at);
+    return found;
+  }, whole);
+}
+
+function unquoted(value: Value): string {
+  return toTlaString(value).replace(/"([A-Za-z_]\w*)"/g, '$1');
 }

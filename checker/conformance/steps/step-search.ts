@@ -1,87 +1,184 @@
-import type { Model, State } from '../../model/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { StepFailure } from '../../model/index.ts';
+import type { Branch, SlotValues } from '../../model/internals.ts';
+import type { Invariants } from '../invariants.ts';
+import type { ExplainedEvent } from '../report/tally.ts';
+import { Tally } from '../report/tally.ts';
 import type { StuckPrefix } from '../search/furthest-prefixes.ts';
 import { FurthestPrefixes } from '../search/furthest-prefixes.ts';
-import type { ExplainedEvent } from '../report/report.ts';
-import type { BoundStep, BoundSteps } from './bind-steps.ts';
+import type { BoundStep, StepBinder } from './bind-steps.ts';
 import { contradicted } from './bind-steps.ts';
+import type { Survey } from './lanes.ts';
+import { LaneWindow } from './lanes.ts';
+import type { Unlogged } from './unlogged.ts';
 
-/** A state that explains a prefix of each file. */
+/** A state that explains a prefix of each lane. */
 export interface Point extends StuckPrefix {
   readonly event: ExplainedEvent | undefined;
-  readonly previous: Point | undefined;
-  /** The number of unlogged steps on the way here. */
-  readonly inferred: number;
+  /** The point before the event, or a summary of all events up to and including this one. */
+  past: Point | Tally;
+  /** No step has been taken yet. */
+  readonly isInitial: boolean;
+  /** The first state on the way that violates an invariant, with the line that led to it. */
+  readonly violation:
+    { readonly state: SlotValues; readonly line: BoundStep; readonly count: number } | undefined;
+}
+
+/** A point that the search could not leave, with the lines that may come next. */
+export interface StuckPoint extends Point {
+  readonly ready: readonly BoundStep[];
 }
 
 /** A state after some unlogged steps. */
-interface Reached {
-  readonly state: State;
-  readonly depth: number;
+export interface Reached {
+  readonly state: SlotValues;
+  readonly inferred: readonly string[];
+  readonly previous: Reached | undefined;
 }
 
-/** Searches depth-first for a behaviour that explains step logs. Before each line it tries the fewest unlogged steps first. */
+export interface StepProblem {
+  readonly binder: StepBinder;
+  readonly survey: Survey;
+  readonly unlogged: Unlogged;
+  readonly invariants: Invariants | undefined;
+}
+
+export interface StepSearchSettings {
+  readonly maxUnlogged: number;
+  readonly maxAttempts: number;
+  /** The most attempts without getting further in the logs. It bounds the memory. */
+  readonly maxStalled: number;
+  readonly acceptsKnownDifferences?: boolean;
+  /** Looks only for behaviours that satisfy the invariants. */
+  readonly keepsInvariants?: boolean;
+}
+
+/** The search can go back at least this many lines. Older ones are forgotten. */
+export const windowLines = 20_000;
+
+/** Counts the events up to a point, and lets go of the points before it. */
+export function settled(point: Point): Tally {
+  const events: ExplainedEvent[] = [];
+  let at = point;
+  for (; !(at.past instanceof Tally); at = at.past) events.push(at.event as ExplainedEvent);
+  const tally = new Tally(at.past);
+  for (const event of events.reverse()) tally.add(event);
+  point.past = tally;
+  return tally;
+}
+
+/**
+ * Searches for a behaviour that explains step logs. Before each line it tries the fewest unlogged steps first. It goes
+ * depth-first, and forgets old lines as it goes. If it then fails and has forgotten an alternative, it starts again
+ * and carries all alternatives from line to line.
+ */
 export class StepSearch {
-  readonly prefixes = new FurthestPrefixes<Point>();
+  readonly settings: StepSearchSettings;
+  readonly prefixes = new FurthestPrefixes<StuckPoint>();
   /** The bound on unlogged steps has cut off a path. */
   wasBounded = false;
-  /** The files whose lines were all explained on some path. */
+  /** The lanes whose lines were all explained on some path. */
   readonly finishedLanes = new Set<number>();
-  attemptsLeft: number;
-  private readonly model: Model;
-  private readonly bound: BoundSteps;
-  private readonly maxUnlogged: number;
-  private readonly isLenient: boolean;
-  /** Maps a state and file positions to the fewest unlogged steps with which the search reached them. */
-  private readonly visited = new Map<string, number>();
+  attempts = 0;
+  private readonly problem: StepProblem;
+  private windows: readonly LaneWindow<BoundStep>[] = [];
+  /** By the number of explained lines: the fewest unlogged steps with which each state and positions were reached. */
+  private readonly visited = new Map<number, Map<string, number>>();
+  private furthest = { count: 0, attempts: 0 };
+  private hasForgottenAlternatives = false;
 
-  /** A lenient search accepts known differences. */
-  constructor(model: Model, bound: BoundSteps, maxUnlogged: number, maxAttempts: number, isLenient: boolean) {
-    this.model = model;
-    this.bound = bound;
-    this.maxUnlogged = maxUnlogged;
-    this.attemptsLeft = maxAttempts;
-    this.isLenient = isLenient;
+  constructor(problem: StepProblem, settings: StepSearchSettings) {
+    this.problem = problem;
+    this.settings = settings;
+  }
+
+  get hasGivenUp(): boolean {
+    const { maxAttempts, maxStalled } = this.settings;
+    return this.attempts >= maxAttempts || this.attempts - this.furthest.attempts >= maxStalled;
   }
 
   /** The end of a behaviour that explains every line, if the search finds one. */
   run(): Point | undefined {
-    const total = this.bound.lanes.reduce((sum, lane) => sum + lane.length, 0);
-    const explained = new Int32Array(this.bound.lanes.length);
-    const initial: Point[] = [];
-    this.model.initialStates((state) =>
-      initial.push({
-        explained,
-        count: 0,
-        state: state.slice(),
-        event: undefined,
-        previous: undefined,
-        inferred: 0,
-      }),
-    );
-    const stack: Iterator<Point>[] = [initial.values()];
-    for (let top = stack.at(-1); top !== undefined && this.attemptsLeft > 0; top = stack.at(-1)) {
-      const next = top.next();
-      if (next.done === true) {
+    const end =
+      this.depthFirst() ??
+      (this.hasForgottenAlternatives && !this.hasGivenUp ? this.lineByLine() : undefined);
+    this.visited.clear();
+    this.windows = [];
+    return end;
+  }
+
+  private begin(): readonly Point[] {
+    const { binder, survey } = this.problem;
+    this.windows = survey.lanes.map((lane) => new LaneWindow(lane, binder.bind));
+    this.visited.clear();
+    this.furthest = { count: 0, attempts: this.attempts };
+    const explained = new Int32Array(survey.lanes.length);
+    const start = { explained, count: 0, event: undefined, isInitial: true, violation: undefined };
+    return binder.values.initialStates().map((state) => ({ ...start, state, past: new Tally() }));
+  }
+
+  private depthFirst(): Point | undefined {
+    const stack: { readonly point?: Point; readonly next: Iterator<Point> }[] = [
+      { next: this.begin().values() },
+    ];
+    for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
+      const next = this.hasGivenUp ? undefined : top.next.next();
+      if (next === undefined || next.done === true) {
+        if (top.point !== undefined) this.noteStuck(top.point);
         stack.pop();
         continue;
       }
-      if (next.value.count === total) return next.value;
-      this.prefixes.add(next.value, () => next.value);
-      stack.push(this.continuations(next.value));
+      const point = next.value;
+      if (point.count === this.problem.survey.total) return point;
+      stack.push({ point, next: this.continuations(point) });
+      if (stack.length < 2 * windowLines) continue;
+      for (const old of stack.splice(0, windowLines))
+        this.hasForgottenAlternatives ||= old.next.next().done !== true;
+      this.forgetBefore([stack[0]?.point as Point]);
     }
     return undefined;
   }
 
-  /** The lines that may come next, with their files. */
-  ready({ explained }: Point): readonly (readonly [lane: number, line: BoundStep])[] {
-    const heads = this.bound.lanes.flatMap((lines, lane) => {
-      const line = lines[explained[lane] as number];
-      return line === undefined ? [] : [[lane, line] as const];
+  private lineByLine(): Point | undefined {
+    let points = this.begin();
+    for (let count = 0; count < this.problem.survey.total && points.length > 0; count += 1) {
+      if (count % 1000 === 0) this.forgetBefore(points);
+      const next = points.flatMap((point) => [...this.continuations(point)]);
+      if (next.length === 0) for (const point of points) this.noteStuck(point);
+      this.visited.delete(count);
+      points = next;
+    }
+    return points.find(({ violation }) => violation === undefined) ?? points[0];
+  }
+
+  /** The points have explained the same number of lines. */
+  private forgetBefore(points: readonly Point[]): void {
+    points.forEach(settled);
+    for (const count of this.visited.keys()) if (count < (points[0]?.count ?? 0)) this.visited.delete(count);
+    for (const [lane, window] of this.windows.entries())
+      window.forgetBefore(
+        points.reduce((least, { explained }) => Math.min(least, explained[lane] as number), Infinity),
+      );
+  }
+
+  private noteStuck(point: Point): void {
+    this.prefixes.add(point, () => ({ ...point, ready: this.ready(point).map(([, line]) => line) }));
+  }
+
+  /** The lines that may come next, with their lanes. */
+  private ready({ explained }: Point): readonly (readonly [lane: number, line: BoundStep])[] {
+    const heads: (readonly [number, BoundStep])[] = [];
+    let least = Infinity;
+    this.windows.forEach((window, lane) => {
+      const line = window.at(explained[lane] as number);
+      if (line === undefined) this.finishedLanes.add(lane);
+      else heads.push([lane, line]);
+      if (this.windows.length > 1) least = Math.min(least, window.sequenceFrom(explained[lane] as number));
     });
-    const least = Math.min(...heads.map(([, { nextSequence }]) => nextSequence));
+    if (heads.length <= 1) return heads;
     const share = (lane: number): number =>
-      (explained[lane] as number) / (this.bound.lanes[lane] as readonly BoundStep[]).length;
+      (explained[lane] as number) / (this.windows[lane]?.lane.length ?? 1);
     // The files cover the same time, so the one that lags is most likely next.
     return heads
       .filter(([, { logged }]) => (logged.sequence ?? least) === least)
@@ -89,68 +186,117 @@ export class StepSearch {
   }
 
   /** The unvisited states within the bound on unlogged steps, breadth-first. */
-  *reachable({ state: start, explained }: Point): Generator<Reached> {
+  *reachable({ state: start, explained, count }: StuckPrefix): Generator<Reached> {
+    const { unlogged } = this.problem;
+    const visited = this.visited.get(count) ?? new Map<string, number>();
+    this.visited.set(count, visited);
+    const positions = explained.length > 1 ? explained.join() : '';
     const queue: Reached[] = [];
-    const keyOf = (state: State): string => {
-      const fingerprint = { low: 0, high: 0 };
-      this.model.fingerprint(state, fingerprint);
-      return [fingerprint.low, fingerprint.high, ...explained].join();
-    };
-    const visit = (state: State, depth: number): void => {
-      const key = keyOf(state);
-      if ((this.visited.get(key) ?? Infinity) <= depth) return;
-      if (depth > this.maxUnlogged) {
+    const visit = (reached: Reached): void => {
+      const key = fingerprintOf(reached.state) + positions;
+      const depth = reached.inferred.length;
+      if ((visited.get(key) ?? Infinity) <= depth || !this.isAdmitted(reached.state)) return;
+      if (depth > this.settings.maxUnlogged) {
         this.wasBounded = true;
         return;
       }
-      this.visited.set(key, depth);
-      queue.push({ state, depth });
+      visited.set(key, depth);
+      queue.push(reached);
     };
-    visit(start, 0);
-    for (const reached of queue) {
-      if (this.attemptsLeft <= 0) return;
-      yield reached;
-      for (const step of this.bound.unlogged)
-        for (const state of this.successors(reached.state, step)) visit(state, reached.depth + 1);
+    visit({ state: start, inferred: [], previous: undefined });
+    for (const previous of queue) {
+      if (this.hasGivenUp) return;
+      yield previous;
+      for (const step of unlogged.steps)
+        for (const branch of this.branches(previous.state, step)) {
+          const label = unlogged.labelOf(step, branch);
+          if (label !== undefined)
+            visit({ state: branch.state, inferred: [...previous.inferred, label], previous });
+        }
     }
   }
 
-  /** Returns the successors of a step. If it fails, those found before the failure still count. */
-  successors(state: State, step: number, onFailure?: (failure: StepFailure) => void): readonly State[] {
-    const found: State[] = [];
+  /** Returns the branches of a step. If it fails, those found before the failure still count. */
+  branches(state: SlotValues, step: number, onFailure?: (failure: StepFailure) => void): readonly Branch[] {
+    const found: Branch[] = [];
     try {
-      this.model.successorsOf(state, step, (next) => found.push(next.slice()));
+      this.problem.binder.values.branchesOf(state, step, (branch) => found.push(branch));
     } catch (error) {
       if (!(error instanceof StepFailure)) throw error;
       onFailure?.(error);
     }
-    this.attemptsLeft -= found.length;
+    this.attempts += found.length;
     return found;
   }
 
+  private isAdmitted(state: SlotValues): boolean {
+    return this.settings.keepsInvariants !== true || this.problem.invariants?.hold(state) !== false;
+  }
+
   private *continuations(point: Point): Generator<Point> {
-    for (const [lane, { length }] of this.bound.lanes.entries())
-      if (point.explained[lane] === length) this.finishedLanes.add(lane);
+    if (point.count > this.furthest.count) this.furthest = { count: point.count, attempts: this.attempts };
     const ready = this.ready(point);
     const excused: Point[] = [];
-    for (const { state: before, depth } of this.reachable(point))
+    for (const reached of this.reachable(point))
       for (const [lane, line] of ready)
-        for (const step of line.steps)
-          for (const state of this.successors(before, step)) {
-            const wrong = contradicted(line, state);
-            const known = this.isLenient ? wrong.flatMap((observation) => observation.known ?? []) : [];
-            if (known.length < wrong.length) continue;
-            const next: Point = {
-              explained: point.explained.with(lane, (point.explained[lane] as number) + 1),
-              count: point.count + 1,
-              state,
-              event: { place: line.logged.place, step, known },
-              previous: point,
-              inferred: point.inferred + depth,
-            };
-            if (known.length === 0) yield next;
-            else excused.push(next);
-          }
+        for (const [step, state] of this.outcomes(point, reached, line)) {
+          const wrong = contradicted(line, state);
+          const known =
+            this.settings.acceptsKnownDifferences === true ? wrong.flatMap(({ known }) => known ?? []) : [];
+          if (known.length < wrong.length || !this.isAdmitted(state)) continue;
+          const { inferred } = reached;
+          const next: Point = {
+            explained: point.explained.with(lane, (point.explained[lane] as number) + 1),
+            count: point.count + 1,
+            state,
+            event: { place: line.logged.place, step, known, inferred },
+            past: point,
+            isInitial: point.isInitial && inferred.length === 0 && step === undefined,
+            violation: point.violation ?? this.violationOnWay(point, reached, line, state),
+          };
+          if (known.length === 0) yield next;
+          else excused.push(next);
+        }
     yield* excused;
   }
+
+  /** The states after the steps that a line may stand for. A line without a label may also stand for no step. */
+  private *outcomes(
+    { isInitial }: Point,
+    { state, inferred }: Reached,
+    line: BoundStep,
+  ): Generator<readonly [step: number | undefined, state: SlotValues]> {
+    for (const step of line.kind.steps)
+      for (const branch of this.branches(state, step))
+        if (this.problem.binder.isAction(line, step, branch)) yield [step, branch.state];
+    if (line.kind.isInitial ? isInitial && inferred.length === 0 : line.logged.label === undefined) {
+      this.attempts += 1;
+      yield [undefined, state];
+    }
+  }
+
+  private violationOnWay(
+    { count }: Point,
+    reached: Reached,
+    line: BoundStep,
+    last: SlotValues,
+  ): Point['violation'] {
+    const { invariants } = this.problem;
+    if (invariants === undefined || this.settings.keepsInvariants === true) return undefined;
+    const states = [last];
+    for (let at: Reached | undefined = reached; at !== undefined; at = at.previous)
+      if (at.previous !== undefined || count === 0) states.unshift(at.state);
+    const state = states.find((each) => !invariants.hold(each));
+    return state && { state, line, count };
+  }
+}
+
+/** 64 bits in four characters. */
+function fingerprintOf(state: readonly Value[]): string {
+  let [low, high] = [0, 0];
+  for (const value of state) {
+    low = Math.imul(low ^ (low >>> 15), 0x85ebca6b) + hashOf(value);
+    high = Math.imul(high ^ (high >>> 13), 0xc2b2ae35) + secondHashOf(value);
+  }
+  return String.fromCharCode(low, low >>> 16, high, high >>> 16);
 }

@@ -1,19 +1,39 @@
 import type { PhaseResult } from '../../../compiler/internals.ts';
 import { emptyConfig } from '../../config/index.ts';
+import type { Config } from '../../config/index.ts';
 import { buildModel } from '../../model/index.ts';
 import type { BuiltModel } from '../../model/index.ts';
-import { Reasons } from '../../model/internals.ts';
+import { Invariants } from '../invariants.ts';
 import type { SpecToCompile } from '../logged-spec.ts';
 import type { Log } from '../logs/log.ts';
 import { LogProblem } from '../logs/log.ts';
-import { fileNotes, limitNote, truncationNote } from '../report/notes.ts';
 import type { ValidationOptions } from '../options.ts';
-import { attemptLimit, unloggedLimit } from '../options.ts';
-import type { ConformanceReport, ExplainedEvent } from '../report/report.ts';
+import { attemptLimit, unloggedLimits } from '../options.ts';
+import { fileNotes, limitNote, truncationNote } from '../report/notes.ts';
+import type { ConformanceReport } from '../report/report.ts';
 import { counted, mergedDifferences, reportOf } from '../report/report.ts';
-import { bindSteps } from './bind-steps.ts';
-import { stuckLines } from './step-diagnosis.ts';
-import { StepSearch } from './step-search.ts';
+import type { Tally } from '../report/tally.ts';
+import type { Violation } from '../report/warnings.ts';
+import { Warnings } from '../report/warnings.ts';
+import { withLoggedIds } from '../run-time-ids.ts';
+import { StepBinder, findProcess } from './bind-steps.ts';
+import type { Survey } from './lanes.ts';
+import { surveyOf } from './lanes.ts';
+import { StepDiagnosis, lineOf } from './step-diagnosis.ts';
+import { idsOfSteps } from './step-ids.ts';
+import type { Point, StepProblem, StepSearchSettings } from './step-search.ts';
+import { StepSearch, settled } from './step-search.ts';
+import { Unlogged } from './unlogged.ts';
+
+/** By default, the search gives up after this many attempts that get no further, before it fills the memory. */
+const mostStalledAttempts = 1_500_000;
+
+interface Outcome {
+  readonly end: Point | undefined;
+  /** The search that found `end`, or else the first that got furthest. */
+  readonly best: StepSearch;
+  readonly last: StepSearch;
+}
 
 /** Decides whether one behaviour of any spec explains all step logs. Throws LogProblem. */
 export function validateSteps(
@@ -26,77 +46,161 @@ export function validateSteps(
       'assumptions',
       'Inputs and restarts apply only to recorded logs. For step logs, model them in the spec.',
     );
-  // A view or a symmetry would merge states that the logs distinguish.
-  const { source, values, replacements, specification, init, next } = spec.config;
-  const plain = {
-    ...spec,
-    config: { ...emptyConfig, source, values, replacements, specification, init, next },
-  };
-  const { value: model, diagnostics } = buildModel(plain);
-  return { value: model && validate(model, logs, options), diagnostics };
+  const begin = performance.now();
+  const { unlogged = [], ids: wanted = [] } = options;
+  const survey = surveyOf(logs);
+  const notedActions = new Map([...unlogged.map((label) => [label, false] as const), ...survey.labels]);
+  const build = (given: SpecToCompile): PhaseResult<BuiltModel | undefined> =>
+    buildModel({ ...given, config: behavioursOf(given.config), notedActions });
+  const configured = build(spec);
+  const { value: first } = configured;
+  const fits = first !== undefined && survey.kinds.every((step) => findProcess(step, first) !== -1);
+  const ids = fits && wanted.length === 0 ? undefined : withLoggedIds(spec, idsOfSteps(logs), wanted);
+  const { value: model, diagnostics } = ids === undefined ? configured : build(ids.spec);
+  if (model === undefined) return { value: undefined, diagnostics };
+  const report = validate(model, spec.config, logs, survey, options);
+  const notes = ids === undefined ? report.notes : [ids.note, ...report.notes];
+  return { value: { ...report, notes, seconds: (performance.now() - begin) / 1000 }, diagnostics };
 }
 
-function validate(model: BuiltModel, logs: readonly Log[], options: ValidationOptions): ConformanceReport {
-  const begin = performance.now();
-  const maxUnlogged = unloggedLimit(options);
-  const { knownDifferences: listed = [] } = options;
-  const bound = bindSteps(logs, model, options);
-  const judged = bound.lanes.flat().length;
-  const limit = attemptLimit(options, judged);
-  const newSearch = (isLenient: boolean): StepSearch =>
-    new StepSearch(model, bound, maxUnlogged, limit, isLenient);
-  let search = newSearch(false);
-  let end = search.run();
-  if (end === undefined && listed.length > 0) {
-    search = newSearch(true);
-    end = search.run();
-  }
-  const prefixes = end === undefined ? search.prefixes.furthest : [];
-  const last = end ?? prefixes[0];
-  if (last === undefined)
+/** A view or a symmetry would merge states that the logs distinguish, and constraints bound only a check. */
+function behavioursOf({ source, values, replacements, specification, init, next }: Config): Config {
+  return { ...emptyConfig, source, values, replacements, specification, init, next };
+}
+
+function validate(
+  model: BuiltModel,
+  config: Config,
+  logs: readonly Log[],
+  survey: Survey,
+  options: ValidationOptions,
+): Omit<ConformanceReport, 'seconds'> {
+  const warnings = new Warnings(options.strict);
+  warnOfStrayVariables(logs, model, warnings);
+  const binder = new StepBinder(model, config.init?.text ?? 'Init', options);
+  const unlogged = new Unlogged(binder, survey, options);
+  const invariants = Invariants.of(config, model.spec, (text) => binder.values.expression(text), warnings);
+  const problem = { binder, survey, unlogged, invariants };
+  const { end, best, last } = decide(problem, options);
+  const prefixes = end === undefined ? best.prefixes.furthest : [];
+  const furthest = end ?? prefixes[0];
+  if (furthest === undefined)
     throw new LogProblem(model.name, 'The spec has no initial state. Check its constants.');
-  const explained: ExplainedEvent[] = [];
-  for (let point = last; point.previous !== undefined; point = point.previous)
-    explained.push(point.event as ExplainedEvent);
-  const isTruncated = logs.some(({ unread }) => unread !== undefined);
-  const limits = end === undefined ? reasonsForNoVerdict(search, logs, limit) : [];
-  const notes = [...fileNotes(logs), ...limits];
-  const labels = [...new Set(bound.unlogged.map((step) => model.steps[step]?.label))];
-  if (labels.length > 0 && judged > 0)
-    notes.push(
-      `Inferred ${counted(last.inferred, 'unlogged step')}, at most ${maxUnlogged} before each event, among: ${labels.join(', ')}.`,
-    );
-  if (end === undefined && search.wasBounded)
-    notes.push('Longer runs of unlogged steps were not tried. Raise --max-unlogged to allow them.');
-  const waits = end === undefined ? Reasons.of(model.spec) : undefined;
+  const tally = settled(furthest);
+  if (end !== undefined) warnOfInferredSteps(tally, unlogged, warnings);
+  const limits = end === undefined ? reasonsForNoVerdict(last, survey, options) : [];
+  const diagnosis = prefixes.length > 0 ? new StepDiagnosis(problem, best.settings) : undefined;
+  const judged = survey.total;
   return reportOf({
     spec: model.name,
-    result:
-      judged === 0
-        ? 'nothing-checked'
-        : end !== undefined
-          ? 'conforms'
-          : limits.length > 0
-            ? 'undecided'
-            : 'differs',
+    result: end !== undefined ? 'conforms' : limits.length > 0 ? 'undecided' : 'differs',
     judged,
     unjudged: 0,
-    isTruncated,
-    explained: explained.reverse(),
+    isTruncated: logs.some(({ unread }) => unread !== undefined),
+    tally,
     steps: model.steps,
-    listed,
-    differences: mergedDifferences(
-      prefixes.flatMap((point) => stuckLines(model, waits, newSearch(true), point)),
-    ),
-    notes,
-    seconds: (performance.now() - begin) / 1000,
+    listed: options.knownDifferences ?? [],
+    differences: mergedDifferences(prefixes.flatMap((point) => diagnosis?.stuckLines(point) ?? [])),
+    violation: warnings.fatal(violationOf(problem, end)),
+    warnings: warnings.texts,
+    notes: [
+      ...fileNotes(logs),
+      ...survey.lanes.flatMap(({ logs: parts }) =>
+        parts.length > 1 ? [`Read as one log: ${parts.map(({ file }) => file).join(', ')}.`] : [],
+      ),
+      ...(judged > 0 ? inferenceNotes(problem, tally, last, options, end === undefined) : []),
+      ...limits,
+    ],
   });
 }
 
-/** A failed search proves nothing if it ran out of attempts, or reached the end of a file that has lost lines. */
-function reasonsForNoVerdict(search: StepSearch, logs: readonly Log[], limit: number): readonly string[] {
-  if (search.attemptsLeft <= 0) return [limitNote(limit)];
-  const finished = logs.filter((_, lane) => search.finishedLanes.has(lane));
+/** Raises the bound on unlogged steps while it cuts the search short. Known differences apply only if that fails. */
+function decide(problem: StepProblem, options: ValidationOptions): Outcome {
+  const maxAttempts = attemptLimit(options, problem.survey.total);
+  const maxStalled = options.maxAttempts ?? mostStalledAttempts;
+  const run = (settings: StepSearchSettings): Outcome => {
+    const search = new StepSearch(problem, settings);
+    return { end: search.run(), best: search, last: search };
+  };
+  const countOf = ({ prefixes }: StepSearch): number => prefixes.furthest[0]?.count ?? 0;
+  let failure: Outcome | undefined;
+  for (const acceptsKnownDifferences of (options.knownDifferences ?? []).length > 0 ? [false, true] : [false])
+    for (const maxUnlogged of unloggedLimits(options)) {
+      const settings = { maxUnlogged, maxAttempts, maxStalled, acceptsKnownDifferences };
+      const outcome = run(settings);
+      const { end, last } = outcome;
+      if (end !== undefined) {
+        // Another behaviour may explain the logs without the violation.
+        const other = end.violation && run({ ...settings, keepsInvariants: true });
+        return other?.end === undefined ? outcome : other;
+      }
+      failure =
+        failure === undefined || countOf(last) > countOf(failure.best) ? outcome : { ...failure, last };
+      if (!last.wasBounded || last.hasGivenUp) break;
+    }
+  return failure as Outcome;
+}
+
+function violationOf({ binder, invariants }: StepProblem, end: Point | undefined): Violation | undefined {
+  if (invariants === undefined || end?.violation === undefined) return undefined;
+  const { state, line, count } = end.violation;
+  return { ...lineOf(binder, line), explained: count, ...invariants.failure(state) };
+}
+
+function warnOfStrayVariables(logs: readonly Log[], { variables }: BuiltModel, warnings: Warnings): void {
+  const seen = new Set<string>();
+  for (const [key, place] of logs.flatMap(({ otherKeys = [] }) => [...otherKeys])) {
+    const [name = ''] = key.split(/[.[]/);
+    if (!variables.includes(name) || seen.has(name)) continue;
+    seen.add(name);
+    warnings.add(
+      place,
+      `${JSON.stringify(key)} names a variable of the spec, but only values inside "vars" are compared. Move it there, or rename it.`,
+    );
+  }
+}
+
+function warnOfInferredSteps({ inferred }: Tally, unlogged: Unlogged, warnings: Warnings): void {
+  for (const [label, { count, first }] of inferred)
+    if (!unlogged.isAllowed(label))
+      warnings.add(
+        first,
+        `The logs lack ${counted(count, 'step')} of ${label}, the first before this line. If the program does not log them, pass --unlogged ${label}.`,
+      );
+}
+
+function inferenceNotes(
+  { unlogged }: StepProblem,
+  { inferred }: Tally,
+  search: StepSearch,
+  { strict = false, maxUnlogged }: ValidationOptions,
+  hasFailed: boolean,
+): readonly string[] {
+  const notes: string[] = [];
+  const count = [...inferred.values()].reduce((sum, uses) => sum + uses.count, 0);
+  if (count > 0)
+    notes.push(
+      `Inferred ${counted(count, 'unlogged step')}, at most ${search.settings.maxUnlogged} before each event, among: ${[...inferred.keys()].join(', ')}.`,
+    );
+  if (hasFailed && strict && unlogged.unannounced.length > 0)
+    notes.push(
+      `If the program takes steps that it does not log, name them with --unlogged: ${unlogged.unannounced.join(', ')}.`,
+    );
+  if (hasFailed && search.wasBounded && maxUnlogged !== undefined) notes.push(boundNote);
+  return notes;
+}
+
+const boundNote = 'Longer runs of unlogged steps were not tried. Raise --max-unlogged to allow them.';
+
+/** A failed search proves nothing if a limit of ours stopped it, or it reached the end of a file that has lost lines. */
+function reasonsForNoVerdict(
+  search: StepSearch,
+  { lanes }: Survey,
+  options: ValidationOptions,
+): readonly string[] {
+  if (search.hasGivenUp) return [limitNote(search.attempts)];
+  if (search.wasBounded && options.maxUnlogged === undefined) return [boundNote];
+  const finished = lanes.filter((_, lane) => search.finishedLanes.has(lane)).flatMap(({ logs }) => logs);
   return finished.some(({ torn, unread }) => torn !== undefined || unread !== undefined)
     ? [truncationNote]
     : [];

@@ -3,11 +3,13 @@ import type { Stepping } from './section-runner.ts';
 import type { Machine } from './machine.ts';
 import type { ChoiceTaken, SlotValues } from '../model.ts';
 import { StepFailure } from '../model.ts';
+import type { Program } from './program.ts';
 import { sameStates } from './step-oracle.ts';
 
 /** Steps compiled as code that records its choices and guards, by number. */
 export interface Recorder {
   readonly machine: Machine;
+  readonly program: Program;
   readonly runner: Stepping;
   readonly choices: readonly NotedChoice[];
   readonly guards: readonly Span[];
@@ -45,10 +47,11 @@ export function lastGuard(
   { machine, runner, guards }: Recorder,
   state: SlotValues,
   steps: readonly number[],
+  isWanted: (guard: Span) => boolean = () => true,
 ): Span | undefined {
   let furthest: { readonly number: number; readonly passed: number } | undefined;
   machine.onWait = (number, [passed]) => {
-    if (furthest === undefined || Number(passed) > furthest.passed)
+    if (Number(passed) > (furthest?.passed ?? -1) && isWanted(guards[number] as Span))
       furthest = { number, passed: Number(passed) };
   };
   try {

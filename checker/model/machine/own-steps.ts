@@ -9,6 +9,12 @@ import type { PlannedAction } from '../plan/specification.ts';
 import { siteOf } from '../sites.ts';
 import { TERMINATED } from './step-oracle.ts';
 
+interface Successor {
+  readonly next: Value[];
+  readonly step: number;
+  readonly noted: Machine['noted'];
+}
+
 /** Takes the steps of a specification whose actions are not just steps of the algorithm. */
 export class OwnSteps {
   /** One for each action, for successors that no step of the algorithm makes. */
@@ -38,7 +44,10 @@ export class OwnSteps {
   /** Throws StepFailure. */
   successors(state: SlotValues, sink: SlotValuesSink): void {
     this.actions.forEach((action, number) => {
-      for (const { next, step } of this.found(state, action, this.first + number)) sink(next, step);
+      for (const { next, step, noted } of this.found(state, action, this.first + number)) {
+        this.machine.noted = noted;
+        sink(next, step);
+      }
     });
   }
 
@@ -60,16 +69,12 @@ export class OwnSteps {
   }
 
   /** Collects all successors before any is delivered, because the receiver may reuse the machine. */
-  private found(
-    state: SlotValues,
-    action: PlannedAction,
-    own: number,
-  ): readonly { readonly next: Value[]; readonly step: number }[] {
-    const found: { readonly next: Value[]; readonly step: number }[] = [];
-    this.find(state, action, own, (next, step) => {
-      if (step !== TERMINATED) found.push({ next, step: step ?? own });
+  private found(state: SlotValues, action: PlannedAction, own: number): readonly Successor[] {
+    const found: Successor[] = [];
+    this.find(state, action, own, (next, step, noted) => {
+      if (step !== TERMINATED) found.push({ next, step: step ?? own, noted });
       // Variables outside a terminated algorithm may still change.
-      else if (!isSame(state, next)) found.push({ next, step: own });
+      else if (!isSame(state, next)) found.push({ next, step: own, noted });
     });
     return found;
   }
@@ -78,7 +83,7 @@ export class OwnSteps {
     state: SlotValues,
     { index }: PlannedAction,
     own: number,
-    sink: (next: Value[], step: number | undefined) => void,
+    sink: (next: Value[], step: number | undefined, noted: Successor['noted']) => void,
   ): void {
     const { machine } = this;
     const code = this.code[index];
@@ -86,12 +91,18 @@ export class OwnSteps {
     try {
       machine.evaluate(
         () => {
-          machine.actions.successors(code, [], this.sites[own - this.first] as Site, ({ values, step }) => {
-            sink(
-              state.map((value, slot) => values[slot] ?? value),
-              step,
-            );
-          });
+          machine.actions.successors(
+            code,
+            [],
+            this.sites[own - this.first] as Site,
+            ({ values, step, recorded }) => {
+              sink(
+                state.map((value, slot) => values[slot] ?? value),
+                step,
+                recorded.slice(),
+              );
+            },
+          );
         },
         state,
         state,

@@ -33,6 +33,8 @@ export interface FrontEndOptions {
 /** The compiler's front end for one spec and its constants. Each module is loaded once. */
 export class FrontEnd {
   readonly source: Source;
+  /** The spec that `bound` last lowered, before the configuration overrode any definition. */
+  written: LoweredSpec | undefined = undefined;
   private readonly config: FrontEndOptions['config'];
   private readonly findModule: FindModule;
 
@@ -69,6 +71,7 @@ export class FrontEnd {
     added: readonly LoweredOperator[],
   ): PhaseResult<BoundSpec | undefined> {
     const { config } = this;
+    this.written = spec;
     const bound = bindConstants(spec, added, config, {
       defaultInitValue,
       askFor: (missing) => (config.source === undefined ? hintWithoutFile(missing) : hintForFile(missing)),

@@ -13,6 +13,7 @@
 import type {
   Levels,
   Core,
+  CoreApply,
   Diagnostic,
   ModelLayout,
   ModelVariable,
@@ -289,23 +290,23 @@ export class SpecificationPlanner {
   }
 
   /** Plans each disjunct of an action under the name of its definition. */
-  private alternatives(core: Core, name: string): void {
+  private alternatives(core: Core, name: string, calls: readonly CoreApply[] = []): void {
     if (this.isPlain) {
       const planner = new TransitionPlanner(this.expressions, this.levels, this.unfolding);
       this.transitions.push(...planner.alternatives(core, name));
       return;
     }
     if (core.kind === 'primitive' && core.operator === '\\/') {
-      for (const part of core.args) this.alternatives(part, name);
+      for (const part of core.args) this.alternatives(part, name, calls);
       return;
     }
     const unfolded = this.unfolding.once(core);
     if (core.kind === 'apply' && unfolded !== undefined && !this.isRecursive(core)) {
-      this.alternatives(unfolded, core.operator.name);
+      this.alternatives(unfolded, core.operator.name, [...calls, core]);
       return;
     }
     const named = nameOf(core) ?? name;
-    const action = this.unfolding.actions(core);
+    const action = this.unfolding.actions(this.unfolding.noted(calls, core));
     const index = this.expressions.addTransition({ core: action, ranges: [] });
     this.actions.push({ name: named, span: core.span, index, isOfAlgorithm: isOfAlgorithm(action) });
   }

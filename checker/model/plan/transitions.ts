@@ -1,4 +1,4 @@
-import type { Levels, Core, Span, TransitionRange } from '../../../compiler/internals.ts';
+import type { Levels, Core, CoreApply, Span, TransitionRange } from '../../../compiler/internals.ts';
 import { levelOf, isPatternTuple, patternSymbols } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { Range } from './formula-plan.ts';
@@ -23,6 +23,8 @@ interface Around {
   readonly ranges: readonly TransitionRange[];
   /** State predicates that are conjoined on the left. */
   readonly guards: readonly Core[];
+  /** The applications that were unfolded on the way here. */
+  readonly calls: readonly CoreApply[];
 }
 
 /** Splits a next-state relation into the named actions that traces and coverage show. The order of successors does not change. */
@@ -38,7 +40,7 @@ export class TransitionPlanner {
   }
 
   alternatives(core: Core, name: string): readonly TransitionTree[] {
-    return this.within(core, { name, isDisjunct: false, ranges: [], guards: [] });
+    return this.within(core, { name, isDisjunct: false, ranges: [], guards: [], calls: [] });
   }
 
   private within(core: Core, around: Around): readonly TransitionTree[] {
@@ -61,11 +63,11 @@ export class TransitionPlanner {
     }
     const unfolded = this.unfolding.once(core, (argument) => this.levels.of(argument) > levelOf.constant);
     if (core.kind === 'apply' && unfolded !== undefined)
-      return this.within(unfolded, { ...around, name: core.operator.name });
+      return this.within(unfolded, { ...around, name: core.operator.name, calls: [...around.calls, core] });
     const { span } = core;
     const guarded: Core = { kind: 'primitive', operator: '/\\', args: [...around.guards, core], span };
     const index = this.expressions.addTransition({
-      core: this.unfolding.actions(guarded),
+      core: this.unfolding.actions(this.unfolding.noted(around.calls, guarded)),
       ranges: around.ranges,
     });
     const isNamed = around.isDisjunct && this.unfolding.isBodyOfDefinition(span);

@@ -2,6 +2,7 @@ import type {
   FormulaLevel,
   Levels,
   Core,
+  CoreApply,
   CoreArgument,
   CoreDefinition,
   CoreLet,
@@ -27,6 +28,8 @@ import {
   substituted,
 } from '../../../compiler/internals.ts';
 import { EnabledVariables } from './enabled-variables.ts';
+import type { NotedActions } from './noted-calls.ts';
+import { withCallsNoted } from './noted-calls.ts';
 import { UnfoldingBudget } from './unfolding-budget.ts';
 
 /** Operators that may take part in determining a next value. */
@@ -53,8 +56,10 @@ export class Unfolding {
   private readonly underWay = new Set<DefinitionSymbol>();
   private readonly enabledVariables: EnabledVariables;
   private readonly budget = new UnfoldingBudget();
+  private readonly notedActions: NotedActions;
 
-  constructor(operators: readonly LoweredOperator[], levels: Levels) {
+  constructor(operators: readonly LoweredOperator[], levels: Levels, notedActions: NotedActions = new Map()) {
+    this.notedActions = notedActions;
     for (const { symbol, definition } of operators) this.definitions.set(symbol, definition);
     this.levels = levels;
     // A constant definition that prints is evaluated once, so using it has no effect.
@@ -78,6 +83,11 @@ export class Unfolding {
   /** True if evaluating the expression may print, draw at random or use a register. */
   hasEffects(core: CoreArgument): boolean {
     return hasEffects(core, this.definitions, this.impure);
+  }
+
+  /** An action that was unfolded from `calls`. It records those that are noted. */
+  noted(calls: readonly CoreApply[], action: Core): Core {
+    return withCallsNoted(calls, action, this.notedActions, this.levels);
   }
 
   isBodyOfDefinition(span: Span): boolean {
@@ -234,7 +244,7 @@ export class Unfolding {
       node.args.some((argument) => this.isStep(argument));
     if (!isAction) return this.variableNamed(node);
     const once = this.once(node, () => true);
-    if (once !== undefined) return mapCore(once, this.unfoldAction);
+    if (once !== undefined) return mapCore(this.noted([node], once), this.unfoldAction);
     return this.recursion(node, (copy) => mapCore(copy, this.unfoldAction));
   };
 

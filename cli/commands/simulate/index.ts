@@ -41,7 +41,7 @@ export const simulateCommand: Command<SimulateArguments> = {
         .option('workers', workersOption)
         .group(['num', 'depth', 'seed', 'workers'], 'How to search:')
         .epilogue(
-          'Walks that find no violation prove nothing: the result is then "incomplete", with exit code 0. The other exit codes are those of check.',
+          'Walks that find no violation prove nothing: the result is then "incomplete", with exit code 0, and --itf, --trace-tla and --html write the first walk. The other exit codes are those of check.',
         ),
       [
         ['$0 simulate raftkvs.tla -c models/SIM.cfg --depth 400', '1000 walks of up to 400 states'],

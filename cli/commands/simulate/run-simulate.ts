@@ -1,4 +1,5 @@
 import { simulateModel } from '../../../checker/index.ts';
+import { firstWalk } from '../../../checker/internals.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
 import type { ModelRequest } from '../../checking/model-run.ts';
 import {
@@ -44,6 +45,9 @@ async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Pr
         },
       }),
   );
-  printReport(report, request, terminal);
+  const { depth, traceExpr: traceExpressions, itf, traceTla, html } = request;
+  const wantsWalk = exitCodeOf(report) === exitCode.ok && (itf ?? traceTla ?? html) !== undefined;
+  const trace = wantsWalk ? await firstWalk(prepared, { depth, seed, traceExpressions }) : report.trace;
+  printReport(report, request, terminal, trace);
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
 }

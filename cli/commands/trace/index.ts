@@ -42,7 +42,7 @@ async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   }
 }
 
-function validate(args: Arguments, terminal: Terminal): ExitCode {
+function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   const [spec, ...logs] = args.files;
   if (spec === undefined || logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
     throw new UsageError('name the spec, then its logs: mpcal-ts trace validate queue.tla logs/');
@@ -54,7 +54,7 @@ function validate(args: Arguments, terminal: Terminal): ExitCode {
   return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
 }
 
-function show({ files: logs, output, html, maxMegabytes }: Arguments, terminal: Terminal): ExitCode {
+function show({ files: logs, output, html, maxMegabytes }: Arguments, terminal: Terminal): Promise<ExitCode> {
   if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
     throw new UsageError('show needs logs and no spec: mpcal-ts trace show logs/');
   if (output !== undefined && html !== undefined)

@@ -1,22 +1,27 @@
-import { readLogs } from '../../../checker/index.ts';
 import type { Log } from '../../../checker/index.ts';
+import { logSourcesIn, megabytesOfKeptSteps, readSources } from '../../../checker/internals.ts';
 import { InputProblem, causeOf } from '../../failures.ts';
 import { pathOf, shownPath } from '../../inputs.ts';
+import { withoutProtection } from '../../protected-arguments.ts';
 import type { Terminal } from '../../terminal.ts';
 
-/** Reads the logs that the user named. Throws InputProblem and LogProblem. */
-export function readNamedLogs(
+/** Reads the logs that the user named; `-` is the standard input. Throws InputProblem and LogProblem. */
+export async function readNamedLogs(
   names: readonly string[],
   maxMegabytes: number | undefined,
   terminal: Terminal,
-): readonly Log[] {
+): Promise<readonly Log[]> {
   const nameOf = (path: string): string => shownPath(path, terminal);
+  const paths = names.filter((name) => withoutProtection(name) !== '-').map((name) => pathOf(name, terminal));
   try {
-    const logs = readLogs(
-      names.map((name) => pathOf(name, terminal)),
-      { maxMegabytes, nameOf },
-    );
-    if (logs.length > 0) return logs;
+    const sources = [...logSourcesIn(paths, { nameOf })];
+    if (paths.length < names.length) {
+      const chunks: Buffer[] = [];
+      for await (const chunk of terminal.keyboard?.input ?? [])
+        chunks.push(typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Buffer));
+      sources.push({ name: 'stdin', chunks: () => chunks });
+    }
+    if (sources.length > 0) return readSources(sources, { maxMegabytes }, megabytesOfKeptSteps);
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new InputProblem(

@@ -12,6 +12,16 @@ import type { ModulePathArgument } from '../../options.ts';
 const validateOptions = {
   config: configOption,
   const: { ...severalValues, describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated" },
+  ids: {
+    ...severalValues,
+    describe: 'Take the value of this constant from the ids in the logs; can be repeated',
+  },
+  strict: {
+    type: 'boolean',
+    describe:
+      'Fail on warnings: a violated invariant, an unlogged step that is not allowed, a variable outside "vars"',
+  },
+  partial: { type: 'boolean', describe: 'Accept a run of which only a part can be judged' },
   input: {
     ...severalValues,
     describe: 'Accept any value read from this variable, such as AClient.requests; can be repeated',
@@ -21,7 +31,9 @@ const validateOptions = {
     ...severalValues,
     describe: "Step logs: this label may happen without a line; '*' for all; can be repeated",
   },
-  'max-unlogged': numberOption('Step logs: maximum number of unlogged steps before each line; 4 by default'),
+  'max-unlogged': numberOption(
+    'Step logs: maximum number of unlogged steps before each line; by default up to 64',
+  ),
   'max-attempts': numberOption('Give up after trying this many steps'),
   coverage: { type: 'boolean', describe: 'Print the number of events of each label' },
   json: { type: 'boolean', describe: 'Print the result as one JSON object' },
@@ -29,7 +41,9 @@ const validateOptions = {
 
 const readingOptions = {
   html: textOption('Write the run to this file as a page'),
-  'max-megabytes': numberOption('Read only this much of the logs; by default as much as fits into memory'),
+  'max-megabytes': numberOption(
+    'Read only this much of the logs; by default all steps, and the recordings that fit into memory',
+  ),
 } as const;
 
 const writingOptions = {
@@ -66,7 +80,7 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
         type: 'string',
         array: true,
         default: [] as string[],
-        describe: 'LOGS are the files of one run, or their folders',
+        describe: 'LOGS are the files of one run, their folders, or - for standard input',
       })
       .options(allOptions)
       .group([...Object.keys(validateOptions), 'module-path'], 'For validate:')
@@ -78,7 +92,7 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
           'Exit codes of validate: 0 the logs conform, 12 they do not, 1 no verdict.',
       ),
     [
-      ['$0 trace validate locksvc.tla logs/', 'Find a behaviour of the spec that explains all logs'],
+      ['$0 trace validate locksvc.tla logs/ --strict', 'Find a behaviour of the spec that explains all logs'],
       ['$0 trace show logs/ -o run.html', 'Draw the run'],
       ['$0 trace harvest --runs 20 -- node main.js', 'Record distinct runs under seeded delays'],
     ],

@@ -51,7 +51,9 @@ export async function runHarvest(
       );
     const signature = runSignature(logs);
     const twin =
-      hasFailed || logs.some(({ unread }) => unread !== undefined) ? undefined : seeds.get(signature);
+      hasFailed || logs.some(({ unread, laterSteps }) => (unread ?? laterSteps) !== undefined)
+        ? undefined
+        : seeds.get(signature);
     if (twin === undefined) {
       seeds.set(signature, seed);
       kept += 1;

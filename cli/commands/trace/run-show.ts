@@ -13,9 +13,12 @@ export interface ShowRequest {
 }
 
 /** `trace show`. Throws InputProblem and LogProblem. */
-export function runShow({ logs, output, maxMegabytes }: ShowRequest, terminal: Terminal): ExitCode {
+export async function runShow(
+  { logs, output, maxMegabytes }: ShowRequest,
+  terminal: Terminal,
+): Promise<ExitCode> {
   const title = logs.length === 1 ? logs.join() : `${logs[0]} and ${logs.length - 1} more`;
-  const diagram = diagramOfLogs(title, readNamedLogs(logs, maxMegabytes, terminal));
+  const diagram = diagramOfLogs(title, await readNamedLogs(logs, maxMegabytes, terminal));
   for (const note of diagram.notes) terminal.out(`Note: ${note}\n`);
   if (diagram.boxes.length === 0) throw new InputProblem('the logs have no event to show');
   writePage(output, diagram, terminal);

@@ -19,7 +19,9 @@ export function runSignature(logs: readonly Log[]): string {
   );
   const printed = logs
     .filter(({ steps }) => steps.length > 0)
-    .map(({ steps }) => hashOfAll(steps.map(({ process, label, variables }) => [process, label, variables])));
+    .map(({ steps }) =>
+      hashOfAll(steps.map(({ process, label, args, variables }) => [process, label, args, variables])),
+    );
   return hashOfAll([...recorded, ...printed].sort());
 }
 

@@ -29,7 +29,7 @@ export interface ValidateRequest extends ValidationOptions {
 }
 
 /** `trace validate`. Throws InputProblem, SpecProblem and LogProblem. */
-export function runValidate(request: ValidateRequest, terminal: Terminal): ExitCode {
+export async function runValidate(request: ValidateRequest, terminal: Terminal): Promise<ExitCode> {
   const { assumptions, html, coverage = false, json = false } = request;
   if (html !== undefined) refusePageFile(html, terminal);
   const texts = readSpec(
@@ -38,7 +38,7 @@ export function runValidate(request: ValidateRequest, terminal: Terminal): ExitC
   );
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readText(pathOf(assumptions, terminal)));
-  const logs = readNamedLogs(request.logs, request.maxMegabytes, terminal);
+  const logs = await readNamedLogs(request.logs, request.maxMegabytes, terminal);
   const report = validateRun(texts, logs, withAssumptions(request, listed));
   const painter = painterFor(terminal.outColor === true);
   terminal.out(json ? jsonText(report) : conformanceText(report, { coverage, painter }));

@@ -19,6 +19,7 @@ import { ModelFunctionEmitter, initialValuesOf } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
+import { specDigest } from '../spec-digest.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
@@ -225,6 +226,7 @@ class ModuleEmitter {
       `export const mpcalModule: ${module.useType('MPCalModule')} = `,
       objectOf([
         ['name', quote(this.spec.moduleName)],
+        ['digest', quote(specDigest(this.spec))],
         ['constantNames', names(module.constants)],
         ['constantOperatorNames', names(module.constantOperators)],
         ...(optional.length === 0 ? [] : [['optionalConstantNames', names(optional)] as const]),

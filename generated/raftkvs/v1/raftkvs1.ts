@@ -18,6 +18,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs1. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs1',
+  digest: 'c4e25257',
   constantNames: [
     'NumServers',
     'NumClients',

@@ -86,7 +86,9 @@ describe('validation', () => {
   });
 
   it('does not judge events that depend on missing ones', () => {
-    const report = validated([send(a, 1), take(1, 0), take(9, 1, { [b]: 1 }), take(9, 10)]);
+    const attempts = [send(a, 1), take(1, 0), take(9, 1, { [b]: 1 }), take(9, 10)];
+    expect(validated(attempts)).toMatchObject({ result: 'undecided', events: 2, unjudged: 2 });
+    const report = validated(attempts, 'Fifo', { partial: true });
     expect(report).toMatchObject({ result: 'conforms', events: 2 });
     expect(report.notes).toEqual([
       `Not judged: 2 events from ${box}.log:2 on, because an earlier event of ${b} is in no log.`,

@@ -1,3 +1,4 @@
+import type { Value } from '../../../../runtime/tla/index.ts';
 import type { ClockEntry, LogPlace, LoggedAccess, LoggedEvent } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import type { Fields, Interner } from './fields.ts';
@@ -45,14 +46,25 @@ function accessOf(element: unknown, place: LogPlace, interner: Interner): Logged
   if (!isFields(name)) throw badField('name', 'an object with a prefix and a name', place);
   const prefix = textIn(name['prefix'] ?? '', 'prefix', place);
   const own = textIn(name['name'], 'name', place);
+  const valueOf = (text: unknown, field: string): Value =>
+    interner.value(withEmptyFunctions(text), field, place);
   return {
     kind: tag,
     variable: interner.name(prefix === '' ? own : `${prefix}.${own}`, 'name', place),
-    indices: listIn(indices ?? [], 'indices', place).map((index) => interner.value(index, 'indices', place)),
-    value: interner.value(value, 'value', place),
-    old: oldValue === null ? undefined : interner.value(oldValue, 'oldValue', place),
+    indices: listIn(indices ?? [], 'indices', place).map((index) => valueOf(index, 'indices')),
+    value: valueOf(value, 'value'),
+    old: oldValue === null ? undefined : valueOf(oldValue, 'oldValue'),
     isMessage: undefined,
   };
+}
+
+/** PGo writes an empty function as `[x \in {} |-> x]`. The pattern passes over strings. */
+function withEmptyFunctions(text: unknown): unknown {
+  if (typeof text !== 'string' || !text.includes('\\in')) return text;
+  return text.replace(
+    /("(?:[^"\\]|\\.)*")|\[x \\in \{\} \|-> x\]/g,
+    (_, string = '<<>>') => string as string,
+  );
 }
 
 function clockEntry(entry: unknown, place: LogPlace, interner: Interner): ClockEntry {

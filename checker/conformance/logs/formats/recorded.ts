@@ -10,7 +10,8 @@ export class RecordedLines {
   private readonly origin: number;
   private readonly interner: Interner;
 
-  constructor({ version, context, origin, start, constants }: Fields, place: LogPlace, interner: Interner) {
+  constructor(header: Fields, place: LogPlace, interner: Interner) {
+    const { version, context, origin, start, constants, spec, digest, durable, stored = [] } = header;
     if (typeof version !== 'number') throw badField('version', 'a number', place);
     if (version !== traceFormat.version)
       throw new LogProblem(
@@ -26,10 +27,16 @@ export class RecordedLines {
       place,
       time: this.time(start, 'start', place),
       constants: new Map(Object.entries(constants).map(([name, text]) => [name, textIn(text, name, place)])),
+      spec:
+        digest === undefined
+          ? undefined
+          : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
+      isDurable: durable === true,
+      stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
     };
   }
 
-  event({ label, choices, accesses, next, waits, clock, end }: Fields, place: LogPlace): LoggedEvent {
+  event({ label, choices, accesses, next, waits, held, clock, end }: Fields, place: LogPlace): LoggedEvent {
     const { interner } = this;
     const { context } = this.start;
     if (!Array.isArray(choices) || !choices.every(isCount))
@@ -51,6 +58,7 @@ export class RecordedLines {
       next: next === null ? undefined : interner.name(next, 'next', place),
       isAborted: next === null,
       isWaiting: waits === true,
+      isHeld: held === true,
       accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
       clock: entries,
       choices,
@@ -58,10 +66,21 @@ export class RecordedLines {
     };
   }
 
-  stop({ stopped: reason, message = '' }: Fields, place: LogPlace): LoggedStop {
+  release({ released }: Fields, place: LogPlace): void {
+    if (!isCount(released)) throw badField('released', 'the number of an event', place);
+    this.start.released = released;
+  }
+
+  stop({ stopped: reason, message = '', default: isDefault }: Fields, place: LogPlace): LoggedStop {
     if (reason !== 'end' && reason !== 'failure' && reason !== 'limit')
       throw badField('stopped', '"end", "failure" or "limit"', place);
-    return { context: this.start.context, place, reason, message: textIn(message, 'message', place) };
+    return {
+      context: this.start.context,
+      place,
+      reason,
+      message: textIn(message, 'message', place),
+      isDefault: isDefault === true,
+    };
   }
 
   private access(access: unknown, place: LogPlace): LoggedAccess {

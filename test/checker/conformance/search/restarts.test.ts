@@ -91,11 +91,18 @@ describe('a restarted process', () => {
 
   it.each([
     ['may keep all its writes', 2, 2, 'conforms'],
-    ['may lose a write that no other node observed', 1, 1, 'conforms'],
-    ['must not lose a write that another node observed', 0, 0, 'differs'],
+    ['must not lose a write after an orderly end', 1, 1, 'differs'],
     ['must recover its cache from its disk', 2, 1, 'differs'],
   ])('a restarted process %s', async (_name, disk, cache, result) => {
     expect(validateRun(spec, await restartedWith(disk, cache), { restarts: rules }).result).toBe(result);
+  });
+
+  it.each([
+    ['may lose a write that no other node observed', 1, 'conforms'],
+    ['must not lose a write that another node observed', 0, 'differs'],
+  ])('a killed process %s', async (_name, disk, result) => {
+    const logs = (await restartedWith(disk)).map((log) => ({ ...log, stops: [] }));
+    expect(validateRun(spec, logs, { restarts: rules }).result).toBe(result);
   });
 
   it('rollback allows any write to be lost', async () => {

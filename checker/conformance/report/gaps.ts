@@ -1,0 +1,67 @@
+import type { Log } from '../logs/log.ts';
+import type { BoundLogs } from '../search/bind-logs.ts';
+import type { StepRunner } from '../search/step-runner.ts';
+import type { Difference } from './report.ts';
+
+/** True if too little of a run was judged to call it conforming. The user's own limits and short tails are excused. */
+export function isPartlyJudged(
+  logs: readonly Log[],
+  { unjudged, histories }: BoundLogs,
+  judged: number,
+): boolean {
+  const stops = logs.flatMap((log) => log.stops);
+  if (logs.some(({ unread, isLimited }) => unread !== undefined && isLimited !== true)) return true;
+  if (stops.some(({ isDefault }) => isDefault === true)) return true;
+  let tail = 0;
+  for (const { missing, count } of unjudged) {
+    const history = histories.find(({ context }) => context === missing);
+    const files = logs.filter(({ starts, events }) => (starts[0] ?? events[0])?.context === missing);
+    const isCut = ({ isLimited, starts, events }: Log): boolean =>
+      isLimited === true && (history !== undefined || starts.length + events.length === 0);
+    if ((history === undefined ? logs : files).some(isCut) || history?.stop?.reason === 'limit') continue;
+    if (history === undefined || history.stop !== undefined || history.gap !== undefined) return true;
+    tail += count;
+  }
+  return tail > Math.max(judged / 20, Math.min(10, judged / 4));
+}
+
+/**
+ * The processes whose missing events may explain a stuck read. Clocks usually show that events are missing, but some of
+ * our messages carry none. `hasUnknownIds` is true if the spec's processes are only those that have logs.
+ */
+export function unseenSenders(
+  logs: readonly Log[],
+  { timeline, lives, unjudged, parts }: BoundLogs,
+  { variables, names }: StepRunner,
+  stuck: { readonly differences: readonly Difference[]; readonly blamed: ReadonlySet<number> },
+  hasUnknownIds: boolean,
+): readonly string[] {
+  const reads = timeline
+    .filter(
+      ({ logged: { place, clock } }) =>
+        clock.length === 1 &&
+        stuck.differences.some(({ file, line }) => file === place.file && line === place.line),
+    )
+    .flatMap(({ shared, process }) =>
+      shared
+        .filter(({ isMessage, part }) => isMessage === true && stuck.blamed.has(part))
+        .map(({ part }) => ({ process, slot: parts.slotOf(part) })),
+    );
+  const incomplete = new Set([
+    ...unjudged.flatMap(({ first, missing }) => [first.context.name, missing.name]),
+    ...logs.flatMap(({ torn, starts }) =>
+      torn === undefined ? [] : starts.map(({ context }) => context.name),
+    ),
+  ]);
+  const senders = names.filter((name, sender) => {
+    const isSilent = (lives.get(sender) ?? []).every(
+      ({ events, stop }) => events.length === 0 && stop === undefined,
+    );
+    const slots = [...(variables[sender]?.values() ?? [])].map(({ slot }) => slot);
+    return (
+      (isSilent || incomplete.has(name)) &&
+      reads.some(({ process, slot }) => process !== sender && slots.includes(slot))
+    );
+  });
+  return hasUnknownIds && reads.length > 0 ? [...senders, 'a process without a log'] : senders;
+}

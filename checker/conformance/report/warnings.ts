@@ -1,0 +1,33 @@
+import type { LogPlace } from '../logs/log.ts';
+import { LogProblem, placeText } from '../logs/log.ts';
+import type { Difference } from './report.ts';
+
+/** A fault of a run that the spec's steps do not rule out, such as a violated invariant. */
+export interface Violation extends Difference {
+  /** `the run violates the invariant Safe` */
+  readonly summary: string;
+}
+
+/** Collects the findings that fail only a strict validation. */
+export class Warnings {
+  readonly texts: string[] = [];
+  readonly isStrict: boolean;
+
+  constructor(isStrict = false) {
+    this.isStrict = isStrict;
+  }
+
+  /** Throws LogProblem if the validation is strict. */
+  add(place: LogPlace | string, message: string): void {
+    if (this.isStrict) throw new LogProblem(place, message);
+    this.texts.push(`${typeof place === 'string' ? place : placeText(place)}: ${message}`);
+  }
+
+  /** Returns the violation if the validation is strict, and otherwise warns of it. */
+  fatal(violation: Violation | undefined): Violation | undefined {
+    if (this.isStrict || violation === undefined) return violation;
+    const causes = violation.reasons.map(({ message }) => message);
+    this.add(violation, `${[violation.summary, ...causes].join(': ')}.`);
+    return undefined;
+  }
+}

@@ -1,0 +1,87 @@
+import type { SlotValues } from '../../model/internals.ts';
+import { assumedSteps } from './assumed-steps.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import { FurthestPrefixes } from './furthest-prefixes.ts';
+import type { Move, SearchPrefix } from './search.ts';
+import { Search } from './search.ts';
+import type { StepRunner } from './step-runner.ts';
+
+export interface Decision {
+  readonly result: 'conforms' | 'differs' | 'undecided';
+  /** The behaviour, or the longest prefix. */
+  readonly moves: readonly Move[];
+  /** The initial state of the behaviour, if there is one. */
+  readonly start?: SlotValues;
+  readonly prefixes: readonly SearchPrefix[];
+  /** The parts of the state that ruled out every behaviour. */
+  readonly blamed: ReadonlySet<number>;
+  /** The search with assumed steps ran out of attempts. */
+  readonly gaveUpAssuming?: boolean;
+}
+
+/** Searches strictly first. Known differences and assumed steps are allowed only if that fails. */
+export function decide(
+  runner: StepRunner,
+  bound: BoundLogs,
+  initial: readonly SlotValues[],
+  limit: number,
+): Decision {
+  let decision = search(runner, bound, initial, limit);
+  if (
+    decision.result !== 'conforms' &&
+    bound.timeline.some(({ shared }) => shared.some(({ known }) => known !== undefined))
+  ) {
+    runner.acceptsKnownDifferences = true;
+    decision = search(runner, bound, initial, limit);
+  }
+  if (decision.result !== 'differs') return decision;
+  const { blamed } = decision;
+  const assumed = assumedSteps(bound, runner);
+  if (!assumed.some(({ touched }) => touched.some(({ part, isWritten }) => isWritten && blamed.has(part))))
+    return decision;
+  const events = bound.events.map((own, process) => [
+    ...own,
+    ...assumed.filter((event) => event.process === process),
+  ]);
+  const further = search(
+    runner,
+    { ...bound, events },
+    initial,
+    Math.min(limit, 10_000 + 10 * bound.timeline.length),
+  );
+  return further.result === 'conforms'
+    ? further
+    : { ...decision, gaveUpAssuming: further.result === 'undecided' };
+}
+
+function search(
+  runner: StepRunner,
+  { events, parts }: BoundLogs,
+  initial: readonly SlotValues[],
+  limit: number,
+): Decision {
+  const prefixes = new FurthestPrefixes<SearchPrefix>();
+  const blamed = new Set<number>();
+  const failure = (result: Decision['result']): Decision => ({
+    result,
+    moves: movesTo(prefixes.furthest[0]?.last),
+    prefixes: prefixes.furthest,
+    blamed,
+  });
+  const budget = { attempts: limit };
+  for (const state of initial) {
+    runner.begin(state);
+    const outcome = new Search(runner, events, parts, prefixes).run(budget);
+    if (outcome.kind === 'explained')
+      return { result: 'conforms', moves: movesTo(outcome.last), start: state, prefixes: [], blamed };
+    if (outcome.kind === 'undecided') return failure('undecided');
+    for (const part of outcome.blamed) blamed.add(part);
+  }
+  return failure('differs');
+}
+
+function movesTo(last: Move | undefined): readonly Move[] {
+  const moves: Move[] = [];
+  for (let move = last; move !== undefined; move = move.previous) moves.push(move);
+  return moves.reverse();
+}

@@ -1,0 +1,33 @@
+import type { LoweredSpec } from '../lower/index.ts';
+import { spanText } from '../source/index.ts';
+import { bodyExpressions, stepsWithin } from './definitions.ts';
+import { withCalled } from './program/called-procedures.ts';
+import { reachableOperators } from './reachable-operators.ts';
+
+/**
+ * A checksum of the text that programs are compiled from: archetypes, procedures, and the macros and definitions that
+ * they use. Comments, layout, mapping macros and properties do not count. Logs carry it, so that validation can report
+ * stale code.
+ */
+export function specDigest({ algorithm, operators }: LoweredSpec): string {
+  const bodies = [...withCalled(algorithm?.archetypes ?? [], algorithm?.procedures ?? [])];
+  const used = reachableOperators(
+    bodies.flatMap(({ variables, sections }) => bodyExpressions(variables, sections)),
+    operators,
+  );
+  const spans = [
+    ...bodies.flatMap(({ span: own, sections }) => [
+      own,
+      ...stepsWithin(sections.flatMap(({ body }) => body))
+        .map(({ span }) => span)
+        .filter(({ source, start }) => source !== own.source || start < own.start || start >= own.end),
+    ]),
+    ...used.map(({ definition }) => definition.body.span),
+  ];
+  // FNV-1a
+  let hash = 0x811c9dc5;
+  for (const span of spans)
+    for (const character of spanText(span).replace(/("(?:[^"\\]|\\.)*")|\\\*.*|\(\*[^]*?\*\)|\s+/g, '$1'))
+      hash = Math.imul(hash ^ (character.codePointAt(0) as number), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, '0');
+}

@@ -1,0 +1,130 @@
+import { setImmediate } from 'node:timers/promises';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { conformanceText, validateRun } from '../../../../checker/index.ts';
+import type { Log, ValidationOptions } from '../../../../checker/index.ts';
+import * as rt from '../../../../runtime/index.ts';
+import { recorded } from '../../../conformance/recording.ts';
+import type { Factory } from '../../../runtime/node/fixtures.ts';
+import { edited, loadCompiled } from '../../../specs/compiled-spec.ts';
+import { specOf } from '../mail.ts';
+import { end, recordings } from '../recordings.ts';
+
+/** The counter uses only library models, a local variable, a procedure and a persistent variable. */
+const text = `---- MODULE counter ----
+EXTENDS Naturals, Resources
+(* --mpcal counter {
+  procedure answer(ref port, id, total) { reply: port := [id |-> id, reply |-> total]; return; }
+  archetype ACounter(ref api, ref sum) variables calls = 0, c; {
+    take: while (TRUE) {
+      c := api; \\* The model knows only the request 1.
+      calls := calls + 1;
+      add: sum := sum + c.request;
+      call answer(ref api, c.id, <<calls, sum>>);
+    }
+  }
+  variables endpoint = NewEndpoint({1}, 1), stored = 0;
+  process (C = 1) == instance ACounter(ref endpoint, ref stored) mapping endpoint via Endpoint;
+} *)
+====`;
+const spec = specOf('counter', text);
+
+let module: { readonly newACounter: Factory };
+beforeAll(async () => {
+  module = (await loadCompiled('counter', text)) as typeof module;
+}, 60_000);
+
+interface Run {
+  readonly durable?: boolean;
+  /** The disk still holds the batch of the second call at the crash. */
+  readonly isSyncLate?: boolean;
+  /** The disk forgets the second call, although it has been answered. */
+  readonly forgets?: boolean;
+}
+
+/** Two calls, a crash, and a third call. */
+function recordRun({ durable = true, isSyncLate = false, forgets = false }: Run): Promise<readonly Log[]> {
+  const start = async (storage: rt.MemoryStorage): Promise<(request: number) => Promise<void>> => {
+    const node = await rt.openNode({ self: 1, storage });
+    const api = node.endpoint();
+    void node.run(module.newACounter, { durable, params: { api, sum: await node.persistent('sum', 0) } });
+    return async (request) => {
+      void api.call(request);
+      for (let turn = 0; turn < 12; turn += 1) await setImmediate();
+    };
+  };
+  return recorded(async () => {
+    const disk = rt.newMemoryStorage();
+    const call = await start(disk);
+    await call(20);
+    const backup = new rt.MemoryStorage(new Map(await disk.entries('')));
+    if (isSyncLate) disk.holdSyncs();
+    await call(30);
+    const survivor = disk.crash();
+    await (
+      await start(forgets ? backup : survivor)
+    )(40);
+  });
+}
+
+describe('a run of library models with a crash', () => {
+  it.each<[string, Run, string]>([
+    ['resumes a durable archetype', {}, 'conforms'],
+    ['may lose the steps whose answer still waited for the disk', { isSyncLate: true }, 'conforms'],
+    ['must not lose a step whose answer has left', { forgets: true }, 'differs'],
+    ['keeps only the persistent variables of another archetype', { durable: false }, 'conforms'],
+    [
+      'must not lose a write of such an archetype after its answer',
+      { durable: false, forgets: true },
+      'differs',
+    ],
+  ])('%s, without assumptions', async (_name, run, result) => {
+    const report = validateRun(spec, await recordRun(run), { strict: true });
+    expect(report.result, conformanceText(report)).toBe(result);
+  });
+
+  it('is reported if it was not durable, although the assumptions say so', async () => {
+    const options = { restarts: { durable: ['ACounter'] } };
+    expect(validateRun(spec, await recordRun({}), options).result).toBe('conforms');
+    expect(validateRun(spec, await recordRun({ durable: false }), options).message).toContain(
+      'the assumptions call ACounter durable, but the program did not run it so',
+    );
+  });
+
+  it('names stale code, but only if the code of the spec has changed', async () => {
+    const logs = await recordRun({});
+    const textAfter = (find: string, replace: string): string =>
+      conformanceText(validateRun(specOf('counter', edited(text, find, replace)), logs));
+    expect(textAfter('calls + 1', 'calls + 2')).toMatch(/The code is stale[^]*has no behaviour/);
+    expect(textAfter('only the request 1.', 'one request.')).not.toContain('stale');
+    expect(textAfter('({1}, 1)', '({1}, 2)')).not.toContain('stale');
+  });
+});
+
+describe('a desk that prints its durable numbers', () => {
+  const numbers = specOf(
+    'numbers',
+    `---- MODULE numbers ----
+EXTENDS Naturals
+(* --mpcal numbers {
+  archetype ADesk(ref next, ref printer) { issue: while (TRUE) { with (n = next) { printer := n; next := n + 1; } } }
+  variables disk = 1, printed = 0;
+  process (Desk = 0) == instance ADesk(ref disk, ref printed);
+} *)
+====`,
+  );
+  const options: ValidationOptions = { restarts: { durable: ['disk'] } };
+  const one = 'issue -> issue: read next = 1; write printer = 1; write next = 2';
+
+  it.each([
+    ['after an output', [one], 'differs'],
+    ['after a held output has left', [`${one} | held`, { released: 1 }], 'differs'],
+    ['after an orderly end', [`${one} | held`, end], 'differs'],
+    ['while its output was held', [`${one} | held`], 'conforms'],
+  ])('and loses a write %s', (_name, lines, result) => {
+    const logs = recordings([
+      { of: 'ADesk(0)@a', lines },
+      { of: 'ADesk(0)@b', lines: [one] },
+    ]);
+    expect(validateRun(numbers, logs, options).result).toBe(result);
+  });
+});
