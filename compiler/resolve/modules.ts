@@ -110,8 +110,6 @@ export class ModuleElaborator {
   private readonly operators: DefinitionSymbol[] = [];
   /** The operators that represent assumptions and theorems. */
   private readonly statements = new Set<DefinitionSymbol>();
-  /** The definitions from library.ts, with the names of their modules. */
-  private readonly libraries = new Map<DefinitionSymbol, string>();
   private readonly theorems: Theorems;
   readonly assumptions: Expression[] = [];
   readonly outline = new OutlineBuilder();
@@ -164,9 +162,9 @@ export class ModuleElaborator {
 
   /** Renames the library's `Path` to `Graphs!Path` if the spec has its own, so that a configuration finds the latter. */
   private qualifyHidden(): void {
-    const own = this.operators.filter((symbol) => !this.libraries.has(symbol));
+    const own = this.operators.filter((symbol) => !this.outline.libraries.has(symbol));
     const taken = new Set([...this.constants, ...this.variables, ...own].map(({ name }) => name));
-    for (const [symbol, module] of this.libraries)
+    for (const [symbol, module] of this.outline.libraries)
       if (taken.has(symbol.name)) Object.assign(symbol, { name: `${module}!${symbol.name}` });
   }
 
@@ -249,7 +247,7 @@ export class ModuleElaborator {
       markOrigin(elaboration, 'library');
       if (instance === undefined)
         for (const macro of part.mappingMacros) this.offeredMacros.set(macro.name.text, { macro, scope });
-      for (const symbol of this.operators.slice(before)) this.libraries.set(symbol, module.name.text);
+      for (const symbol of this.operators.slice(before)) this.outline.libraries.set(symbol, module.name.text);
     });
     this.current = around;
     if (instance === undefined) this.scopes.set(module.span, scope);

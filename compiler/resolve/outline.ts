@@ -1,7 +1,7 @@
 /** Records how each module came by its names. TLC's overrides depend on that: see override-rules.ts. */
 import type { Span } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';
-import type { Symbol } from './symbols.ts';
+import type { DefinitionSymbol, Symbol } from './symbols.ts';
 
 /**
  * An unnamed INSTANCE that defines a name anew, as SANY sees it. That happens if it is LOCAL, or if the instantiated
@@ -33,12 +33,15 @@ export interface Outline {
   /** The names in scope at the end of the root module. */
   readonly visible: ReadonlyMap<string, Symbol>;
   readonly rebindings: readonly Rebinding[];
+  /** The definitions of built-in modules, with the names of these. */
+  readonly libraries: ReadonlyMap<DefinitionSymbol, string>;
 }
 
 export class OutlineBuilder implements Outline {
   readonly modules = new Map<string, ModuleOutline & { imported: Map<string, readonly Redefinition[]> }>();
   readonly visible = new Map<string, Symbol>();
   readonly rebindings: Rebinding[] = [];
+  readonly libraries = new Map<DefinitionSymbol, string>();
   /** The instantiated modules that have constants or variables. */
   readonly parameterised = new Set<string>();
 

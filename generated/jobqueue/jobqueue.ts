@@ -2,13 +2,11 @@
 // Comments and the names of sites ($line_column) give positions in jobqueue.tla.
 
 import {
-  BLOCKED, Frame, Int, Str, add, append, applyFunction, asBoolean, choose, concat, defaultInitValue,
-  difference, differenceWith, domain, elementAt, elementCount, emptySet, emptyTuple, equals, except,
-  exceptPath, exists, fail, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain, interval,
-  lazy, len, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, memberOf, mergeFunctions,
-  newBoundContext, notEquals, recordMaker, recordShape, schema, selectSeq, setFilter, setMap,
-  setMapMany, singletonFunction, site, subSeq, tail, toStringOf, toValue, union, unionOfMap, unionWith,
-  withConstants,
+  BLOCKED, Frame, Str, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
+  elementAt, elementCount, emptySet, emptyTuple, equals, exceptPath, fail, fieldOf, fromValue,
+  greaterOrEqual, head, inDomain, lazy, makeFunction, makeRecord, makeRecordSet, makeSet, memberOf,
+  mergeFunctions, newBoundContext, notEquals, recordMaker, recordShape, schema, selectSeq, setFilter,
+  singletonFunction, site, tail, toValue, union, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -25,93 +23,45 @@ export const mpcalModule: MPCalModule = {
   memoSize: 5,
 };
 
-const literal$1 = recordMaker(['unread'])([emptySet]);
 const shape$1 = recordShape(['capacity', 'unread']);
-const record$1 = (unread_2: Value, capacity: Value): Value => makeRecord(shape$1, [capacity, unread_2]);
+const record$1 = (unread: Value, capacity: Value): Value => makeRecord(shape$1, [capacity, unread]);
 const shape$2 = recordShape(['calls', 'left', 'next', 'requests']);
-const record$2 = (requests: Value, left: Value, next: Value, calls_2: Value): Value => makeRecord(
+const record$2 = (requests: Value, left: Value, next: Value, calls: Value): Value => makeRecord(
   shape$2,
-  [calls_2, left, next, requests]
+  [calls, left, next, requests]
 );
-const shape$3 = recordShape(['id', 'request']);
-const record$3 = (id: Value, request_2: Value): Value => makeRecord(shape$3, [id, request_2]);
-const shape$4 = recordShape(['id', 'reply', 'request']);
-const record$4 = (id: Value, request_2: Value, reply: Value): Value => makeRecord(
-  shape$4,
-  [id, reply, request_2]
-);
-const shape$5 = recordShape(['results', 'status']);
-const record$5 = (results_2: Value, status_2: Value): Value => makeRecord(shape$5, [results_2, status_2]);
-const shape$6 = recordShape(['ok', 'value']);
-const record$6 = (ok_2: Value, value: Value): Value => makeRecord(shape$6, [ok_2, value]);
-const shape$7 = recordShape(['error', 'ok']);
-const record$7 = (ok_2: Value, error: Value): Value => makeRecord(shape$7, [error, ok_2]);
-const literal$2 = makeSet([true]);
-const literal$3 = makeSet([false]);
-const shape$8 = recordShape(['end', 'now']);
-const record$8 = (now: Value, end: Value): Value => makeRecord(shape$8, [end, now]);
-const literal$4 = recordMaker(['expired'])([false]);
-const shape$9 = recordShape(['capacity', 'values']);
-const record$9 = (values: Value, capacity: Value): Value => makeRecord(shape$9, [capacity, values]);
-const shape$10 = recordShape(['capacity', 'default', 'values']);
-const record$10 = (values: Value, capacity: Value, default_: Value): Value => makeRecord(
-  shape$10,
-  [capacity, default_, values]
-);
-const shape$11 = recordShape(['inputs', 'left', 'taken']);
-const record$11 = (inputs: Value, left: Value, taken: Value): Value => makeRecord(
-  shape$11,
-  [inputs, left, taken]
-);
-const shape$12 = recordShape(['commands', 'dropped', 'entries']);
-const record$12 = (entries: Value, dropped: Value, commands: Value): Value => makeRecord(
-  shape$12,
-  [commands, dropped, entries]
-);
-const literal$5 = recordMaker(['exists'])([false]);
-const literal$6 = makeSet([1]);
-const shape$13 = recordShape(['unread']);
-const record$13 = (unread_2: Value): Value => makeRecord(shape$13, [unread_2]);
-const literal$7 = makeSet(['count a message']);
-const shape$14 = recordShape(['lossless', 'unread']);
-const record$14 = (unread_2: Value, lossless: Value): Value => makeRecord(shape$14, [lossless, unread_2]);
-const shape$15 = recordShape(['calls', 'counting', 'left', 'next', 'requests']);
-const record$15 = (requests: Value, left: Value, calls_2: Value, counting: Value, next: Value): Value => makeRecord(
-  shape$15,
-  [calls_2, counting, left, next, requests]
-);
-const shape$16 = recordShape(['expired']);
-const record$16 = (expired: Value): Value => makeRecord(shape$16, [expired]);
-const literal$8 = makeSet(['expire']);
-const literal$9 = makeSet(['give a signal']);
-const literal$10 = makeSet(['submit']);
-const literal$11 = makeSet(['status']);
-const literal$12 = makeSet(['unknown', 'waiting', 'running']);
-const literal$13 = makeSet(['done']);
-const literal$14 = makeSet(['failed']);
-const literal$15 = makeSet(['claim']);
-const literal$16 = makeSet(['report']);
-const literal$17 = recordMaker(['state'])(['waiting']);
-const literal$18 = recordMaker(['state'])(['running']);
-const shape$17 = recordShape(['output', 'state']);
-const record$17 = (state: Value, output_2: Value): Value => makeRecord(shape$17, [output_2, state]);
-const shape$18 = recordShape(['error', 'state']);
-const record$18 = (state: Value, error: Value): Value => makeRecord(shape$18, [error, state]);
-const literal$19 = recordMaker(['state'])(['unknown']);
-const literal$20 = makeSet(['done', 'failed']);
-const shape$19 = recordShape(['payload', 'status']);
-const record$19 = (payload: Value, status_2: Value): Value => makeRecord(shape$19, [payload, status_2]);
-const shape$20 = recordShape(['id', 'reply']);
-const record$20 = (id: Value, reply: Value): Value => makeRecord(shape$20, [id, reply]);
-const shape$21 = recordShape(['id', 'payload']);
-const record$21 = (id: Value, payload: Value): Value => makeRecord(shape$21, [id, payload]);
-const shape$22 = recordShape(['id', 'until']);
-const record$22 = (id: Value, until: Value): Value => makeRecord(shape$22, [id, until]);
-const shape$23 = recordShape(['from', 'type']);
-const record$23 = (type_: Value, from_: Value): Value => makeRecord(shape$23, [from_, type_]);
-const shape$24 = recordShape(['id', 'result', 'type']);
-const record$24 = (type_: Value, id: Value, result: Value): Value => makeRecord(shape$24, [id, result, type_]);
-const literal$21 = makeSet(['p']);
+const literal$1 = makeSet([true]);
+const literal$2 = makeSet([false]);
+const shape$3 = recordShape(['end', 'now']);
+const record$3 = (now: Value, end: Value): Value => makeRecord(shape$3, [end, now]);
+const literal$3 = makeSet(['submit']);
+const literal$4 = makeSet(['status']);
+const literal$5 = makeSet(['unknown', 'waiting', 'running']);
+const literal$6 = makeSet(['done']);
+const literal$7 = makeSet(['failed']);
+const literal$8 = makeSet(['claim']);
+const literal$9 = makeSet(['report']);
+const literal$10 = recordMaker(['state'])(['waiting']);
+const literal$11 = recordMaker(['state'])(['running']);
+const shape$4 = recordShape(['output', 'state']);
+const record$4 = (state: Value, output_2: Value): Value => makeRecord(shape$4, [output_2, state]);
+const shape$5 = recordShape(['error', 'state']);
+const record$5 = (state: Value, error: Value): Value => makeRecord(shape$5, [error, state]);
+const literal$12 = recordMaker(['state'])(['unknown']);
+const literal$13 = makeSet(['done', 'failed']);
+const shape$6 = recordShape(['payload', 'status']);
+const record$6 = (payload: Value, status_2: Value): Value => makeRecord(shape$6, [payload, status_2]);
+const shape$7 = recordShape(['id', 'reply']);
+const record$7 = (id: Value, reply: Value): Value => makeRecord(shape$7, [id, reply]);
+const shape$8 = recordShape(['id', 'payload']);
+const record$8 = (id: Value, payload: Value): Value => makeRecord(shape$8, [id, payload]);
+const shape$9 = recordShape(['id', 'until']);
+const record$9 = (id: Value, until: Value): Value => makeRecord(shape$9, [id, until]);
+const shape$10 = recordShape(['from', 'type']);
+const record$10 = (type_: Value, from_: Value): Value => makeRecord(shape$10, [from_, type_]);
+const shape$11 = recordShape(['id', 'result', 'type']);
+const record$11 = (type_: Value, id: Value, result: Value): Value => makeRecord(shape$11, [id, result, type_]);
+const literal$14 = makeSet(['p']);
 
 const label$ABroker_serve = 0;
 const label$AWorker_claim = 1;
@@ -138,669 +88,28 @@ function endOfTime(iface: ArchetypeInterface): Value {
   return iface.constants[4] ?? fail('no-value', 'the constant EndOfTime has no value');
 }
 
-/** NewMailboxes, Resources.tla:3 */
-export function newMailboxes(_iface: ArchetypeInterface, ids: Value): Value {
-  return makeFunction(ids, () => literal$1, $Resources_3_22);
-}
-
 /** NewBoundedMailboxes, Resources.tla:4 */
-export function newBoundedMailboxes(_iface: ArchetypeInterface, ids: Value, capacity: Value): Value {
+function newBoundedMailboxes(_iface: ArchetypeInterface, ids: Value, capacity: Value): Value {
   return makeFunction(ids, () => record$1(/* unread: */ emptySet, /* capacity: */ capacity), $Resources_4_39);
 }
 
-/** Unread, Resources.tla:5 */
-export function unread(_iface: ArchetypeInterface, mailbox: Value): Value {
-  return unionOfMap(
-    fieldOf(mailbox, 'unread', $Resources_5_89),
-    (queue) => setMap(
-      domain(fieldOf(queue, 'messages', $Resources_5_61), $Resources_5_54),
-      (i) => applyFunction(fieldOf(queue, 'messages', $Resources_5_28), i, $Resources_5_28b),
-      $Resources_5_27
-    ),
-    $Resources_5_26,
-    $Resources_5_20
-  );
-}
-
-/** UnreadCount, Resources.tla:6 */
-export function unreadCount(_iface: ArchetypeInterface, mailbox: Value): Value {
-  const Sum = (queues: Value): Value => {
-    if (equals(queues, emptySet, $Resources_9_12)) {
-      return 0;
-    }
-    const queue = choose(queues, () => true, $Resources_10_27);
-    return add(
-      len(fieldOf(queue, 'messages', $Resources_10_63), $Resources_10_59),
-      Sum(differenceWith(queues, queue, $Resources_10_85)),
-      $Resources_10_59b
-    );
-  };
-  return Sum(fieldOf(mailbox, 'unread', $Resources_11_11));
-}
-
-/** NewFailureDetector, Resources.tla:12 */
-export function newFailureDetector(_iface: ArchetypeInterface, ids: Value): Value {
-  return makeFunction(ids, () => false, $Resources_12_28);
-}
-
 /** NewEndpoint, Resources.tla:14 */
-export function newEndpoint(_iface: ArchetypeInterface, requests: Value, most: Value): Value {
+function newEndpoint(_iface: ArchetypeInterface, requests: Value, most: Value): Value {
   return record$2(/* requests: */ requests, /* left: */ most, /* next: */ 1, /* calls: */ emptyTuple);
 }
 
-/** CallsSoFar, Resources.tla:15 */
-export function callsSoFar(_iface: ArchetypeInterface, endpoint: Value): Value {
-  return setMap(
-    domain(fieldOf(endpoint, 'calls', $Resources_15_94), $Resources_15_87),
-    (id) => record$3(
-      /* id: */ id,
-      /* request: */ fieldOf(
-        applyFunction(fieldOf(endpoint, 'calls', $Resources_15_50), id, $Resources_15_50b),
-        'request',
-        $Resources_15_50c
-      )
-    ),
-    $Resources_15_25
-  );
-}
-
-/** OpenCalls, Resources.tla:16 */
-export function openCalls(_iface: ArchetypeInterface, endpoint: Value): Value {
-  return setMap(
-    setFilter(
-      domain(fieldOf(endpoint, 'calls', $Resources_18_29), $Resources_18_22),
-      (one) => equals(
-        fieldOf(
-          applyFunction(fieldOf(endpoint, 'calls', $Resources_18_46), one, $Resources_18_46b),
-          'status',
-          $Resources_18_46c
-        ),
-        'open',
-        $Resources_18_46d
-      ),
-      $Resources_18_13
-    ),
-    (id) => record$3(
-      /* id: */ id,
-      /* request: */ fieldOf(
-        applyFunction(fieldOf(endpoint, 'calls', $Resources_17_28), id, $Resources_17_28b),
-        'request',
-        $Resources_17_28c
-      )
-    ),
-    $Resources_17_3
-  );
-}
-
-/** AnsweredCalls, Resources.tla:19 */
-export function answeredCalls(_iface: ArchetypeInterface, endpoint: Value): Value {
-  return setMap(
-    setFilter(
-      domain(fieldOf(endpoint, 'calls', $Resources_21_29), $Resources_21_22),
-      (one) => equals(
-        fieldOf(
-          applyFunction(fieldOf(endpoint, 'calls', $Resources_21_46), one, $Resources_21_46b),
-          'status',
-          $Resources_21_46c
-        ),
-        'answered',
-        $Resources_21_46d
-      ),
-      $Resources_21_13
-    ),
-    (id) => record$4(
-      /* id: */ id,
-      /* request: */ fieldOf(
-        applyFunction(fieldOf(endpoint, 'calls', $Resources_20_28), id, $Resources_20_28b),
-        'request',
-        $Resources_20_28c
-      ),
-      /* reply: */ fieldOf(
-        applyFunction(fieldOf(endpoint, 'calls', $Resources_20_66), id, $Resources_20_66b),
-        'reply',
-        $Resources_20_66c
-      )
-    ),
-    $Resources_20_3
-  );
-}
-
-/** Calls, Resources.tla:22 */
-export function calls(_iface: ArchetypeInterface, requests: Value): Value {
-  return makeRecordSet(['id', 'request'], [Int, requests], $Resources_22_20);
-}
-
-/** Replies, Resources.tla:23 */
-export function replies(_iface: ArchetypeInterface, replies_2: Value): Value {
-  return makeRecordSet(['id', 'reply'], [Int, replies_2], $Resources_23_21);
-}
-
-/** NewTask, Resources.tla:25 */
-export function newTask(_iface: ArchetypeInterface, results_2: Value): Value {
-  return record$5(/* results: */ results_2, /* status: */ 'idle');
-}
-
-/** Ok, Resources.tla:26 */
-export function ok(_iface: ArchetypeInterface, value: Value): Value {
-  return record$6(/* ok: */ true, /* value: */ value);
-}
-
-/** Failed, Resources.tla:27 */
-export function failed(_iface: ArchetypeInterface, error: Value): Value {
-  return record$7(/* ok: */ false, /* error: */ error);
-}
-
-/** IsIdle, Resources.tla:28 */
-export function isIdle(_iface: ArchetypeInterface, task: Value): boolean {
-  return equals(fieldOf(task, 'status', $Resources_28_17), 'idle', $Resources_28_17b);
-}
-
 /** Results, Resources.tla:29 */
-export function results(_iface: ArchetypeInterface, values: Value): Value {
+function results(_iface: ArchetypeInterface, values: Value): Value {
   return union(
-    makeRecordSet(['ok', 'value'], [literal$2, values], $Resources_29_20),
-    makeRecordSet(['ok', 'error'], [literal$3, Str], $Resources_29_55),
+    makeRecordSet(['ok', 'value'], [literal$1, values], $Resources_29_20),
+    makeRecordSet(['ok', 'error'], [literal$2, Str], $Resources_29_55),
     $Resources_29_20b
   );
 }
 
 /** NewClock, Resources.tla:31 */
-export function newClock(_iface: ArchetypeInterface, last: Value): Value {
-  return record$8(/* now: */ 0, /* end: */ last);
-}
-
-/** TimeIsUp, Resources.tla:32 */
-export function timeIsUp(_iface: ArchetypeInterface, clock: Value): boolean {
-  return equals(
-    fieldOf(clock, 'now', $Resources_32_20),
-    fieldOf(clock, 'end', $Resources_32_32),
-    $Resources_32_20b
-  );
-}
-
-/** NewTimer, Resources.tla:33 */
-export function newTimer(_iface: ArchetypeInterface): Value {
-  return literal$4;
-}
-
-/** NewChannel, Resources.tla:35 */
-export function newChannel(_iface: ArchetypeInterface, capacity: Value): Value {
-  return record$9(/* values: */ emptyTuple, /* capacity: */ capacity);
-}
-
-/** NewIntervalChannel, Resources.tla:36 */
-export function newIntervalChannel(_iface: ArchetypeInterface, capacity: Value, default_: Value): Value {
-  return record$10(/* values: */ emptyTuple, /* capacity: */ capacity, /* default: */ default_);
-}
-
-/** NewInputChannel, Resources.tla:37 */
-export function newInputChannel(_iface: ArchetypeInterface, inputs: Value, most: Value): Value {
-  return record$11(/* inputs: */ inputs, /* left: */ most, /* taken: */ emptyTuple);
-}
-
-/** NewLog, Resources.tla:39 */
-export function newLog(_iface: ArchetypeInterface, commands: Value): Value {
-  return record$12(/* entries: */ emptyTuple, /* dropped: */ 0, /* commands: */ commands);
-}
-
-/** NewFiles, Resources.tla:40 */
-export function newFiles(_iface: ArchetypeInterface, paths: Value): Value {
-  return makeFunction(paths, () => literal$5, $Resources_40_20);
-}
-
-/**
- * Same, Resources.tla:43
- * Compares values of any kind. For example, a mailbox may be named by a tuple and its reader by a number.
- */
-export function same(_iface: ArchetypeInterface, a: Value, b: Value): boolean {
-  return equals(toStringOf(a), toStringOf(b), $Resources_43_21);
-}
-
-/**
- * IsCrashed, Resources.tla:45
- * An element belongs to the process that its first index names. If it names none, both of these are false.
- */
-export function isCrashed(iface: ArchetypeInterface, crash: Value): boolean {
-  return equals(fieldOf(crash, 'index', $Resources_45_27), emptyTuple, $Resources_45_27b) ||
-    exists(
-      fieldOf(crash, 'ids', $Resources_45_59),
-      (id) => same(iface, id, applyFunction(fieldOf(crash, 'index', $Resources_45_80), 1, $Resources_45_80b)),
-      $Resources_45_49
-    );
-}
-
-/** IsSpared, Resources.tla:46 */
-export function isSpared(iface: ArchetypeInterface, crash: Value): boolean {
-  return notEquals(fieldOf(crash, 'index', $Resources_46_26), emptyTuple, $Resources_46_26b) &&
-    exists(
-      fieldOf(crash, 'others', $Resources_46_58),
-      (id) => same(iface, id, applyFunction(fieldOf(crash, 'index', $Resources_46_82), 1, $Resources_46_82b)),
-      $Resources_46_48
-    );
-}
-
-/** Becomes, Resources.tla:47 */
-export function becomes(iface: ArchetypeInterface, before: Value, after: Value, crash: Value): Value {
-  return isCrashed(iface, crash)
-    ? makeSet([after], $Resources_48_28)
-    : isSpared(iface, crash)
-      ? makeSet([before], $Resources_48_65)
-      : makeSet([before, after], $Resources_48_79);
-}
-
-/**
- * Part, Resources.tla:51
- * The messages first..last of a queue, as a set of at most one queue.
- */
-export function part(_iface: ArchetypeInterface, queue: Value, first: Value, last: Value): Value {
-  return greaterThan(first, last, $Resources_52_6)
-    ? emptySet
-    : makeSet(
-      [except(queue, 'messages', (old) => subSeq(old, first, last, $Resources_52_60), $Resources_52_33)],
-      $Resources_52_32
-    );
-}
-
-/**
- * Remnants, Resources.tla:54
- * A receiver loses the messages that have arrived, and a sender those that have not left.
- */
-export function remnants(iface: ArchetypeInterface, queue: Value, crash: Value): Value {
-  const count = lazy(() => len(fieldOf(queue, 'messages', $Resources_55_20), $Resources_55_16));
-  const isFromCrashed = exists(
-    fieldOf(crash, 'ids', $Resources_56_34),
-    (id) => same(iface, id, fieldOf(queue, 'from', $Resources_56_55)),
-    $Resources_56_24
-  );
-  return isFromCrashed && isCrashed(iface, crash)
-    ? makeSet([emptySet], $Resources_57_49)
-    : (() => {
-      const range = isSpared(iface, crash)
-        ? literal$6
-        : interval(1, add(count(), 1, $Resources_58_88), $Resources_58_84);
-      const range_2 = isFromCrashed
-        ? interval(0, count(), $Resources_59_72)
-        : makeSet([count()], $Resources_59_86);
-      return setMapMany([range, range_2], (first, last) => part(iface, queue, first, last), $Resources_58_12);
-    })();
-}
-
-/** TcpMailbox_Restart, Resources.tla:60 */
-export function tcpMailbox_Restart(iface: ArchetypeInterface, mailbox: Value, crash: Value): Value {
-  const Combined = (queues: Value): Value => {
-    if (equals(queues, emptySet, $Resources_63_12)) {
-      return makeSet([emptySet], $Resources_63_29);
-    }
-    const queue = choose(queues, () => true, $Resources_64_27);
-    const range = remnants(iface, queue, crash);
-    const range_2 = Combined(differenceWith(queues, queue, $Resources_65_85));
-    return setMapMany([range, range_2], (own, rest) => union(own, rest, $Resources_65_19), $Resources_65_18);
-  };
-  return setMap(
-    Combined(fieldOf(mailbox, 'unread', $Resources_66_65)),
-    (unread_2) => except(mailbox, 'unread', unread_2, $Resources_66_8),
-    $Resources_66_7
-  );
-}
-
-/** TcpMailbox_Validate, Resources.tla:67 */
-export function tcpMailbox_Validate(_iface: ArchetypeInterface, mailbox: Value, _access: Value): Value {
-  return makeSet([record$13(/* unread: */ fieldOf(mailbox, 'unread', $Resources_67_60))], $Resources_67_47);
-}
-
-/** TcpMailbox_Fair, Resources.tla:68 */
-export function tcpMailbox_Fair(_iface: ArchetypeInterface, mailbox: Value, access: Value): Value {
-  return equals(fieldOf(access, 'kind', $Resources_69_6), 'write', $Resources_69_6b)
-    ? emptySet
-    : setMap(
-      difference(
-        fieldOf(mailbox, 'unread', $Resources_70_68),
-        fieldOf(fieldOf(access, 'after', $Resources_70_85), 'unread', $Resources_70_85b),
-        $Resources_70_68b
-      ),
-      (queue) => concat(
-        'give a message from ',
-        toStringOf(fieldOf(queue, 'from', $Resources_70_44)),
-        $Resources_70_9
-      ),
-      $Resources_70_8
-    );
-}
-
-/** MailboxLength_Fair, Resources.tla:71 */
-export function mailboxLength_Fair(_iface: ArchetypeInterface, _mailbox: Value, access: Value): Value {
-  return greaterThan(fieldOf(access, 'value', $Resources_71_49), 0, $Resources_71_49b) ? literal$7 : emptySet;
-}
-
-/** RelaxedMailbox_Fair, Resources.tla:73 */
-export function relaxedMailbox_Fair(iface: ArchetypeInterface, mailbox: Value, access: Value): Value {
-  return equals(fieldOf(access, 'kind', $Resources_74_6), 'read', $Resources_74_6b) ||
-    equals(fieldOf(access, 'after', $Resources_74_30), mailbox, $Resources_74_30b)
-    ? tcpMailbox_Fair(iface, mailbox, access)
-    : makeSet(
-      [
-        concat(
-          concat(
-            concat('receive ', toStringOf(fieldOf(access, 'value', $Resources_75_32)), $Resources_75_9),
-            ' from ',
-            $Resources_75_9b
-          ),
-          toStringOf(fieldOf(access, 'self', $Resources_75_70)),
-          $Resources_75_9c
-        )
-      ],
-      $Resources_75_8
-    );
-}
-
-/** RelaxedMailbox_Restart, Resources.tla:76 */
-export function relaxedMailbox_Restart(iface: ArchetypeInterface, mailbox: Value, crash: Value): Value {
-  return tcpMailbox_Restart(iface, mailbox, crash);
-}
-
-/**
- * RelaxedMailbox_Validate, Resources.tla:78
- * A log shows a loss only when a later message is read. Guessing it at the write would double the search each time.
- */
-export function relaxedMailbox_Validate(iface: ArchetypeInterface, mailbox: Value, access: Value): Value {
-  const IsAt = (queue: Value, i: Value): boolean => same(
-    iface,
-    applyFunction(fieldOf(queue, 'messages', $Resources_79_30), i, $Resources_79_30b),
-    fieldOf(access, 'value', $Resources_79_49)
-  );
-  const Skipped = (queue: Value): Value => part(
-    iface,
-    queue,
-    choose(
-      domain(fieldOf(queue, 'messages', $Resources_80_57), $Resources_80_50),
-      (i) => IsAt(queue, i),
-      $Resources_80_37
-    ),
-    len(fieldOf(queue, 'messages', $Resources_80_94), $Resources_80_90)
-  );
-  return equals(fieldOf(access, 'kind', $Resources_81_10), 'write', $Resources_81_10b)
-    ? makeSet(
-      [record$14(/* unread: */ fieldOf(mailbox, 'unread', $Resources_81_50), /* lossless: */ true)],
-      $Resources_81_37
-    )
-    : setMap(
-      setFilter(
-        fieldOf(mailbox, 'unread', $Resources_83_34),
-        (one) => exists(
-          domain(fieldOf(one, 'messages', $Resources_83_67), $Resources_83_60),
-          (i) => IsAt(one, i),
-          $Resources_83_51
-        ),
-        $Resources_83_25
-      ),
-      (queue) => except(
-        mailbox,
-        'unread',
-        (old) => union(differenceWith(old, queue, $Resources_82_41), Skipped(queue), $Resources_82_40),
-        $Resources_82_13
-      ),
-      $Resources_82_12
-    );
-}
-
-/** Endpoint_Restart, Resources.tla:85 */
-export function endpoint_Restart(iface: ArchetypeInterface, endpoint: Value, crash: Value): Value {
-  const Lost = (one: Value): Value => equals(
-    fieldOf(one, 'status', $Resources_86_23),
-    'open',
-    $Resources_86_23b
-  )
-    ? except(one, 'status', 'lost', $Resources_86_48)
-    : one;
-  return becomes$lazy(
-    iface,
-    () => endpoint,
-    lazy(
-      () => record$2(
-        /* requests: */ fieldOf(endpoint, 'requests', $Resources_87_39),
-        /* left: */ fieldOf(endpoint, 'left', $Resources_87_67),
-        /* next: */ fieldOf(endpoint, 'next', $Resources_87_91),
-        /* calls: */ makeFunction(
-          domain(fieldOf(endpoint, 'calls', $Resources_88_51), $Resources_88_44),
-          (id) => Lost(applyFunction(fieldOf(endpoint, 'calls', $Resources_88_75), id, $Resources_88_75b)),
-          $Resources_88_36
-        )
-      )
-    ),
-    crash
-  );
-}
-
-/**
- * Endpoint_Validate, Resources.tla:90
- * Real ids begin anywhere after each start, and skip calls that were given up. "counting" is set by the first read.
- */
-export function endpoint_Validate(_iface: ArchetypeInterface, endpoint: Value, access: Value): Value {
-  const isFree = lazy(
-    () => !inDomain(
-      fieldOf(fieldOf(access, 'value', $Resources_91_20), 'id', $Resources_91_20b),
-      fieldOf(endpoint, 'calls', $Resources_91_50),
-      $Resources_91_43,
-      $Resources_91_20c
-    ) &&
-      (!inDomain('counting', endpoint, $Resources_92_35, $Resources_92_20) ||
-        greaterThan(
-          fieldOf(fieldOf(access, 'value', $Resources_92_54), 'id', $Resources_92_54b),
-          fieldOf(endpoint, 'next', $Resources_92_72),
-          $Resources_92_54c
-        ))
-  );
-  return equals(fieldOf(access, 'kind', $Resources_93_10), 'write', $Resources_93_10b)
-    ? makeSet([endpoint], $Resources_93_37)
-    : makeSet(
-      [
-        record$15(
-          /* requests: */ makeSet(
-            [fieldOf(fieldOf(access, 'value', $Resources_94_28), 'request', $Resources_94_28b)],
-            $Resources_94_27
-          ),
-          /* left: */ 1,
-          /* calls: */ fieldOf(endpoint, 'calls', $Resources_94_73),
-          /* counting: */ true,
-          /* next: */ isFree()
-            ? fieldOf(fieldOf(access, 'value', $Resources_95_38), 'id', $Resources_95_38b)
-            : fieldOf(endpoint, 'next', $Resources_95_59)
-        )
-      ],
-      $Resources_94_12
-    );
-}
-
-/** Task_Commit, Resources.tla:97 */
-export function task_Commit(_iface: ArchetypeInterface, task: Value): Value {
-  return equals(fieldOf(task, 'status', $Resources_97_31), 'starting', $Resources_97_31b)
-    ? except(task, 'status', 'running', $Resources_97_61)
-    : task;
-}
-
-/** Task_Restart, Resources.tla:98 */
-export function task_Restart(iface: ArchetypeInterface, task: Value, crash: Value): Value {
-  const after = lazy(
-    () => asBoolean(fieldOf(crash, 'durable', $Resources_99_19), $Resources_99_19) && !isIdle(iface, task)
-      ? except(task, 'status', 'interrupted', $Resources_99_55)
-      : newTask(iface, fieldOf(task, 'results', $Resources_99_107))
-  );
-  return becomes$lazy(iface, () => task, after, crash);
-}
-
-/** Task_Validate, Resources.tla:101 */
-export function task_Validate(iface: ArchetypeInterface, task: Value, access: Value): Value {
-  const result = lazy(
-    () => asBoolean(
-      fieldOf(fieldOf(access, 'value', $Resources_102_20), 'ok', $Resources_102_20b),
-      $Resources_102_20b
-    )
-      ? ok(iface, fieldOf(fieldOf(access, 'value', $Resources_102_44), 'value', $Resources_102_44b))
-      : failed(iface, fieldOf(fieldOf(access, 'value', $Resources_102_76), 'error', $Resources_102_76b))
-  );
-  return equals(fieldOf(access, 'kind', $Resources_103_10), 'write', $Resources_103_10b)
-    ? makeSet([task], $Resources_103_37)
-    : makeSet(
-      [except(task, 'results', () => makeSet([result()], $Resources_103_75), $Resources_103_50)],
-      $Resources_103_49
-    );
-}
-
-/** Clock_Commit, Resources.tla:105 */
-export function clock_Commit(_iface: ArchetypeInterface, clock: Value): Value {
-  return record$8(
-    /* now: */ fieldOf(clock, 'now', $Resources_105_39),
-    /* end: */ fieldOf(clock, 'end', $Resources_105_58)
-  );
-}
-
-/** Clock_Restart, Resources.tla:106 */
-export function clock_Restart(_iface: ArchetypeInterface, clock: Value, _crash: Value): Value {
-  return makeSet([clock], $Resources_106_38);
-}
-
-/** Clock_Validate, Resources.tla:107 */
-export function clock_Validate(_iface: ArchetypeInterface, clock: Value, access: Value): Value {
-  const time = lazy(
-    () => inDomain('held', clock, $Resources_108_29, $Resources_108_18) ||
-      lessThan(
-        fieldOf(access, 'value', $Resources_108_45),
-        fieldOf(clock, 'now', $Resources_108_60),
-        $Resources_108_45b
-      )
-      ? fieldOf(clock, 'now', $Resources_108_75)
-      : fieldOf(access, 'value', $Resources_108_90)
-  );
-  return makeSet(
-    [except(except(clock, 'now', () => time(), $Resources_109_8), 'end', () => time(), $Resources_109_8)],
-    $Resources_109_7
-  );
-}
-
-/** Timer_Commit, Resources.tla:111 */
-export function timer_Commit(_iface: ArchetypeInterface, timer: Value): Value {
-  return record$16(/* expired: */ fieldOf(timer, 'expired', $Resources_111_43));
-}
-
-/** Timer_Restart, Resources.tla:112 */
-export function timer_Restart(iface: ArchetypeInterface, timer: Value, crash: Value): Value {
-  return becomes(iface, timer, newTimer(iface), crash);
-}
-
-/**
- * Timer_Fair, Resources.tla:114
- * A timer that is restarted again and again need not expire, so a write counts as well.
- */
-export function timer_Fair(_iface: ArchetypeInterface, _timer: Value, access: Value): Value {
-  return equals(fieldOf(access, 'kind', $Resources_114_39), 'write', $Resources_114_39b) ||
-    asBoolean(fieldOf(access, 'value', $Resources_114_64), $Resources_114_64)
-    ? literal$8
-    : emptySet;
-}
-
-/** ElectionTimer_Fair, Resources.tla:115 */
-export function electionTimer_Fair(iface: ArchetypeInterface, timer: Value, access: Value): Value {
-  return timer_Fair(iface, timer, access);
-}
-
-/** ElectionTimer_Commit, Resources.tla:116 */
-export function electionTimer_Commit(_iface: ArchetypeInterface, _timer: Value): Value {
-  return literal$4;
-}
-
-/** Channel_Restart, Resources.tla:118 */
-export function channel_Restart(iface: ArchetypeInterface, channel: Value, crash: Value): Value {
-  return becomes$lazy(
-    iface,
-    () => channel,
-    lazy(() => except(channel, 'values', emptyTuple, $Resources_118_59)),
-    crash
-  );
-}
-
-/** Channel_Validate, Resources.tla:119 */
-export function channel_Validate(_iface: ArchetypeInterface, channel: Value, _access: Value): Value {
-  return makeSet(
-    [
-      except(
-        channel,
-        'capacity',
-        () => add(
-          len(fieldOf(channel, 'values', $Resources_119_78), $Resources_119_74),
-          1,
-          $Resources_119_74b
-        ),
-        $Resources_119_45
-      )
-    ],
-    $Resources_119_44
-  );
-}
-
-/** IntervalChannel_Restart, Resources.tla:120 */
-export function intervalChannel_Restart(iface: ArchetypeInterface, channel: Value, crash: Value): Value {
-  return channel_Restart(iface, channel, crash);
-}
-
-/** IntervalChannel_Fair, Resources.tla:121 */
-export function intervalChannel_Fair(_iface: ArchetypeInterface, channel: Value, access: Value): Value {
-  return lessThan(
-    len(fieldOf(fieldOf(access, 'after', $Resources_121_55), 'values', $Resources_121_55b), $Resources_121_51),
-    len(fieldOf(channel, 'values', $Resources_121_82), $Resources_121_78),
-    $Resources_121_51b
-  )
-    ? literal$9
-    : emptySet;
-}
-
-/** InputChannel_Restart, Resources.tla:122 */
-export function inputChannel_Restart(_iface: ArchetypeInterface, channel: Value, _crash: Value): Value {
-  return makeSet([channel], $Resources_122_47);
-}
-
-/** InputChannel_Validate, Resources.tla:123 */
-export function inputChannel_Validate(_iface: ArchetypeInterface, channel: Value, access: Value): Value {
-  return makeSet(
-    [
-      except(
-        except(
-          channel,
-          'inputs',
-          () => makeSet([fieldOf(access, 'value', $Resources_123_78)], $Resources_123_77),
-          $Resources_123_50
-        ),
-        'left',
-        1,
-        $Resources_123_50
-      )
-    ],
-    $Resources_123_49
-  );
-}
-
-/** OutputChannel_Restart, Resources.tla:124 */
-export function outputChannel_Restart(_iface: ArchetypeInterface, outputs: Value, _crash: Value): Value {
-  return makeSet([outputs], $Resources_124_48);
-}
-
-/** SingleOutputChannel_Restart, Resources.tla:125 */
-export function singleOutputChannel_Restart(iface: ArchetypeInterface, outputs: Value, crash: Value): Value {
-  return becomes(iface, outputs, emptyTuple, crash);
-}
-
-/** Persistent_Restart, Resources.tla:127 */
-export function persistent_Restart(_iface: ArchetypeInterface, value: Value, _crash: Value): Value {
-  return makeSet([value], $Resources_127_43);
-}
-
-/** PersistentLog_Restart, Resources.tla:128 */
-export function persistentLog_Restart(_iface: ArchetypeInterface, log: Value, _crash: Value): Value {
-  return makeSet([log], $Resources_128_44);
-}
-
-/** FileSystem_Restart, Resources.tla:129 */
-export function fileSystem_Restart(_iface: ArchetypeInterface, file: Value, _crash: Value): Value {
-  return makeSet([file], $Resources_129_42);
+function newClock(_iface: ArchetypeInterface, last: Value): Value {
+  return record$3(/* now: */ 0, /* end: */ last);
 }
 
 /** Broker, jobqueue.tla:8 */
@@ -811,8 +120,8 @@ export function broker(_iface: ArchetypeInterface): Value {
 /** Request, jobqueue.tla:10 */
 export function request(iface: ArchetypeInterface): Value {
   return (iface.memo[0] ??= union(
-    makeRecordSet(['op', 'id', 'payload'], [literal$10, Str, Str], $10_12),
-    makeRecordSet(['op', 'id'], [literal$11, Str], $11_12),
+    makeRecordSet(['op', 'id', 'payload'], [literal$3, Str, Str], $10_12),
+    makeRecordSet(['op', 'id'], [literal$4, Str], $11_12),
     $10_12b
   ));
 }
@@ -821,11 +130,11 @@ export function request(iface: ArchetypeInterface): Value {
 export function status(iface: ArchetypeInterface): Value {
   return (iface.memo[1] ??= union(
     union(
-      makeRecordSet(['state'], [literal$12], $12_11),
-      makeRecordSet(['state', 'output'], [literal$13, Str], $13_11),
+      makeRecordSet(['state'], [literal$5], $12_11),
+      makeRecordSet(['state', 'output'], [literal$6, Str], $13_11),
       $12_11b
     ),
-    makeRecordSet(['state', 'error'], [literal$14, Str], $14_11),
+    makeRecordSet(['state', 'error'], [literal$7, Str], $14_11),
     $12_11c
   ));
 }
@@ -843,48 +152,39 @@ export function output(iface: ArchetypeInterface): Value {
 /** ToBroker, jobqueue.tla:18 */
 export function toBroker(iface: ArchetypeInterface): Value {
   return (iface.memo[4] ??= union(
-    makeRecordSet(['type', 'from'], [literal$15, Str], $18_13),
-    makeRecordSet(['type', 'id', 'result'], [literal$16, Str, results(iface, output(iface))], $19_13),
+    makeRecordSet(['type', 'from'], [literal$8, Str], $18_13),
+    makeRecordSet(['type', 'id', 'result'], [literal$9, Str, results(iface, output(iface))], $19_13),
     $18_13b
   ));
 }
 
 /** Waiting, jobqueue.tla:31 */
 export function waiting(_iface: ArchetypeInterface): Value {
-  return literal$17;
+  return literal$10;
 }
 
 /** Running, jobqueue.tla:32 */
 export function running(_iface: ArchetypeInterface): Value {
-  return literal$18;
+  return literal$11;
 }
 
 /** Outcome, jobqueue.tla:33 */
 export function outcome(_iface: ArchetypeInterface, result: Value): Value {
   return asBoolean(fieldOf(result, 'ok', $34_6), $34_6)
-    ? record$17(/* state: */ 'done', /* output: */ fieldOf(result, 'value', $34_51))
-    : record$18(/* state: */ 'failed', /* error: */ fieldOf(result, 'error', $35_52));
+    ? record$4(/* state: */ 'done', /* output: */ fieldOf(result, 'value', $34_51))
+    : record$5(/* state: */ 'failed', /* error: */ fieldOf(result, 'error', $35_52));
 }
 
 /** StatusIn, jobqueue.tla:37 */
 export function statusIn(_iface: ArchetypeInterface, jobs: Value, id: Value): Value {
   return inDomain(id, jobs, $38_13, $38_6)
     ? fieldOf(applyFunction(jobs, id, $38_30), 'status', $38_30b)
-    : literal$19;
+    : literal$12;
 }
 
 /** IsFinished, jobqueue.tla:129 */
 export function isFinished(_iface: ArchetypeInterface, status_2: Value): boolean {
-  return memberOf(fieldOf(status_2, 'state', $129_23), literal$20, $129_23b);
-}
-
-/** Becomes, with arguments that are evaluated only when needed. */
-function becomes$lazy(iface: ArchetypeInterface, before: () => Value, after: () => Value, crash: Value): Value {
-  return isCrashed(iface, crash)
-    ? makeSet([after()], $Resources_48_28)
-    : isSpared(iface, crash)
-      ? makeSet([before()], $Resources_48_65)
-      : makeSet([before(), after()], $Resources_48_79);
+  return memberOf(fieldOf(status_2, 'state', $129_23), literal$13, $129_23b);
 }
 
 // -------- archetype ABroker --------
@@ -928,7 +228,7 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
           jobs,
           singletonFunction(
             id(),
-            record$19(
+            record$6(
               /* payload: */ fieldOf(fieldOf(c, 'request', $53_49), 'payload', $53_49b),
               /* status: */ waiting(iface)
             )
@@ -941,7 +241,7 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
       // jobqueue.tla:56
       if (!iface.write(
         frame.api,
-        record$20(/* id: */ fieldOf(c, 'id', $56_26), /* reply: */ statusIn(iface, jobs, id()))
+        record$7(/* id: */ fieldOf(c, 'id', $56_26), /* reply: */ statusIn(iface, jobs, id()))
       ))
         return BLOCKED;
       break;
@@ -960,7 +260,7 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
           if (!iface.writeAt(
             frame.net,
             fieldOf(m, 'from', $63_21),
-            record$21(
+            record$8(
               /* id: */ id,
               /* payload: */ fieldOf(applyFunction(jobs, id, $63_56), 'payload', $63_56b)
             )
@@ -975,7 +275,7 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
           if (clock === undefined) return BLOCKED;
           leases = unionWith(
             leases,
-            record$22(/* id: */ id, /* until: */ add(clock, leaseTime_2, $66_62)),
+            record$9(/* id: */ id, /* until: */ add(clock, leaseTime_2, $66_62)),
             $66_27
           );
         }
@@ -1049,7 +349,7 @@ function AWorker_preAmble(_iface: ArchetypeInterface, frame: AWorkerFrame): void
 
 function AWorker_claim(iface: ArchetypeInterface, frame: AWorkerFrame): number {
   // jobqueue.tla:93
-  if (!iface.writeAt(frame.net, broker(iface), record$23(/* type: */ 'claim', /* from: */ iface.self)))
+  if (!iface.writeAt(frame.net, broker(iface), record$10(/* type: */ 'claim', /* from: */ iface.self)))
     return BLOCKED;
   // jobqueue.tla:94
   if (!iface.write(frame.timeout, false)) return BLOCKED;
@@ -1092,7 +392,7 @@ function AWorker_report(iface: ArchetypeInterface, frame: AWorkerFrame): number 
   if (!iface.writeAt(
     frame.net,
     broker(iface),
-    record$24(/* type: */ 'report', /* id: */ id, /* result: */ work)
+    record$11(/* type: */ 'report', /* id: */ id, /* result: */ work)
   ))
     return BLOCKED;
   // jobqueue.tla:106
@@ -1216,10 +516,8 @@ export interface ABrokerBindings {
   readonly self: Plain;
   readonly constants?: Constants;
   readonly params: {
-    readonly api: Readable<{ readonly id: number; readonly request: Request }> & Writable<{
-      readonly id: number;
-      readonly reply: Status
-    }>;
+    readonly api: Readable<{ readonly id: number; readonly request: Request }>
+      & Writable<{ readonly id: number; readonly reply: Status }>;
     readonly net: Indexed<never, Readable<ToBroker> & Writable<Job>>;
     readonly clock: Readable;
     readonly leaseTime: number;
@@ -1240,7 +538,8 @@ export interface AWorkerBindings {
   readonly params: {
     readonly net: Indexed<never, Readable<Job> & Writable<ToBroker>>;
     readonly work: Readable<{ readonly ok: true; readonly value: Output }
-      | { readonly ok: false; readonly error: string }> & Writable<Job>;
+        | { readonly ok: false; readonly error: string }>
+      & Writable<Job>;
     readonly timeout: Readable & Writable;
   };
 }
@@ -1256,65 +555,7 @@ export function model(constants: Partial<Constants> = {}) {
   const schemas = { Request, Status, Output, ToBroker, Job };
   return {
     operators: {
-      NewMailboxes: (ids: Plain): Plain => fromValue(newMailboxes(iface, toValue(ids, 'ids of NewMailboxes'))),
-      NewBoundedMailboxes: (ids: Plain, capacity: Plain): Plain =>
-        fromValue(newBoundedMailboxes(
-          iface,
-          toValue(ids, 'ids of NewBoundedMailboxes'),
-          toValue(capacity, 'capacity of NewBoundedMailboxes')
-        )),
-      Unread: (mailbox: Plain): Plain => fromValue(unread(iface, toValue(mailbox, 'mailbox of Unread'))),
-      UnreadCount: (mailbox: Plain): Plain =>
-        fromValue(unreadCount(iface, toValue(mailbox, 'mailbox of UnreadCount'))),
-      NewFailureDetector: (ids: Plain): Plain =>
-        fromValue(newFailureDetector(iface, toValue(ids, 'ids of NewFailureDetector'))),
-      NewEndpoint: (requests: Plain, most: Plain): Plain =>
-        fromValue(newEndpoint(
-          iface,
-          toValue(requests, 'requests of NewEndpoint'),
-          toValue(most, 'most of NewEndpoint')
-        )),
-      CallsSoFar: (endpoint: Plain): Plain =>
-        fromValue(callsSoFar(iface, toValue(endpoint, 'endpoint of CallsSoFar'))),
-      OpenCalls: (endpoint: Plain): Plain =>
-        fromValue(openCalls(iface, toValue(endpoint, 'endpoint of OpenCalls'))),
-      AnsweredCalls: (endpoint: Plain): Plain =>
-        fromValue(answeredCalls(iface, toValue(endpoint, 'endpoint of AnsweredCalls'))),
-      Calls: (requests: Plain): Plain => fromValue(calls(iface, toValue(requests, 'requests of Calls'))),
-      Replies: (replies_2: Plain): Plain =>
-        fromValue(replies(iface, toValue(replies_2, 'replies of Replies'))),
-      NewTask: (results_2: Plain): Plain =>
-        fromValue(newTask(iface, toValue(results_2, 'results of NewTask'))),
-      Ok: (value: Plain): Plain => fromValue(ok(iface, toValue(value, 'value of Ok'))),
-      Failed: (error: Plain): Plain => fromValue(failed(iface, toValue(error, 'error of Failed'))),
-      IsIdle: (task: Plain): boolean => fromValue(isIdle(iface, toValue(task, 'task of IsIdle'))) as boolean,
-      Results: (values: Plain): Plain => fromValue(results(iface, toValue(values, 'values of Results'))),
-      NewClock: (last: Plain): Plain => fromValue(newClock(iface, toValue(last, 'last of NewClock'))),
-      TimeIsUp: (clock: Plain): boolean =>
-        fromValue(timeIsUp(iface, toValue(clock, 'clock of TimeIsUp'))) as boolean,
-      NewTimer: (): Plain => fromValue(newTimer(iface)),
-      NewChannel: (capacity: Plain): Plain =>
-        fromValue(newChannel(iface, toValue(capacity, 'capacity of NewChannel'))),
-      NewIntervalChannel: (capacity: Plain, default_: Plain): Plain =>
-        fromValue(newIntervalChannel(
-          iface,
-          toValue(capacity, 'capacity of NewIntervalChannel'),
-          toValue(default_, 'default of NewIntervalChannel')
-        )),
-      NewInputChannel: (inputs: Plain, most: Plain): Plain =>
-        fromValue(newInputChannel(
-          iface,
-          toValue(inputs, 'inputs of NewInputChannel'),
-          toValue(most, 'most of NewInputChannel')
-        )),
-      NewLog: (commands: Plain): Plain => fromValue(newLog(iface, toValue(commands, 'commands of NewLog'))),
-      NewFiles: (paths: Plain): Plain => fromValue(newFiles(iface, toValue(paths, 'paths of NewFiles'))),
       Broker: (): string => fromValue(broker(iface)) as string,
-      Request: (): Plain => fromValue(request(iface)),
-      Status: (): Plain => fromValue(status(iface)),
-      Job: (): Plain => fromValue(job(iface)),
-      Output: (): Plain => fromValue(output(iface)),
-      ToBroker: (): Plain => fromValue(toBroker(iface)),
       Waiting: (): Plain => fromValue(waiting(iface)),
       Running: (): Plain => fromValue(running(iface)),
       Outcome: (result: Plain): Plain => fromValue(outcome(iface, toValue(result, 'result of Outcome'))),
@@ -1327,7 +568,7 @@ export function model(constants: Partial<Constants> = {}) {
       get calls(): Plain {
         return fromValue(newEndpoint(
           iface,
-          makeRecordSet(['op', 'id', 'payload'], [literal$10, jobIds(iface), literal$21], $111_25),
+          makeRecordSet(['op', 'id', 'payload'], [literal$3, jobIds(iface), literal$14], $111_25),
           mostCalls(iface)
         ));
       },
@@ -1346,84 +587,29 @@ export function model(constants: Partial<Constants> = {}) {
   };
 }
 
-const $Resources_3_22 = site('Resources.tla', 3, 22, '[id \\in ids |-> [unread |-> {}]]');
 const $Resources_4_39 = site('Resources.tla', 4, 39, '[id \\in ids |-> [unread |-> {}, capacity |-> capacity]]');
-const $Resources_5_20 = site('Resources.tla', 5, 20, 'UNION {{queue.messages[i] : i \\in DOMAIN queue.messages} : queue \\in ...');
-const $Resources_5_26 = site('Resources.tla', 5, 26, '{{queue.messages[i] : i \\in DOMAIN queue.messages} : queue \\in mailbo...');
-const $Resources_5_27 = site('Resources.tla', 5, 27, '{queue.messages[i] : i \\in DOMAIN queue.messages}');
-const $Resources_5_28 = site('Resources.tla', 5, 28, 'queue.messages');
-const $Resources_5_28b = site('Resources.tla', 5, 28, 'queue.messages[i]');
-const $Resources_5_54 = site('Resources.tla', 5, 54, 'DOMAIN queue.messages');
-const $Resources_5_61 = site('Resources.tla', 5, 61, 'queue.messages');
-const $Resources_5_89 = site('Resources.tla', 5, 89, 'mailbox.unread');
 const $10_12 = site('jobqueue.tla', 10, 12, '[op: {"submit"}, id: STRING, payload: STRING]');
 const $10_12b = site('jobqueue.tla', 10, 12, '[op: {"submit"}, id: STRING, payload: STRING] \\cup [op: {"status"}, i...');
-const $Resources_9_12 = site('Resources.tla', 9, 12, 'queues = {}');
 const $11_12 = site('jobqueue.tla', 11, 12, '[op: {"status"}, id: STRING]');
-const $Resources_10_27 = site('Resources.tla', 10, 27, 'CHOOSE one \\in queues : TRUE');
 const $12_11 = site('jobqueue.tla', 12, 11, '[state: {"unknown", "waiting", "running"}]');
 const $12_11b = site('jobqueue.tla', 12, 11, '[state: {"unknown", "waiting", "running"}] \\cup [state: {"done"}, out...');
 const $12_11c = site('jobqueue.tla', 12, 11, '[state: {"unknown", "waiting", "running"}] \\cup [state: {"done"}, out...');
-const $Resources_10_59 = site('Resources.tla', 10, 59, 'Len(queue.messages)');
-const $Resources_10_59b = site('Resources.tla', 10, 59, 'Len(queue.messages) + Sum(queues \\ {queue})');
-const $Resources_10_63 = site('Resources.tla', 10, 63, 'queue.messages');
-const $Resources_10_85 = site('Resources.tla', 10, 85, 'queues \\ {queue}');
 const $13_11 = site('jobqueue.tla', 13, 11, '[state: {"done"}, output: STRING]');
-const $Resources_11_11 = site('Resources.tla', 11, 11, 'mailbox.unread');
 const $14_11 = site('jobqueue.tla', 14, 11, '[state: {"failed"}, error: STRING]');
-const $Resources_12_28 = site('Resources.tla', 12, 28, '[id \\in ids |-> FALSE]');
 const $16_8 = site('jobqueue.tla', 16, 8, '[id: STRING, payload: STRING]');
 const $18_13 = site('jobqueue.tla', 18, 13, '[type: {"claim"}, from: STRING]');
 const $18_13b = site('jobqueue.tla', 18, 13, '[type: {"claim"}, from: STRING] \\cup [type: {"report"}, id: STRING, r...');
 const $19_13 = site('jobqueue.tla', 19, 13, '[type: {"report"}, id: STRING, result: Results(Output)]');
-const $Resources_15_25 = site('Resources.tla', 15, 25, '{[id |-> id, request |-> endpoint.calls[id].request] : id \\in DOMAIN ...');
-const $Resources_15_50 = site('Resources.tla', 15, 50, 'endpoint.calls');
-const $Resources_15_50b = site('Resources.tla', 15, 50, 'endpoint.calls[id]');
-const $Resources_15_50c = site('Resources.tla', 15, 50, 'endpoint.calls[id].request');
-const $Resources_15_87 = site('Resources.tla', 15, 87, 'DOMAIN endpoint.calls');
-const $Resources_15_94 = site('Resources.tla', 15, 94, 'endpoint.calls');
-const $Resources_17_3 = site('Resources.tla', 17, 3, '{[id |-> id, request |-> endpoint.calls[id].request] : id \\in {one \\i...');
-const $Resources_17_28 = site('Resources.tla', 17, 28, 'endpoint.calls');
-const $Resources_17_28b = site('Resources.tla', 17, 28, 'endpoint.calls[id]');
-const $Resources_17_28c = site('Resources.tla', 17, 28, 'endpoint.calls[id].request');
-const $Resources_18_13 = site('Resources.tla', 18, 13, '{one \\in DOMAIN endpoint.calls : endpoint.calls[one].status = "open"}');
-const $Resources_18_22 = site('Resources.tla', 18, 22, 'DOMAIN endpoint.calls');
-const $Resources_18_29 = site('Resources.tla', 18, 29, 'endpoint.calls');
-const $Resources_18_46 = site('Resources.tla', 18, 46, 'endpoint.calls');
-const $Resources_18_46b = site('Resources.tla', 18, 46, 'endpoint.calls[one]');
-const $Resources_18_46c = site('Resources.tla', 18, 46, 'endpoint.calls[one].status');
-const $Resources_18_46d = site('Resources.tla', 18, 46, 'endpoint.calls[one].status = "open"');
-const $Resources_20_3 = site('Resources.tla', 20, 3, '{[id |-> id, request |-> endpoint.calls[id].request, reply |-> endpoi...');
-const $Resources_20_28 = site('Resources.tla', 20, 28, 'endpoint.calls');
-const $Resources_20_28b = site('Resources.tla', 20, 28, 'endpoint.calls[id]');
-const $Resources_20_28c = site('Resources.tla', 20, 28, 'endpoint.calls[id].request');
-const $Resources_20_66 = site('Resources.tla', 20, 66, 'endpoint.calls');
-const $Resources_20_66b = site('Resources.tla', 20, 66, 'endpoint.calls[id]');
-const $Resources_20_66c = site('Resources.tla', 20, 66, 'endpoint.calls[id].reply');
-const $Resources_21_13 = site('Resources.tla', 21, 13, '{one \\in DOMAIN endpoint.calls : endpoint.calls[one].status = "answer...');
-const $Resources_21_22 = site('Resources.tla', 21, 22, 'DOMAIN endpoint.calls');
-const $Resources_21_29 = site('Resources.tla', 21, 29, 'endpoint.calls');
-const $Resources_21_46 = site('Resources.tla', 21, 46, 'endpoint.calls');
-const $Resources_21_46b = site('Resources.tla', 21, 46, 'endpoint.calls[one]');
-const $Resources_21_46c = site('Resources.tla', 21, 46, 'endpoint.calls[one].status');
-const $Resources_21_46d = site('Resources.tla', 21, 46, 'endpoint.calls[one].status = "answered"');
 const $34_6 = site('jobqueue.tla', 34, 6, 'result.ok');
-const $Resources_22_20 = site('Resources.tla', 22, 20, '[id : Int, request : requests]');
 const $34_51 = site('jobqueue.tla', 34, 51, 'result.value');
-const $Resources_23_21 = site('Resources.tla', 23, 21, '[id : Int, reply : replies]');
 const $35_52 = site('jobqueue.tla', 35, 52, 'result.error');
 const $38_6 = site('jobqueue.tla', 38, 6, 'id \\in DOMAIN jobs');
 const $38_13 = site('jobqueue.tla', 38, 13, 'DOMAIN jobs');
 const $38_30 = site('jobqueue.tla', 38, 30, 'jobs[id]');
 const $38_30b = site('jobqueue.tla', 38, 30, 'jobs[id].status');
-const $Resources_28_17 = site('Resources.tla', 28, 17, 'task.status');
-const $Resources_28_17b = site('Resources.tla', 28, 17, 'task.status = "idle"');
 const $Resources_29_20 = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values]');
 const $Resources_29_20b = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values] \\cup [ok : {FALSE}, error : STRING]');
 const $Resources_29_55 = site('Resources.tla', 29, 55, '[ok : {FALSE}, error : STRING]');
-const $Resources_32_20 = site('Resources.tla', 32, 20, 'clock.now');
-const $Resources_32_20b = site('Resources.tla', 32, 20, 'clock.now = clock.end');
-const $Resources_32_32 = site('Resources.tla', 32, 32, 'clock.end');
 const $51_29 = site('jobqueue.tla', 51, 29, 'c.request');
 const $51_29b = site('jobqueue.tla', 51, 29, 'c.request.id');
 const $52_15 = site('jobqueue.tla', 52, 15, 'c.request');
@@ -1434,38 +620,21 @@ const $52_52 = site('jobqueue.tla', 52, 52, 'DOMAIN jobs');
 const $53_21 = site('jobqueue.tla', 53, 21, 'jobs @@ (id :> [payload |-> c.request.payload, status |-> Waiting])');
 const $53_49 = site('jobqueue.tla', 53, 49, 'c.request');
 const $53_49b = site('jobqueue.tla', 53, 49, 'c.request.payload');
-const $Resources_40_20 = site('Resources.tla', 40, 20, '[path \\in paths |-> [exists |-> FALSE]]');
 const $54_22 = site('jobqueue.tla', 54, 22, 'Append(queue, id)');
 const $56_26 = site('jobqueue.tla', 56, 26, 'c.id');
-const $Resources_43_21 = site('Resources.tla', 43, 21, 'ToString(a) = ToString(b)');
 const $60_15 = site('jobqueue.tla', 60, 15, 'm.type');
 const $60_15b = site('jobqueue.tla', 60, 15, 'm.type = "claim"');
 const $61_17 = site('jobqueue.tla', 61, 17, 'queue # <<>>');
 const $62_26 = site('jobqueue.tla', 62, 26, 'Head(queue)');
 const $63_21 = site('jobqueue.tla', 63, 21, 'm.from');
-const $Resources_45_27 = site('Resources.tla', 45, 27, 'crash.index');
-const $Resources_45_27b = site('Resources.tla', 45, 27, 'crash.index = <<>>');
 const $63_56 = site('jobqueue.tla', 63, 56, 'jobs[id]');
 const $63_56b = site('jobqueue.tla', 63, 56, 'jobs[id].payload');
-const $Resources_45_49 = site('Resources.tla', 45, 49, '\\E id \\in crash.ids : Same(id, crash.index[1])');
-const $Resources_45_59 = site('Resources.tla', 45, 59, 'crash.ids');
 const $64_17 = site('jobqueue.tla', 64, 17, 'jobs[id].status');
-const $Resources_45_80 = site('Resources.tla', 45, 80, 'crash.index');
-const $Resources_45_80b = site('Resources.tla', 45, 80, 'crash.index[1]');
-const $Resources_46_26 = site('Resources.tla', 46, 26, 'crash.index');
-const $Resources_46_26b = site('Resources.tla', 46, 26, 'crash.index # <<>>');
 const $65_26 = site('jobqueue.tla', 65, 26, 'Tail(queue)');
-const $Resources_46_48 = site('Resources.tla', 46, 48, '\\E id \\in crash.others : Same(id, crash.index[1])');
-const $Resources_46_58 = site('Resources.tla', 46, 58, 'crash.others');
 const $66_27 = site('jobqueue.tla', 66, 27, 'leases \\cup {[id |-> id, until |-> clock + leaseTime]}');
-const $Resources_46_82 = site('Resources.tla', 46, 82, 'crash.index');
-const $Resources_46_82b = site('Resources.tla', 46, 82, 'crash.index[1]');
 const $66_62 = site('jobqueue.tla', 66, 62, 'clock + leaseTime');
-const $Resources_48_28 = site('Resources.tla', 48, 28, '{after}');
 const $69_22 = site('jobqueue.tla', 69, 22, 'StatusIn(jobs, m.id) = Running');
 const $69_37 = site('jobqueue.tla', 69, 37, 'm.id');
-const $Resources_48_65 = site('Resources.tla', 48, 65, '{before}');
-const $Resources_48_79 = site('Resources.tla', 48, 79, '{before, after}');
 const $70_13 = site('jobqueue.tla', 70, 13, 'jobs[m.id].status');
 const $70_18 = site('jobqueue.tla', 70, 18, 'm.id');
 const $70_42 = site('jobqueue.tla', 70, 42, 'm.result');
@@ -1473,183 +642,27 @@ const $71_23 = site('jobqueue.tla', 71, 23, '{lease \\in leases : lease.id # m.i
 const $71_43 = site('jobqueue.tla', 71, 43, 'lease.id');
 const $71_43b = site('jobqueue.tla', 71, 43, 'lease.id # m.id');
 const $71_54 = site('jobqueue.tla', 71, 54, 'm.id');
-const $Resources_52_6 = site('Resources.tla', 52, 6, 'first > last');
 const $72_22 = site('jobqueue.tla', 72, 22, 'StatusIn(jobs, m.id) = Waiting');
 const $72_37 = site('jobqueue.tla', 72, 37, 'm.id');
-const $Resources_52_32 = site('Resources.tla', 52, 32, '{[queue EXCEPT !.messages = SubSeq(@, first, last)]}');
-const $Resources_52_33 = site('Resources.tla', 52, 33, '[queue EXCEPT !.messages = SubSeq(@, first, last)]');
-const $Resources_52_60 = site('Resources.tla', 52, 60, 'SubSeq(@, first, last)');
 const $74_13 = site('jobqueue.tla', 74, 13, 'jobs[m.id].status');
 const $74_18 = site('jobqueue.tla', 74, 18, 'm.id');
 const $74_42 = site('jobqueue.tla', 74, 42, 'm.result');
 const $75_22 = site('jobqueue.tla', 75, 22, 'SelectSeq(queue, LAMBDA id : id # m.id)');
 const $75_51 = site('jobqueue.tla', 75, 51, 'id # m.id');
-const $Resources_55_16 = site('Resources.tla', 55, 16, 'Len(queue.messages)');
 const $75_56 = site('jobqueue.tla', 75, 56, 'm.id');
-const $Resources_55_20 = site('Resources.tla', 55, 20, 'queue.messages');
-const $Resources_56_24 = site('Resources.tla', 56, 24, '\\E id \\in crash.ids : Same(id, queue.from)');
-const $Resources_56_34 = site('Resources.tla', 56, 34, 'crash.ids');
 const $79_25 = site('jobqueue.tla', 79, 25, 'leases');
-const $Resources_56_55 = site('Resources.tla', 56, 55, 'queue.from');
 const $80_17 = site('jobqueue.tla', 80, 17, 'clock >= lease.until');
 const $80_26 = site('jobqueue.tla', 80, 26, 'lease.until');
 const $81_11 = site('jobqueue.tla', 81, 11, 'jobs[lease.id].status');
-const $Resources_57_49 = site('Resources.tla', 57, 49, '{{}}');
 const $81_16 = site('jobqueue.tla', 81, 16, 'lease.id');
-const $Resources_58_12 = site('Resources.tla', 58, 12, '{Part(queue, first, last) : first \\in (IF IsSpared(crash) THEN {1} EL...');
 const $82_20 = site('jobqueue.tla', 82, 20, 'Append(queue, lease.id)');
 const $82_34 = site('jobqueue.tla', 82, 34, 'lease.id');
-const $Resources_58_84 = site('Resources.tla', 58, 84, '1..(count + 1)');
-const $Resources_58_88 = site('Resources.tla', 58, 88, 'count + 1');
 const $83_21 = site('jobqueue.tla', 83, 21, 'leases \\ {lease}');
-const $Resources_59_72 = site('Resources.tla', 59, 72, '0..count');
-const $Resources_59_86 = site('Resources.tla', 59, 86, '{count}');
-const $Resources_63_12 = site('Resources.tla', 63, 12, 'queues = {}');
-const $Resources_63_29 = site('Resources.tla', 63, 29, '{{}}');
-const $Resources_64_27 = site('Resources.tla', 64, 27, 'CHOOSE one \\in queues : TRUE');
-const $Resources_65_18 = site('Resources.tla', 65, 18, '{own \\cup rest : own \\in Remnants(queue, crash), rest \\in Combined(qu...');
-const $Resources_65_19 = site('Resources.tla', 65, 19, 'own \\cup rest');
 const $98_40 = site('jobqueue.tla', 98, 40, 'job.id');
-const $Resources_65_85 = site('Resources.tla', 65, 85, 'queues \\ {queue}');
-const $Resources_66_7 = site('Resources.tla', 66, 7, '{[mailbox EXCEPT !.unread = unread] : unread \\in Combined(mailbox.unr...');
-const $Resources_66_8 = site('Resources.tla', 66, 8, '[mailbox EXCEPT !.unread = unread]');
 const $101_15 = site('jobqueue.tla', 101, 15, 'timeout');
-const $Resources_66_65 = site('Resources.tla', 66, 65, 'mailbox.unread');
-const $Resources_67_47 = site('Resources.tla', 67, 47, '{[unread |-> mailbox.unread]}');
-const $Resources_67_60 = site('Resources.tla', 67, 60, 'mailbox.unread');
-const $Resources_69_6 = site('Resources.tla', 69, 6, 'access.kind');
-const $Resources_69_6b = site('Resources.tla', 69, 6, 'access.kind = "write"');
 const $111_25 = site('jobqueue.tla', 111, 25, '[op: {"submit"}, id: JobIds, payload: {"p"}]');
-const $Resources_70_8 = site('Resources.tla', 70, 8, '{"give a message from " \\o ToString(queue.from) : queue \\in mailbox.u...');
-const $Resources_70_9 = site('Resources.tla', 70, 9, '"give a message from " \\o ToString(queue.from)');
-const $Resources_70_44 = site('Resources.tla', 70, 44, 'queue.from');
-const $Resources_70_68 = site('Resources.tla', 70, 68, 'mailbox.unread');
-const $Resources_70_68b = site('Resources.tla', 70, 68, 'mailbox.unread \\ access.after.unread');
-const $Resources_70_85 = site('Resources.tla', 70, 85, 'access.after');
-const $Resources_70_85b = site('Resources.tla', 70, 85, 'access.after.unread');
 const $112_35 = site('jobqueue.tla', 112, 35, '{Broker}');
 const $112_35b = site('jobqueue.tla', 112, 35, '{Broker} \\cup Workers');
-const $Resources_71_49 = site('Resources.tla', 71, 49, 'access.value');
-const $Resources_71_49b = site('Resources.tla', 71, 49, 'access.value > 0');
-const $Resources_74_6 = site('Resources.tla', 74, 6, 'access.kind');
-const $Resources_74_6b = site('Resources.tla', 74, 6, 'access.kind = "read"');
-const $Resources_74_30 = site('Resources.tla', 74, 30, 'access.after');
-const $Resources_74_30b = site('Resources.tla', 74, 30, 'access.after = mailbox');
-const $Resources_75_8 = site('Resources.tla', 75, 8, '{"receive " \\o ToString(access.value) \\o " from " \\o ToString(access....');
-const $Resources_75_9 = site('Resources.tla', 75, 9, '"receive " \\o ToString(access.value)');
-const $Resources_75_9b = site('Resources.tla', 75, 9, '"receive " \\o ToString(access.value) \\o " from "');
-const $Resources_75_9c = site('Resources.tla', 75, 9, '"receive " \\o ToString(access.value) \\o " from " \\o ToString(access.s...');
-const $Resources_75_32 = site('Resources.tla', 75, 32, 'access.value');
-const $Resources_75_70 = site('Resources.tla', 75, 70, 'access.self');
 const $129_23 = site('jobqueue.tla', 129, 23, 'status.state');
 const $129_23b = site('jobqueue.tla', 129, 23, 'status.state \\in {"done", "failed"}');
-const $Resources_79_30 = site('Resources.tla', 79, 30, 'queue.messages');
-const $Resources_79_30b = site('Resources.tla', 79, 30, 'queue.messages[i]');
-const $Resources_79_49 = site('Resources.tla', 79, 49, 'access.value');
-const $Resources_80_37 = site('Resources.tla', 80, 37, 'CHOOSE i \\in DOMAIN queue.messages : IsAt(queue, i)');
-const $Resources_80_50 = site('Resources.tla', 80, 50, 'DOMAIN queue.messages');
-const $Resources_80_57 = site('Resources.tla', 80, 57, 'queue.messages');
-const $Resources_80_90 = site('Resources.tla', 80, 90, 'Len(queue.messages)');
-const $Resources_80_94 = site('Resources.tla', 80, 94, 'queue.messages');
-const $Resources_81_10 = site('Resources.tla', 81, 10, 'access.kind');
-const $Resources_81_10b = site('Resources.tla', 81, 10, 'access.kind = "write"');
-const $Resources_81_37 = site('Resources.tla', 81, 37, '{[unread |-> mailbox.unread, lossless |-> TRUE]}');
-const $Resources_81_50 = site('Resources.tla', 81, 50, 'mailbox.unread');
-const $Resources_82_12 = site('Resources.tla', 82, 12, '{[mailbox EXCEPT !.unread = (@ \\ {queue}) \\cup Skipped(queue)] : queu...');
-const $Resources_82_13 = site('Resources.tla', 82, 13, '[mailbox EXCEPT !.unread = (@ \\ {queue}) \\cup Skipped(queue)]');
-const $Resources_82_40 = site('Resources.tla', 82, 40, '(@ \\ {queue}) \\cup Skipped(queue)');
-const $Resources_82_41 = site('Resources.tla', 82, 41, '@ \\ {queue}');
-const $Resources_83_25 = site('Resources.tla', 83, 25, '{one \\in mailbox.unread : \\E i \\in DOMAIN one.messages : IsAt(one, i)}');
-const $Resources_83_34 = site('Resources.tla', 83, 34, 'mailbox.unread');
-const $Resources_83_51 = site('Resources.tla', 83, 51, '\\E i \\in DOMAIN one.messages : IsAt(one, i)');
-const $Resources_83_60 = site('Resources.tla', 83, 60, 'DOMAIN one.messages');
-const $Resources_83_67 = site('Resources.tla', 83, 67, 'one.messages');
-const $Resources_86_23 = site('Resources.tla', 86, 23, 'one.status');
-const $Resources_86_23b = site('Resources.tla', 86, 23, 'one.status = "open"');
-const $Resources_86_48 = site('Resources.tla', 86, 48, '[one EXCEPT !.status = "lost"]');
-const $Resources_87_39 = site('Resources.tla', 87, 39, 'endpoint.requests');
-const $Resources_87_67 = site('Resources.tla', 87, 67, 'endpoint.left');
-const $Resources_87_91 = site('Resources.tla', 87, 91, 'endpoint.next');
-const $Resources_88_36 = site('Resources.tla', 88, 36, '[id \\in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]');
-const $Resources_88_44 = site('Resources.tla', 88, 44, 'DOMAIN endpoint.calls');
-const $Resources_88_51 = site('Resources.tla', 88, 51, 'endpoint.calls');
-const $Resources_88_75 = site('Resources.tla', 88, 75, 'endpoint.calls');
-const $Resources_88_75b = site('Resources.tla', 88, 75, 'endpoint.calls[id]');
-const $Resources_91_20 = site('Resources.tla', 91, 20, 'access.value');
-const $Resources_91_20b = site('Resources.tla', 91, 20, 'access.value.id');
-const $Resources_91_20c = site('Resources.tla', 91, 20, 'access.value.id \\notin DOMAIN endpoint.calls');
-const $Resources_91_43 = site('Resources.tla', 91, 43, 'DOMAIN endpoint.calls');
-const $Resources_91_50 = site('Resources.tla', 91, 50, 'endpoint.calls');
-const $Resources_92_20 = site('Resources.tla', 92, 20, '"counting" \\in DOMAIN endpoint');
-const $Resources_92_35 = site('Resources.tla', 92, 35, 'DOMAIN endpoint');
-const $Resources_92_54 = site('Resources.tla', 92, 54, 'access.value');
-const $Resources_92_54b = site('Resources.tla', 92, 54, 'access.value.id');
-const $Resources_92_54c = site('Resources.tla', 92, 54, 'access.value.id > endpoint.next');
-const $Resources_92_72 = site('Resources.tla', 92, 72, 'endpoint.next');
-const $Resources_93_10 = site('Resources.tla', 93, 10, 'access.kind');
-const $Resources_93_10b = site('Resources.tla', 93, 10, 'access.kind = "write"');
-const $Resources_93_37 = site('Resources.tla', 93, 37, '{endpoint}');
-const $Resources_94_12 = site('Resources.tla', 94, 12, '{[requests |-> {access.value.request}, left |-> 1, calls |-> endpoint...');
-const $Resources_94_27 = site('Resources.tla', 94, 27, '{access.value.request}');
-const $Resources_94_28 = site('Resources.tla', 94, 28, 'access.value');
-const $Resources_94_28b = site('Resources.tla', 94, 28, 'access.value.request');
-const $Resources_94_73 = site('Resources.tla', 94, 73, 'endpoint.calls');
-const $Resources_95_38 = site('Resources.tla', 95, 38, 'access.value');
-const $Resources_95_38b = site('Resources.tla', 95, 38, 'access.value.id');
-const $Resources_95_59 = site('Resources.tla', 95, 59, 'endpoint.next');
-const $Resources_97_31 = site('Resources.tla', 97, 31, 'task.status');
-const $Resources_97_31b = site('Resources.tla', 97, 31, 'task.status = "starting"');
-const $Resources_97_61 = site('Resources.tla', 97, 61, '[task EXCEPT !.status = "running"]');
-const $Resources_99_19 = site('Resources.tla', 99, 19, 'crash.durable');
-const $Resources_99_55 = site('Resources.tla', 99, 55, '[task EXCEPT !.status = "interrupted"]');
-const $Resources_99_107 = site('Resources.tla', 99, 107, 'task.results');
-const $Resources_102_20 = site('Resources.tla', 102, 20, 'access.value');
-const $Resources_102_20b = site('Resources.tla', 102, 20, 'access.value.ok');
-const $Resources_102_44 = site('Resources.tla', 102, 44, 'access.value');
-const $Resources_102_44b = site('Resources.tla', 102, 44, 'access.value.value');
-const $Resources_102_76 = site('Resources.tla', 102, 76, 'access.value');
-const $Resources_102_76b = site('Resources.tla', 102, 76, 'access.value.error');
-const $Resources_103_10 = site('Resources.tla', 103, 10, 'access.kind');
-const $Resources_103_10b = site('Resources.tla', 103, 10, 'access.kind = "write"');
-const $Resources_103_37 = site('Resources.tla', 103, 37, '{task}');
-const $Resources_103_49 = site('Resources.tla', 103, 49, '{[task EXCEPT !.results = {result}]}');
-const $Resources_103_50 = site('Resources.tla', 103, 50, '[task EXCEPT !.results = {result}]');
-const $Resources_103_75 = site('Resources.tla', 103, 75, '{result}');
-const $Resources_105_39 = site('Resources.tla', 105, 39, 'clock.now');
-const $Resources_105_58 = site('Resources.tla', 105, 58, 'clock.end');
-const $Resources_106_38 = site('Resources.tla', 106, 38, '{clock}');
-const $Resources_108_18 = site('Resources.tla', 108, 18, '"held" \\in DOMAIN clock');
-const $Resources_108_29 = site('Resources.tla', 108, 29, 'DOMAIN clock');
-const $Resources_108_45 = site('Resources.tla', 108, 45, 'access.value');
-const $Resources_108_45b = site('Resources.tla', 108, 45, 'access.value < clock.now');
-const $Resources_108_60 = site('Resources.tla', 108, 60, 'clock.now');
-const $Resources_108_75 = site('Resources.tla', 108, 75, 'clock.now');
-const $Resources_108_90 = site('Resources.tla', 108, 90, 'access.value');
-const $Resources_109_7 = site('Resources.tla', 109, 7, '{[clock EXCEPT !.now = time, !.end = time]}');
-const $Resources_109_8 = site('Resources.tla', 109, 8, '[clock EXCEPT !.now = time, !.end = time]');
-const $Resources_111_43 = site('Resources.tla', 111, 43, 'timer.expired');
-const $Resources_114_39 = site('Resources.tla', 114, 39, 'access.kind');
-const $Resources_114_39b = site('Resources.tla', 114, 39, 'access.kind = "write"');
-const $Resources_114_64 = site('Resources.tla', 114, 64, 'access.value');
-const $Resources_118_59 = site('Resources.tla', 118, 59, '[channel EXCEPT !.values = <<>>]');
-const $Resources_119_44 = site('Resources.tla', 119, 44, '{[channel EXCEPT !.capacity = Len(channel.values) + 1]}');
-const $Resources_119_45 = site('Resources.tla', 119, 45, '[channel EXCEPT !.capacity = Len(channel.values) + 1]');
-const $Resources_119_74 = site('Resources.tla', 119, 74, 'Len(channel.values)');
-const $Resources_119_74b = site('Resources.tla', 119, 74, 'Len(channel.values) + 1');
-const $Resources_119_78 = site('Resources.tla', 119, 78, 'channel.values');
-const $Resources_121_51 = site('Resources.tla', 121, 51, 'Len(access.after.values)');
-const $Resources_121_51b = site('Resources.tla', 121, 51, 'Len(access.after.values) < Len(channel.values)');
-const $Resources_121_55 = site('Resources.tla', 121, 55, 'access.after');
-const $Resources_121_55b = site('Resources.tla', 121, 55, 'access.after.values');
-const $Resources_121_78 = site('Resources.tla', 121, 78, 'Len(channel.values)');
-const $Resources_121_82 = site('Resources.tla', 121, 82, 'channel.values');
-const $Resources_122_47 = site('Resources.tla', 122, 47, '{channel}');
-const $Resources_123_49 = site('Resources.tla', 123, 49, '{[channel EXCEPT !.inputs = {access.value}, !.left = 1]}');
-const $Resources_123_50 = site('Resources.tla', 123, 50, '[channel EXCEPT !.inputs = {access.value}, !.left = 1]');
-const $Resources_123_77 = site('Resources.tla', 123, 77, '{access.value}');
-const $Resources_123_78 = site('Resources.tla', 123, 78, 'access.value');
-const $Resources_124_48 = site('Resources.tla', 124, 48, '{outputs}');
-const $Resources_127_43 = site('Resources.tla', 127, 43, '{value}');
-const $Resources_128_44 = site('Resources.tla', 128, 44, '{log}');
-const $Resources_129_42 = site('Resources.tla', 129, 42, '{file}');
 //# sourceMappingURL=jobqueue.ts.map

@@ -121,7 +121,9 @@ export class TypeChecks {
   private standsFor(value: ModelValue): readonly string[] {
     if (this.primitives === undefined) {
       const found = new Map<ModelValue, readonly string[]>();
-      for (const { given, primitives } of this.sets.annotations)
+      // A type such as an unannotated constant says nothing.
+      const telling = this.sets.annotations.filter(({ primitives }) => primitives.length > 0);
+      for (const { given, primitives } of telling)
         for (const one of modelValuesIn(given())) found.set(one, [...(found.get(one) ?? []), ...primitives]);
       for (const id of modelValuesIn(this.sets.ids.map((id) => id())))
         if (!found.has(id)) found.set(id, ['string']);

@@ -154,7 +154,7 @@ export class FactoryEmitter {
           [index === undefined ? 'never' : exported.typeOf(index), element],
           '>',
         ),
-      join(uses, ' & '),
+      group(indent(join(uses, [line, '& ']))),
     );
   }
 }

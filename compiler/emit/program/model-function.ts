@@ -11,7 +11,7 @@ import { quote } from '../text/names.ts';
 import { keyText, propertyText } from '../types/declarations.ts';
 import { directionsIn } from '../types/directions.ts';
 import type { ExportedTypes } from '../types/exported-types.ts';
-import { primitiveOf, widened } from '../types/spec-type.ts';
+import { isInfinite, primitiveOf, widened } from '../types/spec-type.ts';
 import type { SpecType } from '../types/spec-type.ts';
 import { unsupportedInExpression } from './availability.ts';
 import type { Unavailable } from './availability.ts';
@@ -62,7 +62,11 @@ export class ModelFunctionEmitter {
   emit({ spec, name, constantsType, operators, initialValues }: ModelContents): Doc {
     const { module, block, exported } = this;
     const constants = constantsType === undefined ? '{}' : block.declare('constants');
-    const visible = operators.filter(
+    const typeSets = new Set(exported.types.named.filter(isInfinite).map((type) => type.name));
+    const own = operators.filter(
+      ({ symbol }) => !spec.outline.libraries.has(symbol) && !typeSets.has(symbol.name),
+    );
+    const visible = own.filter(
       ({ symbol, isVariant }) =>
         isVariant !== true && (symbol.name.includes('!') || spec.outline.visible.get(symbol.name) === symbol),
     );

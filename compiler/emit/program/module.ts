@@ -10,7 +10,6 @@ import type {
 import { anyCore, coreNodes, definitionChildren, operatorUsedBy } from '../../lower/index.ts';
 import type { ConstantSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
-import type { Unavailable } from './availability.ts';
 import { Block } from '../expressions/block.ts';
 import { archetypeExpressions, collectDefinitions } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
@@ -53,7 +52,9 @@ class ModuleEmitter {
   private readonly module: ModuleContext;
   private readonly emitter: ExpressionEmitter;
   private readonly operatorEmitter: OperatorEmitter;
-  private readonly unavailable: Unavailable;
+  private readonly operators: readonly LoweredOperator[];
+  /** Those of `operators` that come from the module Resources. They are private. */
+  private readonly helpers: ReadonlySet<LoweredOperator>;
   /** The constants that archetypes, procedures and the types of their bindings read, directly or through operators. */
   private readonly needed: ReadonlySet<object>;
   private readonly archetypeNames = new Map<LoweredArchetype, string>();
@@ -66,14 +67,20 @@ class ModuleEmitter {
   constructor(spec: LoweredSpec, types: SpecTypes, main: Source) {
     this.spec = spec;
     this.main = main;
-    this.unavailable = unavailableOperators(spec.operators);
+    const unavailable = unavailableOperators(spec.operators);
     this.needed = neededConstants(spec, types);
-    this.initialValues = initialValuesOf(spec, this.unavailable);
+    this.initialValues = initialValuesOf(spec, unavailable);
     const expressions = [
       ...archetypeExpressions(spec),
       ...expressionsOf(types.annotations.map(({ type }) => type)),
       ...this.initialValues.values(),
     ];
+    const available = spec.operators.filter(({ symbol }) => !unavailable.has(symbol));
+    const own = available.filter(({ symbol }) => !isOfResources(symbol, spec));
+    const roots = [...expressions, ...own.flatMap(({ definition }) => definitionChildren(definition))];
+    const used = own.length === available.length ? [] : reachableOperators(roots, available);
+    this.helpers = new Set(used.filter(({ symbol }) => isOfResources(symbol, spec)));
+    this.operators = [...this.helpers, ...own];
     const definitions = collectDefinitions(
       this.operators.map((operator) => operator.definition),
       expressions,
@@ -106,21 +113,19 @@ class ModuleEmitter {
     return this.spec.algorithm?.procedures ?? [];
   }
 
-  private get operators(): readonly LoweredOperator[] {
-    return this.spec.operators.filter(({ symbol }) => !this.unavailable.has(symbol));
-  }
-
   /** Declares public names first, so that they win any clash. The exports common to all modules have top priority. */
   private declareExports(): void {
     const { module } = this;
     for (const name of ['mpcalModule', 'jumpTable', 'procTable']) module.declare(name);
     for (const archetype of this.archetypes)
       this.archetypeNames.set(archetype, module.declare(identifierFor(archetype.name)));
-    for (const { symbol } of this.operators) module.declareOperator(symbol);
+    for (const operator of this.operators)
+      if (!this.helpers.has(operator)) module.declareOperator(operator.symbol);
   }
 
   private declarePrivateNames(): readonly BodyNames[] {
     const { module } = this;
+    for (const { symbol } of this.helpers) module.declareOperator(symbol);
     for (const constant of this.spec.constants) module.declareConstant(constant);
     return [...this.archetypes, ...this.procedures].map((body) => ({
       body,
@@ -136,7 +141,7 @@ class ModuleEmitter {
 
   emit(): Doc {
     const operators = this.operators.map((operator) =>
-      this.operatorEmitter.emit(operator, operator.isVariant !== true),
+      this.operatorEmitter.emit(operator, operator.isVariant !== true && !this.helpers.has(operator)),
     );
     const bodies = this.bodies.map((body) => this.body(body));
     const tables = this.tables();
@@ -493,6 +498,13 @@ class ModuleEmitter {
     if (different.length === 0) return undefined;
     return objectOf(different.map((name) => [`[${quote(name)}]`, quote(fieldNameFor(name))]));
   }
+}
+
+/** A variant has another symbol, but the same definition. */
+function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: LoweredSpec): boolean {
+  return [...outline.libraries].some(
+    ([symbol, module]) => module === 'Resources' && symbol.definition === definition,
+  );
 }
 
 function neededConstants(spec: LoweredSpec, types: SpecTypes): ReadonlySet<object> {

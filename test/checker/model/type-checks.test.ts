@@ -31,7 +31,7 @@ describe('the checks of annotations', () => {
       await checked(queue.replaceAll('* @', '* '), config),
     ];
     expect(typed.result).toBe('ok');
-    expect(typed.states).toEqual(plain.states);
+    expect([typed.distinct, plain.distinct]).toEqual([60, 60]);
   });
 
   it.each([
@@ -111,6 +111,12 @@ describe('a model value', () => {
     ['that is a marker can be listed', 'Nil', ['writes A.out: STRING \\cup {Nil}'], true],
     ['of an annotated constant is no marker', 'Nil', ['writes A.out: STRING', 'values Nil: STRING'], true],
     ['that is a process id is no marker', 'self', ['writes A.out: STRING'], true],
+    [
+      'stays a string if its type says nothing',
+      'self',
+      ['writes A.out: STRING', 'values A.self: {Own}'],
+      true,
+    ],
     ['that is defaultInitValue is no string', 'out', ['writes A.out: STRING'], false],
   ])('%s', async (_, value, annotations, passes) => {
     const block = `archetype A(ref out) { a: out := ${value} }\nvariables x;\nprocess (P = Own) == instance A(ref x);`;

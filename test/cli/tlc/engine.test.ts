@@ -91,6 +91,12 @@ describe('mpcal-ts check --engine tlc', () => {
     ]);
   });
 
+  it('says that TLC tests no annotations', async () => {
+    const files = { ...counter, 'Counter.tla': counterSpec.replace('====', '\\* @values Max: Nat\n====') };
+    const { report } = await jsonOf(folderWithRecording(files, ok), ...engine);
+    expect(report['notes']).toContainEqual(expect.stringContaining('TLC does not test the types'));
+  });
+
   it('shows the raw TLC trace if the source has no such behaviour', async () => {
     const files = stairs('Down == x = 0', 'INVARIANT Down', "x' = 77");
     const folder = folderWithRecording(files, recording('invariant-after-one-step'));

@@ -223,3 +223,18 @@ describe('model(constants)', () => {
     expect(() => model({ MaxAttempts: 2 }).schemas['Job']?.parse(job)).toThrow('.attempts is 3');
   });
 });
+
+it('a module exports nothing of Resources, and contains only the operators of it that are used', () => {
+  const text = spec(
+    `\\* @reads A.work: Results(Size)
+\\* @values A.sizes: [STRING -> Size]
+archetype A(ref work, ref sizes) { a: await work # Ok(sizes.a) }
+variables stored = <<>>;
+process (P = 1) == instance A(NewTask({Ok(1)}), ref stored) mapping @1 via Task mapping stored via Persistent;`,
+    { extends: 'Naturals, Resources', before: 'Size == Nat\nSmall == 1..2' },
+  );
+  expect(typescriptOf(text).match(/^(export )?function (ok|newTask|newLog)\(/gm)).toEqual(['function ok(']);
+  const { operators, initial } = (load(text)['model'] as Model)();
+  expect(Object.keys(operators)).toEqual(['Small']);
+  expect(initial['stored']).toEqual({});
+});

@@ -31,6 +31,10 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
   const reproduced = outcome?.kind === 'reproduced' ? report : undefined;
   const { finding, notes } = qualifyVerdict(model, findingIn(model, output, reproduced), output);
   const { distinct, generated, depth, initial } = output;
+  const hasTypes = prepared.recipe.lowered.bound.spec.annotations.length > 0;
+  const untested = hasTypes
+    ? ['TLC does not test the types in annotations. Check them without --engine tlc.']
+    : [];
   return {
     spec: model.name,
     ...finding,
@@ -41,7 +45,12 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
     statistics: undefined,
     walks: undefined,
     coverage: [],
-    notes: [...output.warnings.map((text) => `TLC warns: ${text}`), ...notes, ...notesOf(output, outcome)],
+    notes: [
+      ...output.warnings.map((text) => `TLC warns: ${text}`),
+      ...notes,
+      ...untested,
+      ...notesOf(output, outcome),
+    ],
     seconds: request.seconds,
     workers: request.workers,
     seed: undefined,
