@@ -34,7 +34,8 @@ export function assemble(
   }));
   const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
   const restarts =
-    lowered.restarts && problems.taken(planRestarts(lowered.restarts, spec, filled, expressions));
+    lowered.restarts &&
+    problems.taken(planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers));
   if (hasRestarts && restarts === undefined) return undefined;
   const { all, transitions } = expressions;
   const loaded = problems.taken(spec.program({ expressions: all, transitions }));

@@ -1,6 +1,5 @@
 /** Says what a check assumed about crashes, so that its verdict can be judged. */
 import type { ModelVariable } from '../../compiler/internals.ts';
-import { counted } from '../conformance/index.ts';
 import type { BuiltModel, ModelProcess } from '../model/index.ts';
 import { stepName } from '../trace/index.ts';
 import type { CheckReport } from './report.ts';
@@ -39,7 +38,9 @@ export function withRestarts(model: BuiltModel, report: CheckReport): CheckRepor
     ),
   ];
   const message =
-    report.result === 'ok' ? `${report.message} with up to ${counted(most, 'restart')}` : report.message;
+    report.result === 'ok'
+      ? `${report.message} with up to ${most} restart${most === 1 ? '' : 's'}`
+      : report.message;
   return { ...report, message, restarts: { most, explored, assumptions } };
 }
 

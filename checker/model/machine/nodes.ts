@@ -192,10 +192,12 @@ class NodeFinder {
   }
 
   private node(processes: readonly number[]): Node {
-    const { durableArchetypes, durableVariables, inputs } = this.plan;
+    const { durableArchetypes, durableVariables, inputs, pureMacros } = this.plan;
     const resuming = processes.filter((process) => durableArchetypes.has(this.archetypeOf(process) ?? ''));
     const mapped = modelledCrashes(this.spec, processes, resuming);
-    const modelled = mapped.filter(({ macro }) => !storageMacros.has(macro));
+    const modelled = mapped
+      .filter(({ macro }) => !storageMacros.has(macro))
+      .map((each) => (pureMacros.has(each.macro) ? { ...each, known: new WeakMap() } : each));
     const stored = [
       ...[...durableVariables].filter((variable) => mapped.every((each) => each.variable !== variable)),
       ...mapped.filter(({ macro }) => storageMacros.has(macro)).map(({ variable }) => variable),

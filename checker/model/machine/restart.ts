@@ -9,6 +9,8 @@ import {
   fail,
   isFunctionLike,
   makeSet,
+  sameValue,
+  toTlaString,
 } from '../../../runtime/tla/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { SlotValues } from '../model.ts';
@@ -40,6 +42,8 @@ export function setPart(state: Value[], part: StatePart, value: Value | undefine
 /** A variable whose mapping macro defines its state after a particular crash. */
 export interface ModelledCrash extends MappedRestart {
   readonly crash: Crash;
+  /** Caches the outcomes of a value, by its indices. Only for an operator that depends on its arguments alone. */
+  readonly known?: WeakMap<object, Map<string, readonly Value[]>>;
 }
 
 /** The variables that `processes` map through macros with a restart operator. `durable` are those that resume. */
@@ -72,19 +76,30 @@ export function afterModelledCrashes(
   crashes: readonly ModelledCrash[],
 ): readonly SlotValues[] {
   let states = [state];
-  for (const { slot, arity, after, crash } of crashes) {
-    const outcomes = (value: Value, indices: readonly Value[]): readonly Value[] => {
+  for (const { slot, arity, after, crash, known } of crashes) {
+    const computed = (value: Value, indices: readonly Value[], place: string): readonly Value[] => {
       if (indices.length === arity)
-        return machine.evaluate(() => after(machine, value, indices, crash), state, state);
+        return machine
+          .evaluate(() => after(machine, value, indices, crash), state, state)
+          .map((outcome) => (sameValue(outcome, value) ? value : outcome));
       let wholes = [value];
       for (const key of elements(domain(value))) {
-        const own = outcomes(applyFunction(value, key), [...indices, key]);
-        wholes = wholes.flatMap((whole) => own.map((element) => except(whole, key, element)));
+        const old = applyFunction(value, key);
+        const own = outcomes(old, [...indices, key], `${place} ${toTlaString(key)}`);
+        wholes = wholes.flatMap((whole) => own.map((one) => (one === old ? whole : except(whole, key, one))));
       }
       return wholes;
     };
+    const outcomes: typeof computed = (value, indices, place) => {
+      if (known === undefined || typeof value !== 'object') return computed(value, indices, place);
+      const byPlace = known.get(value) ?? new Map<string, readonly Value[]>();
+      if (!byPlace.has(place)) known.set(value, byPlace.set(place, computed(value, indices, place)));
+      return byPlace.get(place) as readonly Value[];
+    };
     states = states.flatMap((each) =>
-      outcomes(each[slot] as Value, []).map((value) => each.with(slot, value)),
+      outcomes(each[slot] as Value, [], '').map((value) =>
+        value === each[slot] ? each : each.with(slot, value),
+      ),
     );
   }
   return states;

@@ -8,7 +8,7 @@ import type {
   PhaseResult,
   Span,
 } from '../../../compiler/internals.ts';
-import { Source, errorAt, levelOf } from '../../../compiler/internals.ts';
+import { Source, errorAt, levelOf, stepExpressions } from '../../../compiler/internals.ts';
 import type { Assumptions } from '../../config/index.ts';
 import { suggestion } from '../../config/index.ts';
 import type { Expressions } from './expressions.ts';
@@ -41,6 +41,8 @@ export interface RestartPlan {
   readonly inputs: ReadonlySet<ModelVariable>;
   /** By declaration. An ordinary process is the environment, so only its writes count. */
   readonly uses: readonly (readonly PlannedUse[])[];
+  /** The mapping macros whose restart operator depends on its arguments alone, so that its results may be cached. */
+  readonly pureMacros: ReadonlySet<string>;
   readonly nodes: PlannedPredicate | undefined;
   readonly mayCrash: PlannedPredicate | undefined;
   readonly recovery: PlannedPredicate | undefined;
@@ -57,6 +59,7 @@ export function planRestarts(
   { layout, levels, unfolding }: PlanningTools,
   roles: readonly FilledRole[],
   expressions: Expressions,
+  remembers = true,
 ): PhaseResult<RestartPlan | undefined> {
   const span = optionSpan('--restarts', String(request.most));
   const refusal = refusalOf(request, layout, span);
@@ -103,6 +106,11 @@ export function planRestarts(
       variableUses(declaration, layout, isConstant)
         .filter(({ isWrite }) => isWrite || declaration.instance !== undefined)
         .map((use) => ({ ...use, keys: use.keys && expressions.addOnce(use.keys) })),
+    ),
+    pureMacros: new Set(
+      layout.mappingMacros
+        .filter(({ restart = [] }) => remembers && restart.flatMap(stepExpressions).every(isConstant))
+        .map(({ name }) => name),
     ),
     nodes: planned('nodes', levelOf.constant, 'a constant expression'),
     mayCrash: planned('mayCrash', levelOf.constant, 'a constant expression'),

@@ -119,6 +119,18 @@ describe('a crash', () => {
     ]);
   });
 
+  it('applies the restart operator of your own macro, which may read the state', async () => {
+    const spec = mpcal(
+      `mapping macro Copy { read { yield $variable; } write { yield $variable; } }
+       archetype ACount(ref copy, ref n) { raise: n := n + 1; }
+       variables last = <<0>>, count = 0;
+       process (Count = 1) == instance ACount(ref last, ref count) mapping last via Copy;`,
+      'Copy_Restart(value, crash) == {<<count>>}',
+    );
+    const { values } = await reachable(spec, 'last[1]', { restarts: 2, durable: ['count'] });
+    expect(values).toEqual(['0', '1', '2']);
+  });
+
   it('leaves the variables outside the algorithm alone', async () => {
     const spec = pay.replace(
       'Conserved ==',
