@@ -296,6 +296,16 @@ describe('the verdict', () => {
     expect(await assumed(spec, {})).toMatch(/loses nothing in network.*messages in flight survive/);
   });
 
+  it('names a node that can never start again', async () => {
+    const spec = mpcal(`
+      mapping macro Once { read { await $variable; $variable := FALSE; yield 1; } write { yield $value; } }
+      archetype AStart(ref token) variables mine = token; { run: skip; }
+      variables isFree = TRUE;
+      process (Start = 1) == instance AStart(ref isFree) mapping isFree via Once;`);
+    expect(await assumed(spec, { durable: ['isFree'] })).toContain('Start(1) never restarted');
+    expect(await assumed(spec, {})).not.toContain('never restarted');
+  });
+
   it('names the inputs and the known differences', async () => {
     const knownDifferences = [{ variable: 'APay.gate', reason: 'It sticks.' }];
     const text = await assumed(pay, { assumptions: { inputs: ['open'], knownDifferences } });
