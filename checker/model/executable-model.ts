@@ -199,8 +199,10 @@ export class ExecutableModel implements Model {
     const { initial } = this.parts.plan.specification;
     const { runner, stepping, machine } = this.engine;
     const { crashes } = this;
+    let declared: SlotValues | undefined;
+    const onDeclared = crashes && ((values: SlotValues): void => void (declared = values.slice()));
     const generate = (onValues: (values: SlotValues) => void): void => {
-      if (initial === undefined) stepping.initialStates(onValues);
+      if (initial === undefined) stepping.initialStates(onValues, onDeclared);
       else visitInitialStates(initial, this.parts.program, machine, this.slots.length, onValues);
     };
     const isInitial = (state: State): boolean => this.initialFilters.every((holds) => holds(state, state));
@@ -210,7 +212,7 @@ export class ExecutableModel implements Model {
       });
     generate((values) => {
       const state = values.with(crashes.historySlot, false);
-      if (isInitial(this.stateOf(state))) visit(this.stateOf(crashes.started(state)));
+      if (isInitial(this.stateOf(state))) visit(this.stateOf(crashes.started(state, declared)));
     });
   }
 

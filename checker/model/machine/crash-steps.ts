@@ -100,11 +100,14 @@ export class CrashSteps {
     }
   }
 
-  /** An initial state of the spec, after every node has run its recovery. Throws TlaEvaluationError. */
-  started(initial: SlotValues): SlotValues {
+  /**
+   * An initial state of the spec, after every node has run its recovery. Volatile parts will return to their `declared`
+   * values. Throws TlaEvaluationError.
+   */
+  started(initial: SlotValues, declared = initial): SlotValues {
     const state = this.recovered(initial, undefined);
     const volatile = this.nodes.flatMap((node) => node.volatile);
-    return this.withHistory(state, { restarts: 0, initial: snapshotOf(state, volatile), backups: [] });
+    return this.withHistory(state, { restarts: 0, initial: snapshotOf(declared, volatile), backups: [] });
   }
 
   /** False once a behaviour has had all its restarts. */

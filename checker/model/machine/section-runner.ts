@@ -24,7 +24,8 @@ export interface Stepping {
   stepAt(process: number, label: string): number | undefined;
   /** The slots that a step may change. */
   writesOf(step: number): readonly number[];
-  initialStates(visit: (state: SlotValues) => void): void;
+  /** `onDeclared` sees each state before the initial values of locals, which may read through mapping macros. */
+  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: SlotValues) => void): void;
   successorsOf(state: SlotValues, step: number, sink: SlotValuesSink): void;
 }
 
@@ -94,29 +95,30 @@ export class SectionRunner implements Stepping {
 
   // --- initial states ---
 
-  initialStates(visit: (state: SlotValues) => void): void {
+  initialStates(visit: (state: SlotValues) => void, onDeclared?: (state: SlotValues) => void): void {
     const { machine, scratch } = this;
     const { choices } = machine;
     choices.reset();
     do {
       machine.state = scratch;
       machine.next = scratch;
-      if (this.initialise()) visit(scratch);
+      if (this.initialise(onDeclared)) visit(scratch);
     } while (choices.advance());
   }
 
   /** Sets the scratch state to the initial state for the current choices. Returns false if there is none. */
-  private initialise(): boolean {
+  private initialise(onDeclared: ((state: SlotValues) => void) | undefined): boolean {
     const { machine, program, scratch } = this;
     try {
       program.initShared(machine);
       for (const process of this.processes) {
         this.enter(process);
         program.initProcedures(machine);
+        program.initArguments[process.declaration]?.(machine);
       }
+      onDeclared?.(scratch);
       for (const process of this.processes) {
         this.enter(process);
-        program.initArguments[process.declaration]?.(machine);
         this.start(process);
       }
       for (const value of scratch) force(value);

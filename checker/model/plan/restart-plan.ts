@@ -85,7 +85,7 @@ export function planRestarts(
     const core = bodyOf(filled.definition);
     const { name, span: at } = filled.expression;
     if (levels.of(core) > highest)
-      diagnostics.push(errorAt('MP211', at, `restarts.${role} must be ${what}.`));
+      diagnostics.push(errorAt('MP211', at, `The value of restarts.${role} must be ${what}.`));
     return { name, span: at, index: expressions.add(unfolding.actions(core)) };
   };
   const isConstant = (core: Core): boolean =>
@@ -133,7 +133,7 @@ function refusalOf({ most }: RestartRequest, layout: ModelLayout, span: Span): D
     );
   if (layout.declarations.every(({ instance }) => instance === undefined))
     return errorAt('MP110', span, 'Only instances of archetypes can restart, and this algorithm has none.', {
-      hint: 'Ordinary processes model the environment. Turn those that may crash into archetypes.',
+      hint: 'Write the processes that may crash as archetypes. Ordinary processes model the environment.',
     });
   return undefined;
 }
