@@ -7,6 +7,29 @@ import type { TlaValueError, Value } from '../tla/index.ts';
 import type { Schema, Validation } from './schema.ts';
 import { described } from './wording.ts';
 
+/**
+ * Some of a type's elements, in a form that takes no virtual call to test. Most fields of a message are among them, and
+ * such a call costs more than the test.
+ */
+export class Scalars {
+  readonly #hasStrings: boolean;
+  readonly #low: number;
+  readonly #high: number;
+
+  /** All strings or none, and the integers from `low` to `high`. */
+  constructor(hasStrings: boolean, low = 1, high = 0) {
+    this.#hasStrings = hasStrings;
+    this.#low = low;
+    this.#high = high;
+  }
+
+  /** The value must be valid, because a fraction would pass. */
+  has(value: Value): boolean {
+    if (typeof value === 'number') return value >= this.#low && value <= this.#high;
+    return typeof value === 'string' && this.#hasStrings;
+  }
+}
+
 /** Implements `Schema` on three steps that each kind of set supplies: `check`, `convertPlain` and `plainOf`. */
 export abstract class CheckedType<T = unknown> implements Schema<T> {
   readonly '~standard': Schema<T>['~standard'] = {
@@ -26,6 +49,10 @@ export abstract class CheckedType<T = unknown> implements Schema<T> {
   abstract plainOf(value: Value): T;
   /** Like `convert`, for input that is not one of our objects. */
   protected abstract convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch;
+
+  get scalars(): Scalars {
+    return new Scalars(false);
+  }
 
   /** All elements, if they are few and known. A union dispatches on a field that has them. */
   get literals(): readonly Value[] | undefined {

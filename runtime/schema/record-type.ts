@@ -5,6 +5,7 @@ import type { Fields } from '../tla/host/plain.ts';
 import { TlaRecord, recordShape } from '../tla/index.ts';
 import type { RecordShape, TlaFunctionLike, Value } from '../tla/index.ts';
 import { CheckedType } from './checked-type.ts';
+import type { Scalars } from './checked-type.ts';
 import { tableOf } from './collection-types.ts';
 import { listed } from './wording.ts';
 
@@ -20,6 +21,8 @@ export class RecordType<T> extends CheckedType<T> {
   readonly #shape: RecordShape;
   /** In the order of the shape. */
   readonly #types: readonly CheckedType[];
+  /** The `scalars` of each type. */
+  readonly #scalars: readonly Scalars[];
   /** For each field in the order of the spec, its position in the shape. */
   readonly #positions: readonly number[];
 
@@ -28,6 +31,7 @@ export class RecordType<T> extends CheckedType<T> {
     this.fields = fields;
     this.#shape = recordShape([...fields.keys()]);
     this.#types = this.#shape.names.map((name) => fields.get(name) as CheckedType);
+    this.#scalars = this.#types.map((type) => type.scalars);
     this.#positions = Array.from(fields.keys(), (name) => this.#shape.indexOf(name));
   }
 
@@ -39,15 +43,26 @@ export class RecordType<T> extends CheckedType<T> {
     return `the field${this.fields.size === 1 ? '' : 's'} ${listed([...this.fields.keys()], 'and')}`;
   }
 
+  /** A quick `accepts`, which fails for the rare element that is not a TlaRecord. */
+  fits(value: Value): boolean {
+    return this.#hasShapeOf(value) && this.#checkFields(value.fields) === undefined;
+  }
+
+  #hasShapeOf(value: Value): value is TlaRecord {
+    return value instanceof TlaRecord && this.#shape.equals(value.shape);
+  }
+
   override check(value: Value): Mismatch | undefined {
-    if (!(value instanceof TlaRecord) || !this.#shape.equals(value.shape)) return this.#checkTable(value);
-    return this.#checkFields(value.fields);
+    return this.#hasShapeOf(value) ? this.#checkFields(value.fields) : this.#checkTable(value);
   }
 
   #checkFields(fields: readonly Value[]): Mismatch | undefined {
     const types = this.#types;
+    const scalars = this.#scalars;
     for (let i = 0; i < types.length; i++) {
-      const mismatch = (types[i] as CheckedType).check(fields[i] as Value);
+      const field = fields[i] as Value;
+      if ((scalars[i] as Scalars).has(field)) continue;
+      const mismatch = (types[i] as CheckedType).check(field);
       if (mismatch !== undefined) return mismatch.under(this.#shape.names[i] as string);
     }
     return undefined;
@@ -65,8 +80,9 @@ export class RecordType<T> extends CheckedType<T> {
   override plainOf(value: Value): T {
     const object: Record<string, unknown> = {};
     for (const i of this.#positions) {
-      const field = (this.#types[i] as CheckedType).plainOf((value as TlaFunctionLike).valueAt(i));
-      setField(object, this.#shape.names[i] as string, field);
+      const field = (value as TlaFunctionLike).valueAt(i);
+      const plain = typeof field === 'object' ? (this.#types[i] as CheckedType).plainOf(field) : field;
+      setField(object, this.#shape.names[i] as string, plain);
     }
     return object as T;
   }

@@ -4,7 +4,7 @@ import { Mismatch } from '../tla/host/mismatch.ts';
 import { convertAny } from '../tla/host/to-value.ts';
 import { TlaEvaluationError, asSet, fromValue, lazy, sameValue } from '../tla/index.ts';
 import type { Plain, TlaSet, Value } from '../tla/index.ts';
-import { CheckedType } from './checked-type.ts';
+import { CheckedType, Scalars } from './checked-type.ts';
 import { described, listed } from './wording.ts';
 
 /** A set, or a function that computes it at first use. */
@@ -61,6 +61,10 @@ export class PrimitiveType<T extends boolean | string> extends ScalarType<T> {
     return this.#isString ? 'a string' : 'a boolean';
   }
 
+  override get scalars(): Scalars {
+    return new Scalars(this.#isString);
+  }
+
   override check(value: unknown): Mismatch | undefined {
     const fits = this.#isString ? typeof value === 'string' : typeof value === 'boolean';
     return fits ? undefined : this.mismatch(value);
@@ -80,6 +84,10 @@ export class RangeType extends ScalarType<number> {
   override get expected(): string {
     if (this.#high !== Infinity) return `an integer from ${this.#low} to ${this.#high}`;
     return this.#low === -Infinity ? 'an integer' : `an integer of at least ${this.#low}`;
+  }
+
+  override get scalars(): Scalars {
+    return new Scalars(false, this.#low, this.#high);
   }
 
   override check(value: unknown): Mismatch | undefined {

@@ -19,6 +19,8 @@ export class UnionType<T> extends CheckedType<T> {
   readonly #alternatives: readonly CheckedType[];
   /** Undefined until first use, because tags may depend on constants. Null if no field can serve. */
   #dispatch: Dispatch | null | undefined;
+  /** The record that fitted last. Messages, and the entries inside them, tend to come in runs of one kind. */
+  #recent: RecordType<unknown> | undefined;
 
   constructor(alternatives: readonly CheckedType[]) {
     super();
@@ -40,8 +42,16 @@ export class UnionType<T> extends CheckedType<T> {
   }
 
   override check(value: Value): Mismatch | undefined {
+    if (this.#recent?.fits(value) === true) return undefined;
+    const candidates = this.#candidatesFor(value);
+    // Working out how a record differs from another shape is slow, and matters only if no alternative fits.
+    for (const type of candidates) {
+      if (!(type instanceof RecordType) || type === this.#recent || !type.fits(value)) continue;
+      this.#recent = type;
+      return undefined;
+    }
     let nearest: Mismatch | undefined;
-    for (const type of this.#candidatesFor(value)) {
+    for (const type of candidates) {
       const mismatch = type.check(value);
       if (mismatch === undefined) return undefined;
       nearest = nearer(nearest, mismatch);
