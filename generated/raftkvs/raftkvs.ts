@@ -2,18 +2,20 @@
 // Comments and the names of sites ($line_column) give positions in raftkvs.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, bagDifference, bagSum, cardinality,
-  choose, concat, countWhere, defaultInitValue, difference, differenceWith, domain, elementAt,
-  elementCount, emptyBag, emptySet, emptyTuple, equals, except, exceptPath, exists, fail,
-  failAssertion, fieldOf, forAll, fromValue, greaterOrEqual, greaterThan, head, inDomain, inInterval,
-  intersection, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet,
-  makeTuple, memberOf, mergeFunctions, multiply, negate, newBoundContext, notEquals, notMemberOf,
-  recordMaker, recordShape, selectSeq, setFilter, setMap, setOnDemand, setToBag, singletonFunction,
-  site, subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionWith, withConstants,
+  Any, BLOCKED, Bool, DONE, Frame, Int, Nat, Str, add, append, applyFunction, asBoolean, asSet,
+  bagDifference, bagSum, cardinality, cartesianProduct, choose, concat, countWhere, defaultInitValue,
+  difference, differenceWith, domain, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
+  except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, fromValue, functionSet,
+  greaterOrEqual, greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len,
+  lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple, memberOf,
+  mergeFunctions, multiply, negate, newBoundContext, notEquals, notMemberOf, powerSet, recordMaker,
+  recordShape, schema, selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction,
+  site, subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionOfMap, unionWith,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs. */
@@ -63,7 +65,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 33,
+  memoSize: 51,
 };
 
 const shape$1 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -2712,6 +2714,687 @@ export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean 
   return inDomain('failure', answer_2, $RaftClients_80_36, $RaftClients_80_22);
 }
 
+/**
+ * ServerId, RaftTypes.tla:7
+ * A cluster may gain servers and clients that a configuration file does not list.
+ */
+export function serverId(iface: ArchetypeInterface): Value {
+  return (iface.memo[22] ??= interval(1, maxServerId(iface), $RaftTypes_7_13));
+}
+
+/** ClientId, RaftTypes.tla:8 */
+export function clientId(iface: ArchetypeInterface): Value {
+  return (iface.memo[23] ??= setFilter(
+    Nat,
+    (id) => greaterThan(id, maxServerId(iface), $RaftTypes_8_27),
+    $RaftTypes_8_13
+  ));
+}
+
+/** AtMostOne, RaftTypes.tla:10 */
+export function atMostOne(_iface: ArchetypeInterface, S: Value): Value {
+  return setFilter(
+    seqSet(S, $RaftTypes_10_30),
+    (s) => lessOrEqual(len(s, $RaftTypes_10_39), 1, $RaftTypes_10_39b),
+    $RaftTypes_10_23
+  );
+}
+
+/** FiniteMap, RaftTypes.tla:11 */
+export function finiteMap(_iface: ArchetypeInterface, Keys: Value, S: Value): Value {
+  return unionOfMap(
+    powerSet(Keys, $RaftTypes_11_47),
+    (D) => functionSet(D, S, $RaftTypes_11_30),
+    $RaftTypes_11_29,
+    $RaftTypes_11_23
+  );
+}
+
+/**
+ * Configuration, RaftTypes.tla:14
+ * A configuration has an incarnation for each server, and at least one voter. Only members vote.
+ */
+export function configuration(iface: ArchetypeInterface): Value {
+  return (iface.memo[24] ??= setFilter(
+    makeRecordSet(
+      ['index', 'cluster', 'servers', 'incarnations', 'voters', 'leaving'],
+      [
+        Nat,
+        Str,
+        seqSet(Str, $RaftTypes_15_49),
+        seqSet(makeRecordSet(['name', 'index'], [Str, Nat], $RaftTypes_15_80), $RaftTypes_15_76),
+        powerSet(serverId(iface), $RaftTypes_16_19),
+        powerSet(serverId(iface), $RaftTypes_16_45)
+      ],
+      $RaftTypes_15_10
+    ),
+    (c) => equals(
+      len(fieldOf(c, 'incarnations', $RaftTypes_17_10), $RaftTypes_17_6),
+      len(fieldOf(c, 'servers', $RaftTypes_17_32), $RaftTypes_17_28),
+      $RaftTypes_17_6b
+    ) &&
+      notEquals(fieldOf(c, 'voters', $RaftTypes_17_46), emptySet, $RaftTypes_17_46b) &&
+      forAll(fieldOf(c, 'voters', $RaftTypes_17_76), (voter) => isMember(iface, c, voter), $RaftTypes_17_63),
+    $RaftTypes_15_3
+  ));
+}
+
+/** SimpleCommand, RaftTypes.tla:21 */
+export function simpleCommand(_iface: ArchetypeInterface, Types: Value): Value {
+  return makeRecordSet(
+    ['type', 'session', 'idx', 'key', 'value'],
+    [Types, Int, Nat, Str, Str],
+    $RaftTypes_21_25
+  );
+}
+
+/** Version1Command, RaftTypes.tla:23 */
+export function version1Command(iface: ArchetypeInterface): Value {
+  return (iface.memo[25] ??= simpleCommand(iface, makeSet([get_(iface), put(iface)], $RaftTypes_23_34)));
+}
+
+/**
+ * Version2Command, RaftTypes.tla:26
+ * These are logged as the client sent them.
+ */
+export function version2Command(iface: ArchetypeInterface): Value {
+  return (iface.memo[26] ??= union(
+    union(
+      simpleCommand(iface, makeSet([delete_(iface), openSession(iface)], $RaftTypes_27_17)),
+      makeRecordSet(
+        ['type', 'session', 'idx', 'key', 'value', 'expected'],
+        [makeSet([compareAndSet(iface)], $RaftTypes_28_15), Int, Nat, Str, Str, atMostOne(iface, Str)],
+        $RaftTypes_28_8
+      ),
+      $RaftTypes_27_3
+    ),
+    makeRecordSet(
+      ['type', 'session', 'idx', 'key', 'value', 'from', 'limit'],
+      [makeSet([list(iface)], $RaftTypes_29_15), Int, Nat, Str, Str, Str, Nat],
+      $RaftTypes_29_8
+    ),
+    $RaftTypes_27_3b
+  ));
+}
+
+/** ChangeRequest, RaftTypes.tla:31 */
+export function changeRequest(iface: ArchetypeInterface): Value {
+  return (iface.memo[27] ??= makeRecordSet(
+    ['type', 'session', 'idx', 'key', 'value', 'server'],
+    [makeSet([changeServer(iface)], $RaftTypes_31_25), Int, Nat, Str, Str, Nat],
+    $RaftTypes_31_18
+  ));
+}
+
+/** LeaderCommand, RaftTypes.tla:33 */
+export function leaderCommand(iface: ArchetypeInterface): Value {
+  return (iface.memo[28] ??= union(
+    union(
+      union(
+        simpleCommand(iface, makeSet([noOperation(iface)], $RaftTypes_34_17)),
+        makeRecordSet(
+          ['type', 'session', 'idx', 'key', 'value', 'members'],
+          [makeSet([members(iface)], $RaftTypes_35_15), Int, Nat, Str, Str, configuration(iface)],
+          $RaftTypes_35_8
+        ),
+        $RaftTypes_34_3
+      ),
+      makeRecordSet(
+        ['type', 'session', 'idx', 'key', 'value', 'server', 'refusal', 'members'],
+        [makeSet([changeServer(iface)], $RaftTypes_36_15), Int, Nat, Str, Str, Nat, Str, configuration(iface)],
+        $RaftTypes_36_8
+      ),
+      $RaftTypes_34_3b
+    ),
+    makeRecordSet(
+      ['type', 'session', 'idx', 'key', 'value', 'unused'],
+      [
+        makeSet([endSessions(iface)], $RaftTypes_38_15),
+        Int,
+        Nat,
+        Str,
+        Str,
+        finiteMap(iface, clientId(iface), Nat)
+      ],
+      $RaftTypes_38_8
+    ),
+    $RaftTypes_34_3c
+  ));
+}
+
+/** LogEntry, RaftTypes.tla:40 */
+export function logEntry(iface: ArchetypeInterface): Value {
+  return (iface.memo[29] ??= makeRecordSet(
+    ['term', 'client', 'cmd'],
+    [
+      Nat,
+      unionWith(clientId(iface), nil(iface), $RaftTypes_40_33),
+      union(
+        union(version1Command(iface), version2Command(iface), $RaftTypes_40_59),
+        leaderCommand(iface),
+        $RaftTypes_40_59b
+      )
+    ],
+    $RaftTypes_40_13
+  ));
+}
+
+/** SnapshotContent, RaftTypes.tla:42 */
+export function snapshotContent(iface: ArchetypeInterface): Value {
+  return (iface.memo[30] ??= makeRecordSet(
+    ['data', 'sessions', 'last', 'isLast'],
+    [
+      finiteMap(iface, Str, Str),
+      finiteMap$lazy(
+        iface,
+        clientId(iface),
+        lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $RaftTypes_43_67))
+      ),
+      seqSet(Any, $RaftTypes_44_10),
+      Bool
+    ],
+    $RaftTypes_43_3
+  ));
+}
+
+/** ElectionMessage, RaftTypes.tla:48 */
+export function electionMessage(iface: ArchetypeInterface): Value {
+  return (iface.memo[31] ??= union(
+    union(
+      union(
+        union(
+          union(
+            makeRecordSet(
+              ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
+              [
+                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_49_11),
+                Nat,
+                serverId(iface),
+                serverId(iface),
+                Nat,
+                Nat
+              ],
+              $RaftTypes_49_3
+            ),
+            makeRecordSet(
+              ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex', 'mcluster', 'mlearner'],
+              [
+                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_51_16),
+                Nat,
+                serverId(iface),
+                serverId(iface),
+                Nat,
+                Nat,
+                Str,
+                Str
+              ],
+              $RaftTypes_51_8
+            ),
+            $RaftTypes_49_3b
+          ),
+          makeRecordSet(
+            ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
+            [
+              makeSet([requestVoteResponse(iface)], $RaftTypes_53_16),
+              Nat,
+              serverId(iface),
+              serverId(iface),
+              Bool
+            ],
+            $RaftTypes_53_8
+          ),
+          $RaftTypes_49_3c
+        ),
+        makeRecordSet(
+          ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
+          [
+            makeSet([requestVoteResponse(iface)], $RaftTypes_54_16),
+            Nat,
+            serverId(iface),
+            serverId(iface),
+            Bool,
+            Str,
+            Str
+          ],
+          $RaftTypes_54_8
+        ),
+        $RaftTypes_49_3d
+      ),
+      makeRecordSet(
+        ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
+        [
+          makeSet([preVoteResponse(iface)], $RaftTypes_56_16),
+          Nat,
+          serverId(iface),
+          serverId(iface),
+          Nat,
+          Bool
+        ],
+        $RaftTypes_56_8
+      ),
+      $RaftTypes_49_3e
+    ),
+    makeRecordSet(
+      ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
+      [
+        makeSet([preVoteResponse(iface)], $RaftTypes_57_16),
+        Nat,
+        serverId(iface),
+        serverId(iface),
+        Nat,
+        Bool,
+        Str,
+        Str
+      ],
+      $RaftTypes_57_8
+    ),
+    $RaftTypes_49_3f
+  ));
+}
+
+/** ReplicationMessage, RaftTypes.tla:60 */
+export function replicationMessage(iface: ArchetypeInterface): Value {
+  return (iface.memo[32] ??= union(
+    union(
+      union(
+        union(
+          union(
+            makeRecordSet(
+              [
+                'mtype',
+                'mterm',
+                'msource',
+                'mdest',
+                'mprevLogIndex',
+                'mprevLogTerm',
+                'mentries',
+                'mcommitIndex'
+              ],
+              [
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_61_11),
+                Nat,
+                serverId(iface),
+                serverId(iface),
+                Nat,
+                Nat,
+                seqSet(logEntry(iface), $RaftTypes_62_53),
+                Nat
+              ],
+              $RaftTypes_61_3
+            ),
+            makeRecordSet(
+              [
+                'mtype',
+                'mterm',
+                'msource',
+                'mdest',
+                'mprevLogIndex',
+                'mprevLogTerm',
+                'mentries',
+                'mcommitIndex',
+                'mcluster',
+                'mlearner'
+              ],
+              [
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_63_16),
+                Nat,
+                serverId(iface),
+                serverId(iface),
+                Nat,
+                Nat,
+                seqSet(logEntry(iface), $RaftTypes_64_58),
+                Nat,
+                Str,
+                Str
+              ],
+              $RaftTypes_63_8
+            ),
+            $RaftTypes_61_3b
+          ),
+          makeRecordSet(
+            ['mtype', 'mterm', 'msource', 'mdest', 'msuccess', 'mmatchIndex', 'mprevLogIndex'],
+            [
+              makeSet([appendEntriesResponse(iface)], $RaftTypes_66_16),
+              Nat,
+              serverId(iface),
+              serverId(iface),
+              Bool,
+              Nat,
+              Nat
+            ],
+            $RaftTypes_66_8
+          ),
+          $RaftTypes_61_3c
+        ),
+        makeRecordSet(
+          [
+            'mtype',
+            'mterm',
+            'msource',
+            'mdest',
+            'msuccess',
+            'mmatchIndex',
+            'mprevLogIndex',
+            'mcluster',
+            'mlearner'
+          ],
+          [
+            makeSet([appendEntriesResponse(iface)], $RaftTypes_68_16),
+            Nat,
+            serverId(iface),
+            serverId(iface),
+            Bool,
+            Nat,
+            Nat,
+            Str,
+            Str
+          ],
+          $RaftTypes_68_8
+        ),
+        $RaftTypes_61_3d
+      ),
+      makeRecordSet(
+        ['mtype', 'mterm', 'msource', 'mdest', 'mround'],
+        [
+          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_70_16),
+          Nat,
+          serverId(iface),
+          serverId(iface),
+          Nat
+        ],
+        $RaftTypes_70_8
+      ),
+      $RaftTypes_61_3e
+    ),
+    makeRecordSet(
+      ['mtype', 'mterm', 'msource', 'mdest', 'mround', 'mcluster', 'mlearner'],
+      [
+        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_71_16),
+        Nat,
+        serverId(iface),
+        serverId(iface),
+        Nat,
+        Str,
+        Str
+      ],
+      $RaftTypes_71_8
+    ),
+    $RaftTypes_61_3f
+  ));
+}
+
+/** SnapshotMessage, RaftTypes.tla:74 */
+export function snapshotMessage(iface: ArchetypeInterface): Value {
+  return (iface.memo[33] ??= union(
+    union(
+      union(
+        makeRecordSet(
+          [
+            'mtype',
+            'mterm',
+            'msource',
+            'mdest',
+            'mindex',
+            'mindexTerm',
+            'mmembers',
+            'mopened',
+            'mpart',
+            'mcontent'
+          ],
+          [
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_75_11),
+            Nat,
+            serverId(iface),
+            serverId(iface),
+            Nat,
+            Nat,
+            configuration(iface),
+            Nat,
+            Nat,
+            atMostOne(iface, snapshotContent(iface))
+          ],
+          $RaftTypes_75_3
+        ),
+        makeRecordSet(
+          [
+            'mtype',
+            'mterm',
+            'msource',
+            'mdest',
+            'mindex',
+            'mindexTerm',
+            'mmembers',
+            'mopened',
+            'mpart',
+            'mcontent',
+            'mcluster',
+            'mlearner'
+          ],
+          [
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_77_16),
+            Nat,
+            serverId(iface),
+            serverId(iface),
+            Nat,
+            Nat,
+            configuration(iface),
+            Nat,
+            Nat,
+            atMostOne(iface, snapshotContent(iface)),
+            Str,
+            Str
+          ],
+          $RaftTypes_77_8
+        ),
+        $RaftTypes_75_3b
+      ),
+      makeRecordSet(
+        ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked'],
+        [
+          makeSet([installSnapshotResponse(iface)], $RaftTypes_80_16),
+          Nat,
+          serverId(iface),
+          serverId(iface),
+          Nat,
+          Nat,
+          Nat
+        ],
+        $RaftTypes_80_8
+      ),
+      $RaftTypes_75_3c
+    ),
+    makeRecordSet(
+      ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked', 'mcluster', 'mlearner'],
+      [
+        makeSet([installSnapshotResponse(iface)], $RaftTypes_82_16),
+        Nat,
+        serverId(iface),
+        serverId(iface),
+        Nat,
+        Nat,
+        Nat,
+        Str,
+        Str
+      ],
+      $RaftTypes_82_8
+    ),
+    $RaftTypes_75_3d
+  ));
+}
+
+/** JoinMessage, RaftTypes.tla:85 */
+export function joinMessage(iface: ArchetypeInterface): Value {
+  return (iface.memo[34] ??= union(
+    union(
+      union(
+        makeRecordSet(
+          ['mtype', 'mterm', 'msource', 'mdest'],
+          [makeSet([joinRequest(iface)], $RaftTypes_86_11), Nat, serverId(iface), serverId(iface)],
+          $RaftTypes_86_3
+        ),
+        makeRecordSet(
+          ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
+          [makeSet([joinRequest(iface)], $RaftTypes_87_16), Nat, serverId(iface), serverId(iface), Str, Str],
+          $RaftTypes_87_8
+        ),
+        $RaftTypes_86_3b
+      ),
+      makeRecordSet(
+        ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty'],
+        [makeSet([joinResponse(iface)], $RaftTypes_88_16), Nat, serverId(iface), serverId(iface), Str, Bool],
+        $RaftTypes_88_8
+      ),
+      $RaftTypes_86_3c
+    ),
+    makeRecordSet(
+      ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty', 'mcluster', 'mlearner'],
+      [
+        makeSet([joinResponse(iface)], $RaftTypes_89_16),
+        Nat,
+        serverId(iface),
+        serverId(iface),
+        Str,
+        Bool,
+        Str,
+        Str
+      ],
+      $RaftTypes_89_8
+    ),
+    $RaftTypes_86_3d
+  ));
+}
+
+/** RequestOf, RaftTypes.tla:94 */
+export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Value): Value {
+  return union(
+    makeRecordSet(
+      ['mtype', 'mcmd', 'msource', 'mdest'],
+      [Types, Commands, clientId(iface), serverId(iface)],
+      $RaftTypes_95_3
+    ),
+    makeRecordSet(
+      ['mtype', 'mcmd', 'msource', 'mdest', 'mcluster'],
+      [Types, Commands, clientId(iface), serverId(iface), Str],
+      $RaftTypes_96_8
+    ),
+    $RaftTypes_95_3b
+  );
+}
+
+/** RequestMessage, RaftTypes.tla:98 */
+export function requestMessage(iface: ArchetypeInterface): Value {
+  return (iface.memo[35] ??= union(
+    requestOf(
+      iface,
+      makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_99_13),
+      version1Command(iface)
+    ),
+    requestOf(
+      iface,
+      makeSet([clientCommandRequest(iface)], $RaftTypes_100_18),
+      union(version2Command(iface), changeRequest(iface), $RaftTypes_100_42)
+    ),
+    $RaftTypes_99_3
+  ));
+}
+
+/** SimpleResult, RaftTypes.tla:102 */
+export function simpleResult(iface: ArchetypeInterface): Value {
+  return (iface.memo[36] ??= makeRecordSet(
+    ['session', 'idx', 'key', 'value', 'ok'],
+    [Int, Nat, Str, Str, Bool],
+    $RaftTypes_102_17
+  ));
+}
+
+/** CommandResult, RaftTypes.tla:104 */
+export function commandResult(iface: ArchetypeInterface): Value {
+  return (iface.memo[37] ??= union(
+    union(
+      simpleResult(iface),
+      makeRecordSet(
+        ['session', 'idx', 'key', 'value', 'ok', 'opened'],
+        [Int, Nat, Str, Str, Bool, Int],
+        $RaftTypes_106_8
+      ),
+      $RaftTypes_105_3
+    ),
+    makeRecordSet(
+      ['session', 'idx', 'key', 'value', 'ok', 'found'],
+      [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_107_85), $RaftTypes_107_81)],
+      $RaftTypes_107_8
+    ),
+    $RaftTypes_105_3b
+  ));
+}
+
+/** ResponseOf, RaftTypes.tla:109 */
+export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Value): Value {
+  return union(
+    makeRecordSet(
+      ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest'],
+      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_110_70), serverId(iface), Nat],
+      $RaftTypes_110_3
+    ),
+    makeRecordSet(
+      ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest', 'mservers'],
+      [
+        Types,
+        Bool,
+        Results,
+        unionWith(serverId(iface), nil(iface), $RaftTypes_111_75),
+        serverId(iface),
+        Nat,
+        seqSet(Str, $RaftTypes_112_31)
+      ],
+      $RaftTypes_111_8
+    ),
+    $RaftTypes_110_3b
+  );
+}
+
+/**
+ * MessageToServer, RaftTypes.tla:115
+ * A server sends itself a message only to step down.
+ */
+export function messageToServer(iface: ArchetypeInterface): Value {
+  return (iface.memo[38] ??= setFilter(
+    union(
+      union(
+        union(
+          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_116_16),
+          snapshotMessage(iface),
+          $RaftTypes_116_16b
+        ),
+        joinMessage(iface),
+        $RaftTypes_116_16c
+      ),
+      requestMessage(iface),
+      $RaftTypes_116_16d
+    ),
+    (message) => notEquals(
+      fieldOf(message, 'msource', $RaftTypes_117_6),
+      fieldOf(message, 'mdest', $RaftTypes_117_24),
+      $RaftTypes_117_6b
+    ) ||
+      equals(fieldOf(message, 'mtype', $RaftTypes_117_41), requestVoteResponse(iface), $RaftTypes_117_41b),
+    $RaftTypes_116_3
+  ));
+}
+
+/** MessageToClient, RaftTypes.tla:119 */
+export function messageToClient(iface: ArchetypeInterface): Value {
+  return (iface.memo[39] ??= union(
+    responseOf(
+      iface,
+      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_120_14),
+      simpleResult(iface)
+    ),
+    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_121_19), commandResult(iface)),
+    $RaftTypes_120_3
+  ));
+}
+
 /** PerServer, ModelEnvironment.tla:17 */
 export function perServer(iface: ArchetypeInterface, value: Value): Value {
   return makeFunction(serverSet(iface), () => value, $ModelEnvironment_17_21);
@@ -2756,7 +3439,7 @@ export function initialTerm(_iface: ArchetypeInterface): Value {
 
 /** InitialLogs, ModelEnvironment.tla:34 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= perServer(iface, emptyLog(iface)));
+  return (iface.memo[40] ??= perServer(iface, emptyLog(iface)));
 }
 
 /** Always, ModelEnvironment.tla:38 */
@@ -2776,12 +3459,12 @@ export function secondServer(_iface: ArchetypeInterface): Value {
 
 /** AllServers, ModelEnvironment.tla:41 */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[23] ??= serverSet(iface));
+  return (iface.memo[41] ??= serverSet(iface));
 }
 
 /** InitialPersistentLogs, ModelEnvironment.tla:45 */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[24] ??= makeFunction(
+  return (iface.memo[42] ??= makeFunction(
     serverSet(iface),
     (i) => record$34(
       /* dropped: */ fieldOf(
@@ -2801,7 +3484,7 @@ export function initialPersistentLogs(iface: ArchetypeInterface): Value {
 
 /** InitialConfigurations, ModelEnvironment.tla:46 */
 export function initialConfigurations(iface: ArchetypeInterface): Value {
-  return (iface.memo[25] ??= makeFunction(
+  return (iface.memo[43] ??= makeFunction(
     serverSet(iface),
     (i) => lastMembers$lazy(
       iface,
@@ -2814,7 +3497,7 @@ export function initialConfigurations(iface: ArchetypeInterface): Value {
 
 /** InitialIncarnations, ModelEnvironment.tla:47 */
 export function initialIncarnations(iface: ArchetypeInterface): Value {
-  return (iface.memo[26] ??= makeFunction(
+  return (iface.memo[44] ??= makeFunction(
     serverSet(iface),
     (i) => concat('directory', toStringOf(i), $ModelEnvironment_47_47),
     $ModelEnvironment_47_26
@@ -2823,14 +3506,14 @@ export function initialIncarnations(iface: ArchetypeInterface): Value {
 
 /** InitialVersions, ModelEnvironment.tla:48 */
 export function initialVersions(iface: ArchetypeInterface): Value {
-  return (iface.memo[27] ??= allAreNew(iface)
+  return (iface.memo[45] ??= allAreNew(iface)
     ? record$35(/* old: */ emptySet, /* new: */ founders(iface))
     : record$35(/* old: */ founders(iface), /* new: */ emptySet));
 }
 
 /** InitialKnownServers, ModelEnvironment.tla:49 */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[28] ??= perServer$lazy(
+  return (iface.memo[46] ??= perServer$lazy(
     iface,
     lazy(
       () => record$36(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
@@ -2850,7 +3533,7 @@ export function key2(_iface: ArchetypeInterface): Value {
 
 /** KeySet, ModelEnvironment.tla:55 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[29] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_55_11));
+  return (iface.memo[47] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_55_11));
 }
 
 /** Value1, ModelEnvironment.tla:56 */
@@ -3054,7 +3737,7 @@ export function divergedTerm(_iface: ArchetypeInterface): Value {
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[30] !== undefined) return iface.memo[30];
+  if (iface.memo[48] !== undefined) return iface.memo[48];
   const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
     /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_110_36), 1, $ModelEnvironment_110_36b),
@@ -3066,7 +3749,7 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
       /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_111_88)
     )
   );
-  return (iface.memo[30] ??= makeFunction(
+  return (iface.memo[48] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -3087,7 +3770,7 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[31] ??= makeFunction(
+  return (iface.memo[49] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -3135,7 +3818,7 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[32] !== undefined) return iface.memo[32];
+  if (iface.memo[50] !== undefined) return iface.memo[50];
   const grown = lazy(
     () => record$17(
       /* index: */ 1,
@@ -3146,7 +3829,7 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[32] ??= makeFunction(
+  return (iface.memo[50] ??= makeFunction(
     serverSet(iface),
     (i) => equals(i, 1, $ModelEnvironment_131_12)
       ? emptyLog(iface)
@@ -3273,6 +3956,16 @@ function openedResponse$lazy(
     'mresponse',
     (old) => mergeFunctions(old, record$30(/* opened: */ session()), $RaftClients_33_88),
     $RaftClients_33_3
+  );
+}
+
+/** FiniteMap, with arguments that are evaluated only when needed. */
+function finiteMap$lazy(_iface: ArchetypeInterface, Keys: Value, S: () => Value): Value {
+  return unionOfMap(
+    powerSet(Keys, $RaftTypes_11_47),
+    (D) => functionSet(D, S(), $RaftTypes_11_30),
+    $RaftTypes_11_29,
+    $RaftTypes_11_23
   );
 }
 
@@ -4827,25 +5520,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:591
-  frame.leader = nil(iface);
   // raftkvs.tla:592
-  frame.reqIdx = 0;
+  frame.leader = nil(iface);
   // raftkvs.tla:593
-  frame.isInDoubt = false;
+  frame.reqIdx = 0;
   // raftkvs.tla:594
+  frame.isInDoubt = false;
+  // raftkvs.tla:595
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:598
+  // raftkvs.tla:599
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:599
-  reqIdx = add(reqIdx, 1, $599_15);
+  // raftkvs.tla:600
+  reqIdx = add(reqIdx, 1, $600_15);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -4857,10 +5550,10 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:601
+  // raftkvs.tla:602
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $601_9)) {
+  if (asBoolean(isAbandoned, $602_9)) {
     // raftkvs.tla:584
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
@@ -4868,56 +5561,56 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
     req = nil(iface);
     // raftkvs.tla:584
     isInDoubt = false;
-    // raftkvs.tla:603
+    // raftkvs.tla:604
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:604
+    // raftkvs.tla:605
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:605
-    if (equals(leader_2, nil(iface), $605_11)) {
-      // raftkvs.tla:605
+    // raftkvs.tla:606
+    if (equals(leader_2, nil(iface), $606_11)) {
+      // raftkvs.tla:606
       const i_set = iface.choices.recall() ?? iface.choices.keep(
         setFilter(
-          domain(known, $605_44),
-          (j) => fieldOf(applyFunction(known, j, $605_59), 'isMember', $605_59b),
-          $605_37
+          domain(known, $606_44),
+          (j) => fieldOf(applyFunction(known, j, $606_59), 'isMember', $606_59b),
+          $606_37
         )
       );
-      const i_count = elementCount(i_set, $605_37);
+      const i_count = elementCount(i_set, $606_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $605_37);
-      // raftkvs.tla:606
+      const i = elementAt(i_set, iface.choose(0, i_count), $606_37);
+      // raftkvs.tla:607
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:606
+          // raftkvs.tla:607
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $606_25)) return BLOCKED;
+          if (!!asBoolean(fd, $607_25)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:606
+          // raftkvs.tla:607
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $606_45)) return BLOCKED;
+          if (!asBoolean(timeout, $607_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:607
+      // raftkvs.tla:608
       leader_2 = i;
     }
-    // raftkvs.tla:609
-    if (equals(session, nil(iface), $609_11) && inDomain(leader_2, known, $609_39, $609_28) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $609_55), 'isOld', $609_55b), $609_55b)) {
-      // raftkvs.tla:609
-      session = fieldOf(req, 'session', $609_89);
-    }
     // raftkvs.tla:610
-    if (inDomain(leader_2, known, $610_22, $610_11) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $610_39), 'isOld', $610_39b), $610_39b) ||
-        notEquals(session, nil(iface), $610_62) && isVersion1Command(iface, req))) {
+    if (equals(session, nil(iface), $610_11) && inDomain(leader_2, known, $610_39, $610_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $610_55), 'isOld', $610_55b), $610_55b)) {
+      // raftkvs.tla:610
+      session = fieldOf(req, 'session', $610_89);
+    }
+    // raftkvs.tla:611
+    if (inDomain(leader_2, known, $611_22, $611_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $611_39), 'isOld', $611_39b), $611_39b) ||
+        notEquals(session, nil(iface), $611_62) && isVersion1Command(iface, req))) {
       // raftkvs.tla:94
       if (asBoolean(exploreFail(iface), $94_7)) {
         // raftkvs.tla:94
@@ -4929,10 +5622,10 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
               leader_2,
               clientRequest(
                 iface,
-                equals(session, nil(iface), $611_39) ? openSessionCommand(iface, req) : req,
+                equals(session, nil(iface), $612_39) ? openSessionCommand(iface, req) : req,
                 session,
-                equals(session, nil(iface), $612_39) ? fieldOf(req, 'nonce', $612_58) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $612_81), 'cluster', $612_81b),
+                equals(session, nil(iface), $613_39) ? fieldOf(req, 'nonce', $613_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $613_81), 'cluster', $613_81b),
                 iface.self,
                 leader_2
               )
@@ -4954,31 +5647,31 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
           leader_2,
           clientRequest(
             iface,
-            equals(session, nil(iface), $611_39) ? openSessionCommand(iface, req) : req,
+            equals(session, nil(iface), $612_39) ? openSessionCommand(iface, req) : req,
             session,
-            equals(session, nil(iface), $612_39) ? fieldOf(req, 'nonce', $612_58) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $612_81), 'cluster', $612_81b),
+            equals(session, nil(iface), $613_39) ? fieldOf(req, 'nonce', $613_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $613_81), 'cluster', $613_81b),
             iface.self,
             leader_2
           )
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:613
+      // raftkvs.tla:614
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:615
+      // raftkvs.tla:616
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $615_15)) return BLOCKED;
-      // raftkvs.tla:616
-      if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:616
-      leader_2 = nil(iface);
+      if (!asBoolean(timeout, $616_15)) return BLOCKED;
       // raftkvs.tla:617
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      // raftkvs.tla:617
+      leader_2 = nil(iface);
+      // raftkvs.tla:618
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -4993,31 +5686,31 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:621
+  // raftkvs.tla:622
   switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:622
+      // raftkvs.tla:623
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:623
-      const message = resp;
-      const result = fieldOf(message, 'mresponse', $623_38);
       // raftkvs.tla:624
-      resp = nil(iface);
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $624_38);
       // raftkvs.tla:625
-      if (notEquals(fieldOf(result, 'session', $625_13), session, $625_13b) ||
+      resp = nil(iface);
+      // raftkvs.tla:626
+      if (notEquals(fieldOf(result, 'session', $626_13), session, $626_13b) ||
         notEquals(
-          fieldOf(result, 'idx', $625_41),
-          equals(session, nil(iface), $625_58) ? fieldOf(req, 'nonce', $625_77) : reqIdx,
-          $625_41b
+          fieldOf(result, 'idx', $626_41),
+          equals(session, nil(iface), $626_58) ? fieldOf(req, 'nonce', $626_77) : reqIdx,
+          $626_41b
         )) {
-        // raftkvs.tla:626
+        // raftkvs.tla:627
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $627_21), $627_21) &&
-        equals(fieldOf(result, 'value', $627_41), storeFull(iface), $627_41b)) {
-        // raftkvs.tla:627
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $628_21), $628_21) &&
+        equals(fieldOf(result, 'value', $628_41), storeFull(iface), $628_41b)) {
+        // raftkvs.tla:628
         // raftkvs.tla:584
         if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
           return BLOCKED;
@@ -5030,29 +5723,29 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:630
-        leader_2 = fieldOf(message, 'mleaderHint', $630_21);
         // raftkvs.tla:631
-        if (!asBoolean(fieldOf(message, 'msuccess', $631_16), $631_16) &&
-          (notEquals(leader_2, nil(iface), $631_37) || equals(session, nil(iface), $631_53))) {
-          // raftkvs.tla:632
+        leader_2 = fieldOf(message, 'mleaderHint', $631_21);
+        // raftkvs.tla:632
+        if (!asBoolean(fieldOf(message, 'msuccess', $632_16), $632_16) &&
+          (notEquals(leader_2, nil(iface), $632_37) || equals(session, nil(iface), $632_53))) {
+          // raftkvs.tla:633
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $633_22)) {
-          // raftkvs.tla:633
+        } else if (equals(session, nil(iface), $634_22)) {
           // raftkvs.tla:634
-          session = equals(fieldOf(result, 'opened', $634_27), nil(iface), $634_27b)
-            ? fieldOf(req, 'session', $634_52)
-            : fieldOf(result, 'opened', $634_69);
           // raftkvs.tla:635
+          session = equals(fieldOf(result, 'opened', $635_27), nil(iface), $635_27b)
+            ? fieldOf(req, 'session', $635_52)
+            : fieldOf(result, 'opened', $635_69);
+          // raftkvs.tla:636
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:636
-          if (asBoolean(fieldOf(message, 'msuccess', $636_22), $636_22)) {
+          // raftkvs.tla:637
+          if (asBoolean(fieldOf(message, 'msuccess', $637_22), $637_22)) {
             // raftkvs.tla:584
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
             // raftkvs.tla:584
@@ -5067,7 +5760,7 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
             req = nil(iface);
             // raftkvs.tla:584
             isInDoubt = false;
-            // raftkvs.tla:640
+            // raftkvs.tla:641
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -5080,26 +5773,26 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     default: {
-      // raftkvs.tla:645
+      // raftkvs.tla:646
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $645_12) && !asBoolean(isAbandoned, $645_24)) {
-        // raftkvs.tla:645
+      if (!asBoolean(timeout, $646_12) && !asBoolean(isAbandoned, $646_24)) {
+        // raftkvs.tla:646
         const fd = iface.readAt(frame.fd, leader_2);
         if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $645_45)) return BLOCKED;
-        // raftkvs.tla:645
+        if (!asBoolean(fd, $646_45)) return BLOCKED;
+        // raftkvs.tla:646
         const netLen = iface.readAt(frame.netLen, iface.self);
         if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $645_64)) return BLOCKED;
+        if (!equals(netLen, 0, $646_64)) return BLOCKED;
       }
-      // raftkvs.tla:646
-      isInDoubt = notEquals(session, nil(iface), $646_20);
       // raftkvs.tla:647
-      leader_2 = nil(iface);
+      isInDoubt = notEquals(session, nil(iface), $647_20);
       // raftkvs.tla:648
+      leader_2 = nil(iface);
+      // raftkvs.tla:649
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -5137,15 +5830,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:663
+  // raftkvs.tla:664
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:664
-    if (!greaterThan(fieldOf(config, 'index', $664_13), 0, $664_13b)) return BLOCKED;
     // raftkvs.tla:665
+    if (!greaterThan(fieldOf(config, 'index', $665_13), 0, $665_13b)) return BLOCKED;
+    // raftkvs.tla:666
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -5153,7 +5846,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $666_26) ? applyFunction(matchIndex, srvId, $666_53) : committed
+      () => equals(state, leader(iface), $667_26) ? applyFunction(matchIndex, srvId, $667_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -5162,34 +5855,34 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:669
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $669_23), $669_15) &&
-      greaterOrEqual(written(), committed, $669_37) &&
-      lessOrEqual(fieldOf(config, 'index', $669_61), committed, $669_61b)))
-      return BLOCKED;
     // raftkvs.tla:670
-    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $670_23), $670_15) &&
+      greaterOrEqual(written(), committed, $670_37) &&
+      lessOrEqual(fieldOf(config, 'index', $670_61), committed, $670_61b)))
       return BLOCKED;
     // raftkvs.tla:671
+    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+      return BLOCKED;
+    // raftkvs.tla:672
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$42(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $671_58), $671_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $672_58), $672_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:672
+    // raftkvs.tla:673
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $672_13) &&
+    if (equals(state_2, leader(iface), $673_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $672_57), $672_50), $672_38),
+        cardinality(domain(fieldOf(now, 'sessions', $673_57), $673_50), $673_38),
         maxSessions(iface),
-        $672_38b
+        $673_38b
       )) {
-      // raftkvs.tla:674
+      // raftkvs.tla:675
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -5202,16 +5895,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $675_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $676_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:676
+      // raftkvs.tla:677
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:677
+      // raftkvs.tla:678
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -5249,50 +5942,50 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:756
+  // raftkvs.tla:757
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $756_20));
-    // raftkvs.tla:757
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $757_20));
+    // raftkvs.tla:758
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $757_11)) {
-      // raftkvs.tla:758
+    if (notEquals(state, leader(iface), $758_11)) {
+      // raftkvs.tla:759
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $758_15), nil(iface), $758_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $759_18), 0, $759_18b)) {
-      // raftkvs.tla:759
-      // raftkvs.tla:762
+      if (!notEquals(fieldOf(changesCh, 'msource', $759_15), nil(iface), $759_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $760_18), 0, $760_18b)) {
+      // raftkvs.tla:760
+      // raftkvs.tla:763
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:763
-        if (!equals(fieldOf(known, 'old', $763_17), emptySet, $763_17b)) return BLOCKED;
         // raftkvs.tla:764
-        if (notEquals(fieldOf(known, 'new', $764_15), founders(iface), $764_15b)) {
-          // raftkvs.tla:764
+        if (!equals(fieldOf(known, 'old', $764_17), emptySet, $764_17b)) return BLOCKED;
+        // raftkvs.tla:765
+        if (notEquals(fieldOf(known, 'new', $765_15), founders(iface), $765_15b)) {
+          // raftkvs.tla:765
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $764_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $765_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:738
+      // raftkvs.tla:739
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $766_23),
+          except(config(), 'cluster', incarnation, $767_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $738_63),
-          $738_38
+          () => add(lastIndex(iface, xlog), 1, $739_63),
+          $739_38
         );
-        // raftkvs.tla:739
-        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
         // raftkvs.tla:740
+        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        // raftkvs.tla:741
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5308,57 +6001,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$41(/* members: */ indexed),
-                  $741_46
+                  $742_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:742
+        // raftkvs.tla:743
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:743
+        // raftkvs.tla:744
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:745
+      // raftkvs.tla:746
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:767
+      // raftkvs.tla:768
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:769
+          // raftkvs.tla:770
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $769_49));
-          // raftkvs.tla:732
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $770_49));
+          // raftkvs.tla:733
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:734
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
-          // raftkvs.tla:771
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
+          // raftkvs.tla:772
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -5370,30 +6063,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $772_53), srvId, $772_53b)
+              unionWith(union(reachable, heard, $773_53), srvId, $773_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $773_43),
-              lazy(() => fieldOf(cmd(), 'value', $773_55)),
+              fieldOf(cmd(), 'server', $774_43),
+              lazy(() => fieldOf(cmd(), 'value', $774_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $774_25) &&
+            () => equals(refusal_2(), noValue(iface), $775_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $774_64),
-                fieldOf(sm, 'sessions', $774_81)
+                fieldOf(request, 'msource', $775_64),
+                fieldOf(sm, 'sessions', $775_81)
               )
           );
-          // raftkvs.tla:738
+          // raftkvs.tla:739
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -5402,17 +6095,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $775_60)),
-                  fieldOf(cmd(), 'value', $775_72)
+                  lazy(() => fieldOf(cmd(), 'server', $776_60)),
+                  fieldOf(cmd(), 'value', $776_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_63),
-              $738_38
+              () => add(lastIndex(iface, xlog), 1, $739_63),
+              $739_38
             );
-            // raftkvs.tla:739
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:740
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:741
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5424,105 +6117,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $776_27),
+                    /* client: */ fieldOf(request, 'msource', $777_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $776_44),
+                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $777_44),
                       record$41(/* members: */ indexed),
-                      $741_46
+                      $742_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:743
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:744
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:746
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:781
+          // raftkvs.tla:782
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $781_21));
-          const j_count = elementCount(j_set, $781_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $782_21));
+          const j_count = elementCount(j_set, $782_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $781_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $782_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $781_51), 'name', $781_51b));
-          // raftkvs.tla:782
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $782_51), 'name', $782_51b));
+          // raftkvs.tla:783
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:784
+          // raftkvs.tla:785
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $784_15), j, $784_15b), 'name', $784_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $785_15), j, $785_15b), 'name', $785_15c),
             name(),
-            $784_15d
+            $785_15d
           )) {
-            // raftkvs.tla:785
+            // raftkvs.tla:786
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $785_28), $785_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $786_28), $786_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $785_45), 'since', $785_45b),
+                fieldOf(applyFunction(joining_3, j, $786_45), 'since', $786_45b),
                 lastIndex(iface, log),
-                $785_45c
+                $786_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:732
+          // raftkvs.tla:733
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:734
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
-          // raftkvs.tla:788
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
+          // raftkvs.tla:789
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $788_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $789_54))
           );
-          // raftkvs.tla:738
+          // raftkvs.tla:739
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $789_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $790_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_63),
-              $738_38
+              () => add(lastIndex(iface, xlog), 1, $739_63),
+              $739_38
             );
-            // raftkvs.tla:739
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:740
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:741
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5538,102 +6231,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$41(/* members: */ indexed),
-                      $741_46
+                      $742_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:743
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:744
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:746
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:794
+          // raftkvs.tla:795
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $794_35), $794_28),
-                fieldOf(config(), 'voters', $794_52),
-                $794_28b
+                domain(fieldOf(config(), 'servers', $795_35), $795_28),
+                fieldOf(config(), 'voters', $795_52),
+                $795_28b
               ),
               (k) => isMember(iface, config(), k),
-              $794_21
+              $795_21
             )
           );
-          const j_count = elementCount(j_set, $794_21);
+          const j_count = elementCount(j_set, $795_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $794_21);
-          // raftkvs.tla:732
+          const j = elementAt(j_set, iface.choose(2, j_count), $795_21);
+          // raftkvs.tla:733
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $732_9), 0, $732_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $732_29), commitIndex, $732_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
             return BLOCKED;
-          // raftkvs.tla:733
+          // raftkvs.tla:734
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $733_9)) return BLOCKED;
-          // raftkvs.tla:796
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
+          // raftkvs.tla:797
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $796_26, $796_17)) return BLOCKED;
-          // raftkvs.tla:797
+          if (!!inDomain(j, joining, $797_26, $797_17)) return BLOCKED;
+          // raftkvs.tla:798
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $797_17),
+            applyFunction(matchIndex, j, $798_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $797_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $797_63)
+              fieldOf(config(), 'index', $798_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $798_63)
             ),
-            $797_17b
+            $798_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:798
+          // raftkvs.tla:799
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $798_27))) return BLOCKED;
-          // raftkvs.tla:738
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $799_27))) return BLOCKED;
+          // raftkvs.tla:739
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $799_51), $799_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $800_51), $800_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $738_63),
-              $738_38
+              () => add(lastIndex(iface, xlog), 1, $739_63),
+              $739_38
             );
-            // raftkvs.tla:739
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:740
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:741
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -5649,33 +6342,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$41(/* members: */ indexed),
-                      $741_46
+                      $742_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:742
+            // raftkvs.tla:743
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $742_56), $742_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:744
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $743_54), $743_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:745
+          // raftkvs.tla:746
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -5712,7 +6405,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:880
+  // raftkvs.tla:881
   frame.greeted = emptySet;
 }
 
@@ -5726,50 +6419,50 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:885
+  // raftkvs.tla:886
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:886
+    // raftkvs.tla:887
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:887
+        // raftkvs.tla:888
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $887_15) &&
-          notEquals(fieldOf(config, 'cluster', $887_43), unknown_(iface), $887_43b)))
+        if (!(equals(cluster, unknown_(iface), $888_15) &&
+          notEquals(fieldOf(config, 'cluster', $888_43), unknown_(iface), $888_43b)))
           return BLOCKED;
-        // raftkvs.tla:888
+        // raftkvs.tla:889
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $888_37), $888_15)) return BLOCKED;
-        // raftkvs.tla:889
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $889_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $889_37), $889_15)) return BLOCKED;
+        // raftkvs.tla:890
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $890_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:891
+        // raftkvs.tla:892
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $891_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $891_52), $891_45, $891_35)))
+        if (!(asBoolean(isLearner, $892_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $892_52), $892_45, $892_35)))
           return BLOCKED;
-        // raftkvs.tla:892
+        // raftkvs.tla:893
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $892_15), srvId, $892_15b), 'name', $892_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $893_15), srvId, $893_15b), 'name', $893_15c),
           incarnation,
-          $892_15d
+          $893_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:893
+        // raftkvs.tla:894
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $893_37), srvId, $893_37b), 'index', $893_37c),
-          $893_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $894_37), srvId, $894_37b), 'index', $894_37c),
+          $894_15
         ))
           return BLOCKED;
         // raftkvs.tla:147
@@ -5779,29 +6472,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:896
+        // raftkvs.tla:897
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $896_15) && asBoolean(isVouchedFor, $896_35))) return BLOCKED;
-        // raftkvs.tla:897
+        if (!(asBoolean(isLearner, $897_15) && asBoolean(isVouchedFor, $897_35))) return BLOCKED;
+        // raftkvs.tla:898
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:898
-        if (equals(fieldOf(config, 'index', $898_15), 0, $898_15b) ||
+        // raftkvs.tla:899
+        if (equals(fieldOf(config, 'index', $899_15), 0, $899_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $898_60),
-                  (j) => notEquals(applyFunction(known, j, $898_75), 'new', $898_75b),
-                  $898_53
+                  domain(known, $899_60),
+                  (j) => notEquals(applyFunction(known, j, $899_75), 'new', $899_75b),
+                  $899_53
                 ),
                 srvId,
-                $898_53b
+                $899_53b
               )
             )
           )) {
@@ -5810,22 +6503,22 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:900
+          // raftkvs.tla:901
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:901
+              // raftkvs.tla:902
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $901_55),
-                  (j) => notEquals(applyFunction(known, j, $901_70), 'data', $901_70b),
-                  $901_46
+                  domain(known, $902_55),
+                  (j) => notEquals(applyFunction(known, j, $902_70), 'data', $902_70b),
+                  $902_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:902
+              // raftkvs.tla:903
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $902_19)) return BLOCKED;
-              // raftkvs.tla:866
+              if (!asBoolean(foundingTimeout, $903_19)) return BLOCKED;
+              // raftkvs.tla:867
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -5841,8 +6534,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $867_34),
-                  fieldOf(last(), 'index', $867_58),
+                  add(commitIndex, 1, $868_34),
+                  fieldOf(last(), 'index', $868_58),
                   sm,
                   smDomain
                 )
@@ -5852,27 +6545,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $868_17),
+                    except(config, 'cluster', incarnation, $869_17),
                     'voters',
-                    () => makeSet([srvId], $868_75),
-                    $868_17
+                    () => makeSet([srvId], $869_75),
+                    $869_17
                   ),
                   'leaving',
                   emptySet,
-                  $868_17
+                  $869_17
                 )
               );
-              // raftkvs.tla:685
+              // raftkvs.tla:686
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $685_49))
+                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $686_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:686
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $686_17)))
-                return BLOCKED;
               // raftkvs.tla:687
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $687_17)))
+                return BLOCKED;
+              // raftkvs.tla:688
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -5881,27 +6574,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$45(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $869_26)
+                    /* sm: */ applyFunction(applied(), 1, $870_26)
                   ),
-                  $687_22
+                  $688_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:688
+              // raftkvs.tla:689
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:689
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $869_26))) return BLOCKED;
-              // raftkvs.tla:689
+              // raftkvs.tla:690
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $870_26))) return BLOCKED;
+              // raftkvs.tla:690
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $869_26), 'data', $689_48), $689_41)
+                domain(fieldOf(applyFunction(applied(), 1, $870_26), 'data', $690_48), $690_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:689
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $689_81))) return BLOCKED;
-              // raftkvs.tla:870
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $870_23))) return BLOCKED;
+              // raftkvs.tla:690
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $690_81))) return BLOCKED;
+              // raftkvs.tla:871
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $871_23))) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:147
@@ -5909,25 +6602,25 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:852
+              // raftkvs.tla:853
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:852
+                  // raftkvs.tla:853
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $904_49), srvId, $904_49b),
-                        $904_27
+                        unionWith(domain(known, $905_49), srvId, $905_49b),
+                        $905_27
                       ),
                       greeted,
-                      $852_22
+                      $853_22
                     )
                   );
-                  const j_count = elementCount(j_set, $852_22);
+                  const j_count = elementCount(j_set, $853_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $852_22);
-                  // raftkvs.tla:853
+                  const j = elementAt(j_set, iface.choose(3, j_count), $853_22);
+                  // raftkvs.tla:854
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -6048,19 +6741,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:855
-                  greeted = unionWith(greeted, j, $855_16);
                   // raftkvs.tla:856
+                  greeted = unionWith(greeted, j, $856_16);
+                  // raftkvs.tla:857
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:858
+                  // raftkvs.tla:859
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $858_11) && asBoolean(joinTimeout, $858_27)))
+                  if (!(notEquals(greeted, emptySet, $859_11) && asBoolean(joinTimeout, $859_27)))
                     return BLOCKED;
-                  // raftkvs.tla:859
+                  // raftkvs.tla:860
                   greeted = emptySet;
                 }
               }
@@ -6070,81 +6763,81 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:907
+        // raftkvs.tla:908
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $907_15) && memberOf(srvId, founders(iface), $907_35))) return BLOCKED;
-        // raftkvs.tla:908
+        if (!(asBoolean(isLearner, $908_15) && memberOf(srvId, founders(iface), $908_35))) return BLOCKED;
+        // raftkvs.tla:909
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $908_15)) return BLOCKED;
-        // raftkvs.tla:909
+        if (!equals(lastIndex(iface, log), 0, $909_15)) return BLOCKED;
+        // raftkvs.tla:910
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $909_23);
-        // raftkvs.tla:910
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $910_23);
+        // raftkvs.tla:911
         if (!forAll(
-          domain(known, $910_26),
-          (j) => notEquals(applyFunction(known, j, $910_41), 'data', $910_41b),
-          $910_17
+          domain(known, $911_26),
+          (j) => notEquals(applyFunction(known, j, $911_41), 'data', $911_41b),
+          $911_17
         ))
           return BLOCKED;
-        // raftkvs.tla:911
-        if (equals(contacts(iface), makeSet([srvId], $911_26), $911_15)) {
-          // raftkvs.tla:912
+        // raftkvs.tla:912
+        if (equals(contacts(iface), makeSet([srvId], $912_26), $912_15)) {
+          // raftkvs.tla:913
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $912_19)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $913_19)) return BLOCKED;
           // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $914_41), $914_22)) {
-          // raftkvs.tla:914
-          // raftkvs.tla:147
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:147
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        } else if (subsetOf(contacts(iface), domain(known, $915_41), $915_22)) {
           // raftkvs.tla:915
+          // raftkvs.tla:147
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:147
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+          // raftkvs.tla:916
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:916
+          // raftkvs.tla:917
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:917
+              // raftkvs.tla:918
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $917_35),
-                  (j) => equals(applyFunction(known, j, $917_50), 'new', $917_50b),
-                  $917_28
+                  domain(known, $918_35),
+                  (j) => equals(applyFunction(known, j, $918_50), 'new', $918_50b),
+                  $918_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:918
+              // raftkvs.tla:919
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $918_19)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $919_19)) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:919
+              // raftkvs.tla:920
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:852
+              // raftkvs.tla:853
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:852
-                  const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $920_38), $920_27), greeted, $852_22)
-                  );
-                  const j_count = elementCount(j_set, $852_22);
-                  if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $852_22);
                   // raftkvs.tla:853
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
+                    difference(difference(contacts(iface), domain(known, $921_38), $921_27), greeted, $853_22)
+                  );
+                  const j_count = elementCount(j_set, $853_22);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(9, j_count), $853_22);
+                  // raftkvs.tla:854
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -6265,19 +6958,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:855
-                  greeted = unionWith(greeted, j, $855_16);
                   // raftkvs.tla:856
+                  greeted = unionWith(greeted, j, $856_16);
+                  // raftkvs.tla:857
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:858
+                  // raftkvs.tla:859
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $858_11) && asBoolean(joinTimeout, $858_27)))
+                  if (!(notEquals(greeted, emptySet, $859_11) && asBoolean(joinTimeout, $859_27)))
                     return BLOCKED;
-                  // raftkvs.tla:859
+                  // raftkvs.tla:860
                   greeted = emptySet;
                 }
               }
@@ -6344,21 +7037,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:977
-  frame.idx = 1;
-  // raftkvs.tla:978
-  frame.reply = emptyTuple;
   // raftkvs.tla:979
-  frame.waiting = emptySet;
+  frame.idx = 1;
   // raftkvs.tla:980
-  frame.reads = emptyTuple;
+  frame.reply = emptyTuple;
   // raftkvs.tla:981
-  frame.asked = emptyTuple;
-  // raftkvs.tla:981
-  frame.round = 0;
+  frame.waiting = emptySet;
   // raftkvs.tla:982
-  frame.confirmed = emptySet;
+  frame.reads = emptyTuple;
   // raftkvs.tla:983
+  frame.asked = emptyTuple;
+  // raftkvs.tla:983
+  frame.round = 0;
+  // raftkvs.tla:984
+  frame.confirmed = emptySet;
+  // raftkvs.tla:985
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -6381,16 +7074,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:988
+  // raftkvs.tla:990
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:989
+      // raftkvs.tla:991
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:990
-      if (memberOf(fieldOf(m, 'mtype', $990_11), clientRequests(iface), $990_11b)) {
-        // raftkvs.tla:990
+      // raftkvs.tla:992
+      if (memberOf(fieldOf(m, 'mtype', $992_11), clientRequests(iface), $992_11b)) {
+        // raftkvs.tla:992
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:544
@@ -6528,67 +7221,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:991
+        // raftkvs.tla:993
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:835
+          // raftkvs.tla:836
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $835_29) && notEquals(clusterOf(iface, m), unknown_(iface), $835_49)) {
-            // raftkvs.tla:828
+          if (asBoolean(isLearner, $836_29) && notEquals(clusterOf(iface, m), unknown_(iface), $836_49)) {
+            // raftkvs.tla:829
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
-              (equals('data', 'data', $828_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69), 'data', $828_69b))) {
-              // raftkvs.tla:829
+            if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
+              (equals('data', 'data', $829_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69), 'data', $829_69b))) {
+              // raftkvs.tla:830
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $829_24), 'data'), origins_3, $829_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $830_24), 'data'), origins_3, $830_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:830
+              // raftkvs.tla:831
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:835
+          // raftkvs.tla:836
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $835_29) && notEquals(clusterOf(iface, m), unknown_(iface), $835_49)) {
-            // raftkvs.tla:828
+          if (asBoolean(isLearner, $836_29) && notEquals(clusterOf(iface, m), unknown_(iface), $836_49)) {
+            // raftkvs.tla:829
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
-              (equals('data', 'data', $828_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69), 'data', $828_69b))) {
-              // raftkvs.tla:829
+            if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
+              (equals('data', 'data', $829_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69), 'data', $829_69b))) {
+              // raftkvs.tla:830
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $829_24), 'data'), origins_3, $829_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $830_24), 'data'), origins_3, $830_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:830
+              // raftkvs.tla:831
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:954
-          if (notEquals(fieldOf(m, 'mtype', $954_7), preVoteRequest(iface), $954_7b)) {
+          // raftkvs.tla:955
+          if (notEquals(fieldOf(m, 'mtype', $955_7), preVoteRequest(iface), $955_7b)) {
             // raftkvs.tla:115
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $954_46), currentTerm, $115_7)) {
+            if (greaterThan(fieldOf(m, 'mterm', $955_46), currentTerm, $115_7)) {
               // raftkvs.tla:116
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -6637,11 +7330,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:88
                 if (asBoolean(debug(iface), $88_22)) {
                   // raftkvs.tla:88
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $954_46)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $955_46)));
                 }
               }
               // raftkvs.tla:127
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $954_46))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $955_46))) return BLOCKED;
               // raftkvs.tla:128
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:129
@@ -6650,43 +7343,43 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:955
-          if (memberOf(fieldOf(m, 'mtype', $955_7), followerResponses(iface), $955_7b)) {
-            // raftkvs.tla:943
+          // raftkvs.tla:956
+          if (memberOf(fieldOf(m, 'mtype', $956_7), followerResponses(iface), $956_7b)) {
+            // raftkvs.tla:944
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $943_7), currentTerm, $943_7b) &&
-              equals(state, leader(iface), $943_39) &&
-              inDomain(fieldOf(m, 'msource', $943_64), matchIndex, $943_78, $943_64b)) {
-              // raftkvs.tla:944
-              if (equals(fieldOf(m, 'mtype', $944_9), appendEntriesResponse(iface), $944_9b)) {
-                // raftkvs.tla:945
+            if (equals(fieldOf(m, 'mterm', $944_7), currentTerm, $944_7b) &&
+              equals(state, leader(iface), $944_39) &&
+              inDomain(fieldOf(m, 'msource', $944_64), matchIndex, $944_78, $944_64b)) {
+              // raftkvs.tla:945
+              if (equals(fieldOf(m, 'mtype', $945_9), appendEntriesResponse(iface), $945_9b)) {
+                // raftkvs.tla:946
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $945_11), lastIndex(iface, log), $945_11b)) {
-                  // raftkvs.tla:814
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $946_11), lastIndex(iface, log), $946_11b)) {
+                  // raftkvs.tla:815
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:815
-                    if (notEquals(name(), unknown_(iface), $815_9)) {
-                      // raftkvs.tla:816
-                      if (!inDomain(fieldOf(m, 'msource', $945_66), learners, $816_17, $816_11) ||
+                    // raftkvs.tla:816
+                    if (notEquals(name(), unknown_(iface), $816_9)) {
+                      // raftkvs.tla:817
+                      if (!inDomain(fieldOf(m, 'msource', $946_66), learners, $817_17, $817_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $945_66), $816_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $946_66), $817_36),
                             'name',
-                            $816_36b
+                            $817_36b
                           ),
                           name(),
-                          $816_36c
+                          $817_36c
                         )) {
-                        // raftkvs.tla:817
+                        // raftkvs.tla:818
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -6694,41 +7387,41 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $945_66),
+                              fieldOf(m, 'msource', $946_66),
                               record$46(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $817_27
+                            $818_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:818
+                        // raftkvs.tla:819
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $945_66), 0, $818_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $946_66), 0, $819_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $945_66), learners, $820_22, $820_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $820_41), $820_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $946_66), learners, $821_22, $821_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $821_41), $821_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $820_55),
+                        fieldOf(m, 'mmatchIndex', $821_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $945_66), $820_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $946_66), $821_71),
                           'since',
-                          $820_71b
+                          $821_71b
                         ),
-                        $820_55b
+                        $821_55b
                       )) {
-                      // raftkvs.tla:820
                       // raftkvs.tla:821
+                      // raftkvs.tla:822
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $945_66))
+                        without(iface, learners, fieldOf(m, 'msource', $946_66))
                       ))
                         return BLOCKED;
                     }
@@ -6890,95 +7583,95 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $947_14), installSnapshotResponse(iface), $947_14b)) {
-                // raftkvs.tla:947
-                // raftkvs.tla:715
-                const j = lazy(() => fieldOf(m, 'msource', $715_13));
+              } else if (equals(fieldOf(m, 'mtype', $948_14), installSnapshotResponse(iface), $948_14b)) {
+                // raftkvs.tla:948
+                // raftkvs.tla:716
+                const j = lazy(() => fieldOf(m, 'msource', $716_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $716_24, $716_18)
-                    ? applyFunction(active, j(), $716_43)
+                  () => inDomain(j(), active, $717_24, $717_18)
+                    ? applyFunction(active, j(), $717_43)
                     : fresh()
                 );
-                // raftkvs.tla:717
+                // raftkvs.tla:718
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $717_9),
-                  fieldOf(log, 'index', $717_32),
-                  $717_9b
+                  applyFunction(nextIndex, j(), $718_9),
+                  fieldOf(log, 'index', $718_32),
+                  $718_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $717_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $717_63), 'index', $717_63b),
-                    $717_52b
+                    fieldOf(m, 'mindex', $718_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $718_63), 'index', $718_63b),
+                    $718_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $717_85), fieldOf(was(), 'part', $717_96), $717_85b)) {
-                  // raftkvs.tla:718
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $718_39), fresh);
+                  equals(fieldOf(m, 'masked', $718_85), fieldOf(was(), 'part', $718_96), $718_85b)) {
+                  // raftkvs.tla:719
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $719_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $718_79), 'sm', $718_79b),
-                      fieldOf(acked, 'to', $718_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $719_79), 'sm', $719_79b),
+                      fieldOf(acked, 'to', $719_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:720
+                  // raftkvs.tla:721
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent_2), active, $720_29)
+                    mergeFunctions(singletonFunction(j(), sent_2), active, $721_29)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:721
+                  // raftkvs.tla:722
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $721_36),
-                      fieldOf(sent_2, 'snapshot', $721_45),
-                      fieldOf(sent_2, 'part', $721_60),
+                      fieldOf(m, 'mterm', $722_36),
+                      fieldOf(sent_2, 'snapshot', $722_45),
+                      fieldOf(sent_2, 'part', $722_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $948_14), 0, $948_14b)) {
-                // raftkvs.tla:948
-                // raftkvs.tla:948
+              } else if (equals(fieldOf(m, 'mround', $949_14), 0, $949_14b)) {
+                // raftkvs.tla:949
+                // raftkvs.tla:949
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $948_65), $948_46)
+                  unionWith(heard, fieldOf(m, 'msource', $949_65), $949_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $949_14), round, $949_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $949_34)) {
-                // raftkvs.tla:949
-                // raftkvs.tla:949
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $949_89), $949_73);
+              } else if (equals(fieldOf(m, 'mround', $950_14), round, $950_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $950_34)) {
+                // raftkvs.tla:950
+                // raftkvs.tla:950
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $950_89), $950_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $956_12), leaderRequests(iface), $956_12b)) {
-            // raftkvs.tla:956
-            // raftkvs.tla:930
+          } else if (memberOf(fieldOf(m, 'mtype', $957_12), leaderRequests(iface), $957_12b)) {
+            // raftkvs.tla:957
+            // raftkvs.tla:931
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $930_7), currentTerm, $930_7b)) {
-              // raftkvs.tla:932
+            if (lessThan(fieldOf(m, 'mterm', $931_7), currentTerm, $931_7b)) {
+              // raftkvs.tla:933
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $932_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $933_75))
               );
             } else {
               // raftkvs.tla:136
@@ -6996,16 +7689,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:138
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $934_18), $138_7)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $935_18), $138_7)) {
                 // raftkvs.tla:138
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $934_18))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $935_18))) return BLOCKED;
               }
               // raftkvs.tla:139
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:140
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:935
-              if (equals(fieldOf(m, 'mtype', $935_9), appendEntriesRequest(iface), $935_9b)) {
+              // raftkvs.tla:936
+              if (equals(fieldOf(m, 'mtype', $936_9), appendEntriesRequest(iface), $936_9b)) {
                 // raftkvs.tla:406
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -7136,105 +7829,105 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $936_14), readIndexRequest(iface), $936_14b)) {
-                // raftkvs.tla:936
-                // raftkvs.tla:936
+              } else if (equals(fieldOf(m, 'mtype', $937_14), readIndexRequest(iface), $937_14b)) {
+                // raftkvs.tla:937
+                // raftkvs.tla:937
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $936_70),
-                    fieldOf(m, 'mround', $936_79),
+                    fieldOf(m, 'mterm', $937_70),
+                    fieldOf(m, 'mround', $937_79),
                     srvId,
-                    fieldOf(m, 'msource', $936_96)
+                    fieldOf(m, 'msource', $937_96)
                   )
                 );
               } else {
-                // raftkvs.tla:694
+                // raftkvs.tla:695
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $694_66),
+                    fieldOf(m, 'mterm', $695_66),
                     true,
-                    fieldOf(m, 'mindex', $694_81),
-                    fieldOf(m, 'mindex', $694_91),
+                    fieldOf(m, 'mindex', $695_81),
+                    fieldOf(m, 'mindex', $695_91),
                     srvId,
-                    fieldOf(m, 'msource', $694_108)
+                    fieldOf(m, 'msource', $695_108)
                   )
                 );
-                // raftkvs.tla:695
+                // raftkvs.tla:696
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $695_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $695_40))
+                  fieldOf(m, 'mindex', $696_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $696_40))
                 )) {
-                  // raftkvs.tla:696
-                  reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $697_16), emptyTuple, $697_16b) ||
-                  notEquals(
-                    fieldOf(m, 'mpart', $697_37),
-                    add(fieldOf(had(), 'part', $697_47), 1, $697_47b),
-                    $697_37b
-                  )) {
                   // raftkvs.tla:697
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $698_16), emptyTuple, $698_16b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $698_37),
+                    add(fieldOf(had(), 'part', $698_47), 1, $698_47b),
+                    $698_37b
+                  )) {
                   // raftkvs.tla:698
+                  // raftkvs.tla:699
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $698_39),
+                      fieldOf(m, 'mterm', $699_39),
                       m,
-                      fieldOf(had(), 'part', $698_51)
+                      fieldOf(had(), 'part', $699_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:699
-                  const content = applyFunction(fieldOf(m, 'mcontent', $699_28), 1, $699_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $699_72)));
+                  // raftkvs.tla:700
+                  const content = applyFunction(fieldOf(m, 'mcontent', $700_28), 1, $700_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $700_72)));
                   const last = lazy(
                     () => record$22(
-                      /* index: */ fieldOf(m, 'mindex', $700_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $700_55)
+                      /* index: */ fieldOf(m, 'mindex', $701_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $701_55)
                     )
                   );
-                  // raftkvs.tla:701
-                  if (!asBoolean(fieldOf(content, 'isLast', $701_12), $701_12)) {
-                    // raftkvs.tla:702
+                  // raftkvs.tla:702
+                  if (!asBoolean(fieldOf(content, 'isLast', $702_12), $702_12)) {
+                    // raftkvs.tla:703
                     incoming = except(
                       except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $702_42), $702_21),
+                        except(had(), 'part', () => fieldOf(m, 'mpart', $703_42), $703_21),
                         'data',
-                        () => fieldOf(new_(), 'data', $702_60),
-                        $702_21
+                        () => fieldOf(new_(), 'data', $703_60),
+                        $703_21
                       ),
                       'sessions',
-                      () => fieldOf(new_(), 'sessions', $702_83),
-                      $702_21
+                      () => fieldOf(new_(), 'sessions', $703_83),
+                      $703_21
                     );
-                    // raftkvs.tla:703
+                    // raftkvs.tla:704
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $703_41),
+                        fieldOf(m, 'mterm', $704_41),
                         m,
-                        fieldOf(m, 'mpart', $703_53)
+                        fieldOf(m, 'mpart', $704_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:685
+                    // raftkvs.tla:686
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $685_49))
+                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $686_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:686
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $686_17)))
-                      return BLOCKED;
                     // raftkvs.tla:687
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $687_17)))
+                      return BLOCKED;
+                    // raftkvs.tla:688
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -7242,39 +7935,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         last(),
                         record$45(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $705_23),
+                          /* members: */ fieldOf(m, 'mmembers', $706_23),
                           /* sm: */ new_()
                         ),
-                        $687_22
+                        $688_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:688
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $705_23))) return BLOCKED;
                     // raftkvs.tla:689
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $706_23))) return BLOCKED;
+                    // raftkvs.tla:690
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:689
+                    // raftkvs.tla:690
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $689_48), $689_41)
+                      domain(fieldOf(new_(), 'data', $690_48), $690_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:689
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $689_81)))
+                    // raftkvs.tla:690
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $690_81)))
                       return BLOCKED;
-                    // raftkvs.tla:706
-                    idx = 1;
-                    // raftkvs.tla:706
-                    incoming = noParts(iface, 0, 0);
                     // raftkvs.tla:707
+                    idx = 1;
+                    // raftkvs.tla:707
+                    incoming = noParts(iface, 0, 0);
+                    // raftkvs.tla:708
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $957_12), requestVoteRequest(iface), $957_12b)) {
-            // raftkvs.tla:957
+          } else if (equals(fieldOf(m, 'mtype', $958_12), requestVoteRequest(iface), $958_12b)) {
+            // raftkvs.tla:958
             // raftkvs.tla:236
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -7300,31 +7993,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $243_67))
               );
             }
-            // raftkvs.tla:839
+            // raftkvs.tla:840
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $839_7)) {
-              // raftkvs.tla:840
+            if (asBoolean(isLearner_2, $840_7)) {
+              // raftkvs.tla:841
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $840_9), fieldOf(versions, 'old', $840_23), $840_9b)) {
-                // raftkvs.tla:828
+              if (memberOf(fieldOf(m, 'msource', $841_9), fieldOf(versions, 'old', $841_23), $841_9b)) {
+                // raftkvs.tla:829
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $840_55), 0, $840_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $841_55), 0, $841_55b) ? 'new' : 'data',
                     'data',
-                    $828_50
+                    $829_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69),
                       'data',
-                      $828_69b
+                      $829_69b
                     ))) {
-                  // raftkvs.tla:829
+                  // raftkvs.tla:830
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -7332,21 +8025,21 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $829_24),
-                        equals(fieldOf(m, 'mlastLogIndex', $840_55), 0, $840_55b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $830_24),
+                        equals(fieldOf(m, 'mlastLogIndex', $841_55), 0, $841_55b) ? 'new' : 'data'
                       ),
                       origins_3,
-                      $829_23
+                      $830_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:830
+                  // raftkvs.tla:831
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $958_12), requestVoteResponse(iface), $958_12b)) {
-            // raftkvs.tla:958
+          } else if (equals(fieldOf(m, 'mtype', $959_12), requestVoteResponse(iface), $959_12b)) {
+            // raftkvs.tla:959
             // raftkvs.tla:253
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -7394,8 +8087,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $959_12), preVoteRequest(iface), $959_12b)) {
-            // raftkvs.tla:959
+          } else if (equals(fieldOf(m, 'mtype', $960_12), preVoteRequest(iface), $960_12b)) {
+            // raftkvs.tla:960
             // raftkvs.tla:267
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -7431,8 +8124,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 fieldOf(m, 'msource', $271_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $960_12), preVoteResponse(iface), $960_12b)) {
-            // raftkvs.tla:960
+          } else if (equals(fieldOf(m, 'mtype', $961_12), preVoteResponse(iface), $961_12b)) {
+            // raftkvs.tla:961
             // raftkvs.tla:276
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -7463,9 +8156,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $961_12), joinRequest(iface), $961_12b)) {
-            // raftkvs.tla:961
+          } else if (equals(fieldOf(m, 'mtype', $962_12), joinRequest(iface), $962_12b)) {
             // raftkvs.tla:962
+            // raftkvs.tla:963
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -7475,38 +8168,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $962_60),
+                equals(lastIndex(iface, log), 0, $963_60),
                 srvId,
-                fieldOf(m, 'msource', $962_94)
+                fieldOf(m, 'msource', $963_94)
               )
             );
           } else {
-            // raftkvs.tla:845
+            // raftkvs.tla:846
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $845_7) &&
-              equals(fieldOf(m, 'mincarnation', $845_27), incarnation, $845_27b)) {
-              // raftkvs.tla:828
+            if (asBoolean(isLearner_2, $846_7) &&
+              equals(fieldOf(m, 'mincarnation', $846_27), incarnation, $846_27b)) {
+              // raftkvs.tla:829
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $828_7), origins, $828_24, $828_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $846_22), $846_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $847_22), $847_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $846_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $847_53) ? 'empty' : 'new',
                   'data',
-                  $828_50
+                  $829_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $828_84), $828_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69),
                     'data',
-                    $828_69b
+                    $829_69b
                   ))) {
-                // raftkvs.tla:829
+                // raftkvs.tla:830
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -7514,26 +8207,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $829_24),
-                      !asBoolean(fieldOf(m, 'misEmpty', $846_22), $846_22)
+                      fieldOf(m, 'msource', $830_24),
+                      !asBoolean(fieldOf(m, 'misEmpty', $847_22), $847_22)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $846_53) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $847_53) ? 'empty' : 'new'
                     ),
                     origins_3,
-                    $829_23
+                    $830_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:830
+                // raftkvs.tla:831
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:966
-          if (greaterThan(len(reply, $966_7), 0, $966_7b)) {
+          // raftkvs.tla:967
+          if (greaterThan(len(reply, $967_7), 0, $967_7b)) {
             // raftkvs.tla:100
             {
-              const plain = lazy(() => applyFunction(reply, 1, $966_36));
+              const plain = lazy(() => applyFunction(reply, 1, $967_36));
               const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
               // raftkvs.tla:101
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
@@ -7644,12 +8337,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:966
+            // raftkvs.tla:967
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:993
+      // raftkvs.tla:995
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -7699,26 +8392,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:998
-      if (!(notEquals(reads, emptyTuple, $998_13) && equals(asked, emptyTuple, $998_29))) return BLOCKED;
-      // raftkvs.tla:999
+      // raftkvs.tla:1000
+      if (!(notEquals(reads, emptyTuple, $1000_13) && equals(asked, emptyTuple, $1000_29))) return BLOCKED;
+      // raftkvs.tla:1001
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:999
-        if (!(equals(arrived, 0, $999_46) ||
-          greaterOrEqual(len(reads, $999_61), maxAppendEntries(iface), $999_61b)))
+        // raftkvs.tla:1001
+        if (!(equals(arrived, 0, $1001_46) ||
+          greaterOrEqual(len(reads, $1001_61), maxAppendEntries(iface), $1001_61b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1000
-      asked = reads;
-      // raftkvs.tla:1000
-      reads = emptyTuple;
-      // raftkvs.tla:1000
-      round = add(round, 1, $1000_49);
-      // raftkvs.tla:1001
-      confirmed = makeSet([srvId], $1001_20);
       // raftkvs.tla:1002
+      asked = reads;
+      // raftkvs.tla:1002
+      reads = emptyTuple;
+      // raftkvs.tla:1002
+      round = add(round, 1, $1002_49);
+      // raftkvs.tla:1003
+      confirmed = makeSet([srvId], $1003_20);
+      // raftkvs.tla:1004
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -7728,9 +8421,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1013
-      if (!notEquals(asked, emptyTuple, $1013_13)) return BLOCKED;
-      // raftkvs.tla:1014
+      // raftkvs.tla:1015
+      if (!notEquals(asked, emptyTuple, $1015_13)) return BLOCKED;
+      // raftkvs.tla:1016
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
@@ -7777,10 +8470,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1004
+  // raftkvs.tla:1006
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1004_22), $1004_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1006_22), $1006_14)) {
     // raftkvs.tla:90
     if (asBoolean(exploreFail(iface), $90_29)) {
       // raftkvs.tla:90
@@ -7788,10 +8481,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1006
+    // raftkvs.tla:1008
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1006_13) && memberOf(next, fieldOf(members_2, 'voters', $1006_38), $1006_29)) {
+    if (notEquals(next, srvId, $1008_13) && memberOf(next, fieldOf(members_2, 'voters', $1008_38), $1008_29)) {
       // raftkvs.tla:94
       if (asBoolean(exploreFail(iface), $94_7)) {
         // raftkvs.tla:94
@@ -7831,8 +8524,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1009
-    next = add(next, 1, $1009_17);
+    // raftkvs.tla:1011
+    next = add(next, 1, $1011_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -7842,8 +8535,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1016
-  if (notEquals(asked, emptyTuple, $1016_14)) {
+  // raftkvs.tla:1018
+  if (notEquals(asked, emptyTuple, $1018_14)) {
     // raftkvs.tla:90
     if (asBoolean(exploreFail(iface), $90_29)) {
       // raftkvs.tla:90
@@ -7851,30 +8544,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1018
+    // raftkvs.tla:1020
     {
-      const request = lazy(() => head(asked, $1018_25));
-      // raftkvs.tla:1019
+      const request = lazy(() => head(asked, $1020_25));
+      // raftkvs.tla:1021
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1019_15),
+        fieldOf(request(), 'msource', $1021_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1019_48),
+          fieldOf(request(), 'mcmd', $1021_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1019_97)
+          fieldOf(request(), 'msource', $1021_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1021
-    asked = tail(asked, $1021_18);
+    // raftkvs.tla:1023
+    asked = tail(asked, $1023_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -7891,14 +8584,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1105
+  // raftkvs.tla:1107
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1106
+  // raftkvs.tla:1108
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -7911,17 +8604,17 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: 'raftkvs.tla:380' },
   { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs.tla:485' },
   { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs.tla:504' },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:596' },
-  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:600' },
-  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:620' },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:660' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:753' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:882' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:985' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1003' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1015' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1105' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1106' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:597' },
+  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:601' },
+  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:621' },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:661' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:754' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:883' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:987' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1005' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1017' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1107' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1108' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -8267,6 +8960,918 @@ export const AServerCrasher: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+// -------- types --------
+
+/** SimpleResult, RaftTypes.tla:102 */
+export type SimpleResult = {
+  readonly session: number;
+  readonly idx: number;
+  readonly key: string;
+  readonly value: string;
+  readonly ok: boolean
+};
+/** SimpleResult, RaftTypes.tla:102 */
+export const SimpleResult: Schema<SimpleResult> = schema.record({
+  session: schema.integer,
+  idx: schema.natural,
+  key: schema.string,
+  value: schema.string,
+  ok: schema.boolean
+});
+
+/**
+ * ServerId, RaftTypes.tla:7
+ * A cluster may gain servers and clients that a configuration file does not list.
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ServerId = number;
+
+/** CommandResult, RaftTypes.tla:104 */
+export type CommandResult =
+  | SimpleResult
+  | {
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly ok: boolean;
+      readonly opened: number
+    }
+  | {
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly ok: boolean;
+      readonly found: ReadonlyArray<readonly [string, string]>
+    };
+/** CommandResult, RaftTypes.tla:104 */
+export const CommandResult: Schema<CommandResult> = schema.union(
+  SimpleResult,
+  schema.record({
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    ok: schema.boolean,
+    opened: schema.integer
+  }),
+  schema.record({
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    ok: schema.boolean,
+    found: schema.sequence(schema.tuple(schema.string, schema.string))
+  })
+);
+
+/**
+ * MessageToClient, RaftTypes.tla:119
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type MessageToClient =
+  | {
+      readonly mtype: 'cpp' | 'cgp';
+      readonly msuccess: boolean;
+      readonly mresponse: SimpleResult;
+      readonly mleaderHint: ServerId | 0;
+      readonly msource: ServerId;
+      readonly mdest: number
+    }
+  | {
+      readonly mtype: 'cpp' | 'cgp';
+      readonly msuccess: boolean;
+      readonly mresponse: SimpleResult;
+      readonly mleaderHint: ServerId | 0;
+      readonly msource: ServerId;
+      readonly mdest: number;
+      readonly mservers: readonly string[]
+    }
+  | {
+      readonly mtype: 'ccp';
+      readonly msuccess: boolean;
+      readonly mresponse: CommandResult;
+      readonly mleaderHint: ServerId | 0;
+      readonly msource: ServerId;
+      readonly mdest: number
+    }
+  | {
+      readonly mtype: 'ccp';
+      readonly msuccess: boolean;
+      readonly mresponse: CommandResult;
+      readonly mleaderHint: ServerId | 0;
+      readonly msource: ServerId;
+      readonly mdest: number;
+      readonly mservers: readonly string[]
+    };
+
+/**
+ * ElectionMessage, RaftTypes.tla:48
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ElectionMessage =
+  | {
+      readonly mtype: 'rvq' | 'pvq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mlastLogTerm: number;
+      readonly mlastLogIndex: number
+    }
+  | {
+      readonly mtype: 'rvq' | 'pvq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mlastLogTerm: number;
+      readonly mlastLogIndex: number;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'rvp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mvoteGranted: boolean
+    }
+  | {
+      readonly mtype: 'rvp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mvoteGranted: boolean;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'pvp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly masked: number;
+      readonly mvoteGranted: boolean
+    }
+  | {
+      readonly mtype: 'pvp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly masked: number;
+      readonly mvoteGranted: boolean;
+      readonly mcluster: string;
+      readonly mlearner: string
+    };
+
+/**
+ * ClientId, RaftTypes.tla:8
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ClientId = number;
+
+/** Version1Command, RaftTypes.tla:23 */
+export type Version1Command = {
+  readonly type: 'get' | 'put';
+  readonly session: number;
+  readonly idx: number;
+  readonly key: string;
+  readonly value: string
+};
+/** Version1Command, RaftTypes.tla:23 */
+export const Version1Command: Schema<Version1Command> = schema.record({
+  type: schema.oneOf('get', 'put'),
+  session: schema.integer,
+  idx: schema.natural,
+  key: schema.string,
+  value: schema.string
+});
+
+/**
+ * Version2Command, RaftTypes.tla:26
+ * These are logged as the client sent them.
+ */
+export type Version2Command =
+  | {
+      readonly type: 'delete' | 'open';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string
+    }
+  | {
+      readonly type: 'cas';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly expected: readonly string[]
+    }
+  | {
+      readonly type: 'list';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly from: string;
+      readonly limit: number
+    };
+/**
+ * Version2Command, RaftTypes.tla:26
+ * These are logged as the client sent them.
+ */
+export const Version2Command: Schema<Version2Command> = schema.union(
+  schema.record({
+    type: schema.oneOf('delete', 'open'),
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string
+  }),
+  schema.record({
+    type: schema.oneOf('cas'),
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    expected: schema.where(
+      schema.sequence(schema.string),
+      (s) => lessOrEqual(len(s, $RaftTypes_10_39), 1, $RaftTypes_10_39b),
+      '{s \\in Seq(S) : Len(s) <= 1}'
+    )
+  }),
+  schema.record({
+    type: schema.oneOf('list'),
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    from: schema.string,
+    limit: schema.natural
+  })
+);
+
+/**
+ * Configuration, RaftTypes.tla:14
+ * A configuration has an incarnation for each server, and at least one voter. Only members vote.
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type Configuration = {
+  readonly index: number;
+  readonly cluster: string;
+  readonly servers: readonly string[];
+  readonly incarnations: ReadonlyArray<{ readonly name: string; readonly index: number }>;
+  readonly voters: ReadonlySet<ServerId>;
+  readonly leaving: ReadonlySet<ServerId>
+};
+
+/**
+ * LeaderCommand, RaftTypes.tla:33
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type LeaderCommand =
+  | {
+      readonly type: 'noop';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string
+    }
+  | {
+      readonly type: 'members';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly members: Configuration
+    }
+  | {
+      readonly type: 'server';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly server: number;
+      readonly refusal: string;
+      readonly members: Configuration
+    }
+  | {
+      readonly type: 'end';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly unused: ReadonlyMap<ClientId, number>
+    };
+
+/**
+ * LogEntry, RaftTypes.tla:40
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type LogEntry = {
+  readonly term: number;
+  readonly client: ClientId | 0;
+  readonly cmd: Version1Command | Version2Command | LeaderCommand
+};
+
+/**
+ * ReplicationMessage, RaftTypes.tla:60
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type ReplicationMessage =
+  | {
+      readonly mtype: 'apq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mprevLogIndex: number;
+      readonly mprevLogTerm: number;
+      readonly mentries: readonly LogEntry[];
+      readonly mcommitIndex: number
+    }
+  | {
+      readonly mtype: 'apq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mprevLogIndex: number;
+      readonly mprevLogTerm: number;
+      readonly mentries: readonly LogEntry[];
+      readonly mcommitIndex: number;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'app';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly msuccess: boolean;
+      readonly mmatchIndex: number;
+      readonly mprevLogIndex: number
+    }
+  | {
+      readonly mtype: 'app';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly msuccess: boolean;
+      readonly mmatchIndex: number;
+      readonly mprevLogIndex: number;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'riq' | 'rip';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mround: number
+    }
+  | {
+      readonly mtype: 'riq' | 'rip';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mround: number;
+      readonly mcluster: string;
+      readonly mlearner: string
+    };
+
+/**
+ * SnapshotContent, RaftTypes.tla:42
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type SnapshotContent = {
+  readonly data: { readonly [key: string]: string };
+  readonly sessions: ReadonlyMap<
+    ClientId,
+    { readonly session: number; readonly idx: number; readonly ok: boolean; readonly nonce: number }
+  >;
+  readonly last: readonly Plain[];
+  readonly isLast: boolean
+};
+
+/**
+ * SnapshotMessage, RaftTypes.tla:74
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type SnapshotMessage =
+  | {
+      readonly mtype: 'isq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mindex: number;
+      readonly mindexTerm: number;
+      readonly mmembers: Configuration;
+      readonly mopened: number;
+      readonly mpart: number;
+      readonly mcontent: readonly SnapshotContent[]
+    }
+  | {
+      readonly mtype: 'isq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mindex: number;
+      readonly mindexTerm: number;
+      readonly mmembers: Configuration;
+      readonly mopened: number;
+      readonly mpart: number;
+      readonly mcontent: readonly SnapshotContent[];
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'isp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mindex: number;
+      readonly mpart: number;
+      readonly masked: number
+    }
+  | {
+      readonly mtype: 'isp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mindex: number;
+      readonly mpart: number;
+      readonly masked: number;
+      readonly mcluster: string;
+      readonly mlearner: string
+    };
+
+/**
+ * JoinMessage, RaftTypes.tla:85
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type JoinMessage =
+  | { readonly mtype: 'jnq'; readonly mterm: number; readonly msource: ServerId; readonly mdest: ServerId }
+  | {
+      readonly mtype: 'jnq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | {
+      readonly mtype: 'jnp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mincarnation: string;
+      readonly misEmpty: boolean
+    }
+  | {
+      readonly mtype: 'jnp';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
+      readonly mincarnation: string;
+      readonly misEmpty: boolean;
+      readonly mcluster: string;
+      readonly mlearner: string
+    };
+
+/** ChangeRequest, RaftTypes.tla:31 */
+export type ChangeRequest = {
+  readonly type: 'server';
+  readonly session: number;
+  readonly idx: number;
+  readonly key: string;
+  readonly value: string;
+  readonly server: number
+};
+/** ChangeRequest, RaftTypes.tla:31 */
+export const ChangeRequest: Schema<ChangeRequest> = schema.record({
+  type: schema.oneOf('server'),
+  session: schema.integer,
+  idx: schema.natural,
+  key: schema.string,
+  value: schema.string,
+  server: schema.natural
+});
+
+/**
+ * RequestMessage, RaftTypes.tla:98
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type RequestMessage =
+  | {
+      readonly mtype: 'cpq' | 'cgq';
+      readonly mcmd: Version1Command;
+      readonly msource: ClientId;
+      readonly mdest: ServerId
+    }
+  | {
+      readonly mtype: 'cpq' | 'cgq';
+      readonly mcmd: Version1Command;
+      readonly msource: ClientId;
+      readonly mdest: ServerId;
+      readonly mcluster: string
+    }
+  | {
+      readonly mtype: 'ccq';
+      readonly mcmd: Version2Command | ChangeRequest;
+      readonly msource: ClientId;
+      readonly mdest: ServerId
+    }
+  | {
+      readonly mtype: 'ccq';
+      readonly mcmd: Version2Command | ChangeRequest;
+      readonly msource: ClientId;
+      readonly mdest: ServerId;
+      readonly mcluster: string
+    };
+
+/**
+ * MessageToServer, RaftTypes.tla:115
+ * A server sends itself a message only to step down.
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type MessageToServer = ElectionMessage
+  | ReplicationMessage
+  | SnapshotMessage
+  | JoinMessage
+  | RequestMessage;
+
+function set$schemas(iface: ArchetypeInterface) {
+  const ServerId: Schema<ServerId> = schema.within(
+    schema.integer,
+    () => asSet(interval(1, maxServerId(iface), $RaftTypes_7_13), $RaftTypes_7_13),
+    '1..MaxServerId'
+  );
+  const MessageToClient: Schema<MessageToClient> = schema.union(
+    schema.record({
+      mtype: schema.oneOf('cpp', 'cgp'),
+      msuccess: schema.boolean,
+      mresponse: SimpleResult,
+      mleaderHint: schema.union(ServerId, schema.oneOf(0)),
+      msource: ServerId,
+      mdest: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('cpp', 'cgp'),
+      msuccess: schema.boolean,
+      mresponse: SimpleResult,
+      mleaderHint: schema.union(ServerId, schema.oneOf(0)),
+      msource: ServerId,
+      mdest: schema.natural,
+      mservers: schema.sequence(schema.string)
+    }),
+    schema.record({
+      mtype: schema.oneOf('ccp'),
+      msuccess: schema.boolean,
+      mresponse: CommandResult,
+      mleaderHint: schema.union(ServerId, schema.oneOf(0)),
+      msource: ServerId,
+      mdest: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('ccp'),
+      msuccess: schema.boolean,
+      mresponse: CommandResult,
+      mleaderHint: schema.union(ServerId, schema.oneOf(0)),
+      msource: ServerId,
+      mdest: schema.natural,
+      mservers: schema.sequence(schema.string)
+    })
+  );
+  const ElectionMessage: Schema<ElectionMessage> = schema.union(
+    schema.record({
+      mtype: schema.oneOf('rvq', 'pvq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mlastLogTerm: schema.natural,
+      mlastLogIndex: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('rvq', 'pvq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mlastLogTerm: schema.natural,
+      mlastLogIndex: schema.natural,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('rvp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mvoteGranted: schema.boolean
+    }),
+    schema.record({
+      mtype: schema.oneOf('rvp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mvoteGranted: schema.boolean,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('pvp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      masked: schema.natural,
+      mvoteGranted: schema.boolean
+    }),
+    schema.record({
+      mtype: schema.oneOf('pvp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      masked: schema.natural,
+      mvoteGranted: schema.boolean,
+      mcluster: schema.string,
+      mlearner: schema.string
+    })
+  );
+  const ClientId: Schema<ClientId> = schema.where(
+    schema.natural,
+    (id) => greaterThan(id, maxServerId(iface), $RaftTypes_8_27),
+    '{id \\in Nat : id > MaxServerId}'
+  );
+  const Configuration: Schema<Configuration> = schema.where(
+    schema.record({
+      index: schema.natural,
+      cluster: schema.string,
+      servers: schema.sequence(schema.string),
+      incarnations: schema.sequence(schema.record({ name: schema.string, index: schema.natural })),
+      voters: schema.subset(ServerId),
+      leaving: schema.subset(ServerId)
+    }),
+    (c) => equals(
+      len(fieldOf(c, 'incarnations', $RaftTypes_17_10), $RaftTypes_17_6),
+      len(fieldOf(c, 'servers', $RaftTypes_17_32), $RaftTypes_17_28),
+      $RaftTypes_17_6b
+    ) &&
+      notEquals(fieldOf(c, 'voters', $RaftTypes_17_46), emptySet, $RaftTypes_17_46b) &&
+      forAll(fieldOf(c, 'voters', $RaftTypes_17_76), (voter) => isMember(iface, c, voter), $RaftTypes_17_63),
+    '{c \\in [index: Nat, cluster: STRING, servers: Seq(STRING), incarnatio...'
+  );
+  const LeaderCommand: Schema<LeaderCommand> = schema.union(
+    schema.record({
+      type: schema.oneOf('noop'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string
+    }),
+    schema.record({
+      type: schema.oneOf('members'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      members: Configuration
+    }),
+    schema.record({
+      type: schema.oneOf('server'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      server: schema.natural,
+      refusal: schema.string,
+      members: Configuration
+    }),
+    schema.record({
+      type: schema.oneOf('end'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      unused: schema.map(ClientId, schema.natural)
+    })
+  );
+  const LogEntry: Schema<LogEntry> = schema.record({
+    term: schema.natural,
+    client: schema.union(ClientId, schema.oneOf(0)),
+    cmd: schema.union(Version1Command, Version2Command, LeaderCommand)
+  });
+  const ReplicationMessage: Schema<ReplicationMessage> = schema.union(
+    schema.record({
+      mtype: schema.oneOf('apq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mprevLogIndex: schema.natural,
+      mprevLogTerm: schema.natural,
+      mentries: schema.sequence(LogEntry),
+      mcommitIndex: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('apq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mprevLogIndex: schema.natural,
+      mprevLogTerm: schema.natural,
+      mentries: schema.sequence(LogEntry),
+      mcommitIndex: schema.natural,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('app'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      msuccess: schema.boolean,
+      mmatchIndex: schema.natural,
+      mprevLogIndex: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('app'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      msuccess: schema.boolean,
+      mmatchIndex: schema.natural,
+      mprevLogIndex: schema.natural,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('riq', 'rip'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mround: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('riq', 'rip'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mround: schema.natural,
+      mcluster: schema.string,
+      mlearner: schema.string
+    })
+  );
+  const SnapshotContent: Schema<SnapshotContent> = schema.record({
+    data: schema.object(schema.string, schema.string),
+    sessions: schema.map(
+      ClientId,
+      schema.record({
+        session: schema.integer,
+        idx: schema.natural,
+        ok: schema.boolean,
+        nonce: schema.natural
+      })
+    ),
+    last: schema.sequence(schema.any),
+    isLast: schema.boolean
+  });
+  const SnapshotMessage: Schema<SnapshotMessage> = schema.union(
+    schema.record({
+      mtype: schema.oneOf('isq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mindex: schema.natural,
+      mindexTerm: schema.natural,
+      mmembers: Configuration,
+      mopened: schema.natural,
+      mpart: schema.natural,
+      mcontent: schema.where(
+        schema.sequence(SnapshotContent),
+        (s) => lessOrEqual(len(s, $RaftTypes_10_39), 1, $RaftTypes_10_39b),
+        '{s \\in Seq(S) : Len(s) <= 1}'
+      )
+    }),
+    schema.record({
+      mtype: schema.oneOf('isq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mindex: schema.natural,
+      mindexTerm: schema.natural,
+      mmembers: Configuration,
+      mopened: schema.natural,
+      mpart: schema.natural,
+      mcontent: schema.where(
+        schema.sequence(SnapshotContent),
+        (s) => lessOrEqual(len(s, $RaftTypes_10_39), 1, $RaftTypes_10_39b),
+        '{s \\in Seq(S) : Len(s) <= 1}'
+      ),
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('isp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mindex: schema.natural,
+      mpart: schema.natural,
+      masked: schema.natural
+    }),
+    schema.record({
+      mtype: schema.oneOf('isp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mindex: schema.natural,
+      mpart: schema.natural,
+      masked: schema.natural,
+      mcluster: schema.string,
+      mlearner: schema.string
+    })
+  );
+  const JoinMessage: Schema<JoinMessage> = schema.union(
+    schema.record({ mtype: schema.oneOf('jnq'), mterm: schema.natural, msource: ServerId, mdest: ServerId }),
+    schema.record({
+      mtype: schema.oneOf('jnq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('jnp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mincarnation: schema.string,
+      misEmpty: schema.boolean
+    }),
+    schema.record({
+      mtype: schema.oneOf('jnp'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
+      mincarnation: schema.string,
+      misEmpty: schema.boolean,
+      mcluster: schema.string,
+      mlearner: schema.string
+    })
+  );
+  const RequestMessage: Schema<RequestMessage> = schema.union(
+    schema.record({
+      mtype: schema.oneOf('cpq', 'cgq'),
+      mcmd: Version1Command,
+      msource: ClientId,
+      mdest: ServerId
+    }),
+    schema.record({
+      mtype: schema.oneOf('cpq', 'cgq'),
+      mcmd: Version1Command,
+      msource: ClientId,
+      mdest: ServerId,
+      mcluster: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('ccq'),
+      mcmd: schema.union(Version2Command, ChangeRequest),
+      msource: ClientId,
+      mdest: ServerId
+    }),
+    schema.record({
+      mtype: schema.oneOf('ccq'),
+      mcmd: schema.union(Version2Command, ChangeRequest),
+      msource: ClientId,
+      mdest: ServerId,
+      mcluster: schema.string
+    })
+  );
+  const MessageToServer: Schema<MessageToServer> = schema.where(
+    schema.union(ElectionMessage, ReplicationMessage, SnapshotMessage, JoinMessage, RequestMessage),
+    (message) => notEquals(
+      fieldOf(message, 'msource', $RaftTypes_117_6),
+      fieldOf(message, 'mdest', $RaftTypes_117_24),
+      $RaftTypes_117_6b
+    ) ||
+      equals(fieldOf(message, 'mtype', $RaftTypes_117_41), requestVoteResponse(iface), $RaftTypes_117_41b),
+    '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...'
+  );
+  return {
+    ServerId,
+    MessageToClient,
+    ElectionMessage,
+    ClientId,
+    Configuration,
+    LeaderCommand,
+    LogEntry,
+    ReplicationMessage,
+    SnapshotContent,
+    SnapshotMessage,
+    JoinMessage,
+    RequestMessage,
+    MessageToServer
+  };
+}
+
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
@@ -8490,7 +10095,7 @@ export interface AClientBindings {
   readonly self: Plain;
   readonly constants: Constants;
   readonly params: {
-    readonly net: Indexed<never, Readable & Writable>;
+    readonly net: Indexed<never, Readable<MessageToClient> & Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly fd: Indexed<never, Readable>;
     readonly reqCh: Readable;
@@ -8610,7 +10215,7 @@ export interface AServerBindings {
   readonly constants: Constants;
   readonly params: {
     readonly srvId: Plain;
-    readonly net: Indexed<never, Readable & Writable>;
+    readonly net: Indexed<never, Readable<MessageToServer> & Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Indexed<never, Readable>;
@@ -8675,7 +10280,14 @@ export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: 
 /** The operators, initial values and schemas of raftkvs. Give it the constants that they read. */
 export function model(constants: Partial<Constants> = {}) {
   const iface = withConstants(mpcalModule, constants);
-  const schemas = {};
+  const schemas = {
+    SimpleResult,
+    CommandResult,
+    Version1Command,
+    Version2Command,
+    ChangeRequest,
+    ...set$schemas(iface)
+  };
   return {
     operators: {
       Follower: (): string => fromValue(follower(iface)) as string,
@@ -9278,6 +10890,24 @@ export function model(constants: Partial<Constants> = {}) {
         )),
       IsFailure: (answer_2: Plain): boolean =>
         fromValue(isFailure(iface, toValue(answer_2, 'answer of IsFailure'))) as boolean,
+      ServerId: (): Plain => fromValue(serverId(iface)),
+      AtMostOne: (S: Plain): Plain => fromValue(atMostOne(iface, toValue(S, 'S of AtMostOne'))),
+      FiniteMap: (Keys: Plain, S: Plain): Plain =>
+        fromValue(finiteMap(iface, toValue(Keys, 'Keys of FiniteMap'), toValue(S, 'S of FiniteMap'))),
+      SimpleCommand: (Types: Plain): Plain =>
+        fromValue(simpleCommand(iface, toValue(Types, 'Types of SimpleCommand'))),
+      RequestOf: (Types: Plain, Commands: Plain): Plain =>
+        fromValue(requestOf(
+          iface,
+          toValue(Types, 'Types of RequestOf'),
+          toValue(Commands, 'Commands of RequestOf')
+        )),
+      ResponseOf: (Types: Plain, Results: Plain): Plain =>
+        fromValue(responseOf(
+          iface,
+          toValue(Types, 'Types of ResponseOf'),
+          toValue(Results, 'Results of ResponseOf')
+        )),
       PerServer: (value: Plain): Plain => fromValue(perServer(iface, toValue(value, 'value of PerServer'))),
       AllAreNew: (): boolean => fromValue(allAreNew(iface)) as boolean,
       CompactUpTo: (): number => fromValue(compactUpTo(iface)) as number,
@@ -9503,52 +11133,79 @@ export function model(constants: Partial<Constants> = {}) {
 const $RaftReplication_7_33 = site('RaftReplication.tla', 7, 33, 'prev + 1');
 const $RaftReplication_7_67 = site('RaftReplication.tla', 7, 67, 'prev + MaxAppendEntries');
 const $RaftClients_7_61 = site('RaftClients.tla', 7, 61, 'req.type');
+const $RaftTypes_7_13 = site('RaftTypes.tla', 7, 13, '1..MaxServerId');
 const $RaftClients_7_79 = site('RaftClients.tla', 7, 79, 'req.key');
+const $RaftTypes_8_13 = site('RaftTypes.tla', 8, 13, '{id \\in Nat : id > MaxServerId}');
 const $RaftClients_7_98 = site('RaftClients.tla', 7, 98, 'req.value');
 const $RaftReplication_9_9 = site('RaftReplication.tla', 9, 9, 'fit = Len(next)');
+const $RaftTypes_8_27 = site('RaftTypes.tla', 8, 27, 'id > MaxServerId');
 const $RaftReplication_9_15 = site('RaftReplication.tla', 9, 15, 'Len(next)');
 const $RaftClients_8_22 = site('RaftClients.tla', 8, 22, 'req.type');
 const $RaftClients_8_22b = site('RaftClients.tla', 8, 22, 'req.type = Put');
 const $RaftReplication_9_40 = site('RaftReplication.tla', 9, 40, 'SubSeq(next, 1, fit)');
+const $RaftTypes_10_23 = site('RaftTypes.tla', 10, 23, '{s \\in Seq(S) : Len(s) <= 1}');
 const $RaftBase_18_21 = site('RaftBase.tla', 18, 21, 'a < b');
+const $RaftTypes_10_30 = site('RaftTypes.tla', 10, 30, 'Seq(S)');
+const $RaftTypes_10_39 = site('RaftTypes.tla', 10, 39, 'Len(s)');
+const $RaftTypes_10_39b = site('RaftTypes.tla', 10, 39, 'Len(s) <= 1');
 const $RaftBase_19_21 = site('RaftBase.tla', 19, 21, 'a > b');
 const $RaftClients_9_22 = site('RaftClients.tla', 9, 22, 'req.type');
 const $RaftClients_9_22b = site('RaftClients.tla', 9, 22, 'req.type = Get');
+const $RaftTypes_11_23 = site('RaftTypes.tla', 11, 23, 'UNION {[D -> S] : D \\in SUBSET Keys}');
+const $RaftTypes_11_29 = site('RaftTypes.tla', 11, 29, '{[D -> S] : D \\in SUBSET Keys}');
+const $RaftTypes_11_30 = site('RaftTypes.tla', 11, 30, '[D -> S]');
+const $RaftTypes_11_47 = site('RaftTypes.tla', 11, 47, 'SUBSET Keys');
 const $RaftBase_22_21 = site('RaftBase.tla', 22, 21, 's = {}');
 const $RaftBase_22_51 = site('RaftBase.tla', 22, 51, 'CHOOSE e \\in s : TRUE');
 const $RaftBase_22_83 = site('RaftBase.tla', 22, 83, 's \\ {e2}');
 const $RaftReplication_12_82 = site('RaftReplication.tla', 12, 82, 'written + 1');
 const $RaftMembership_15_21 = site('RaftMembership.tla', 15, 21, '[i \\in Founders |-> Unknown]');
 const $RaftClients_11_60 = site('RaftClients.tla', 11, 60, 'common @@ Without(req, "nonce")');
+const $RaftTypes_15_3 = site('RaftTypes.tla', 15, 3, '{c \\in [index: Nat, cluster: STRING, servers: Seq(STRING), incarnatio...');
+const $RaftTypes_15_10 = site('RaftTypes.tla', 15, 10, '[index: Nat, cluster: STRING, servers: Seq(STRING), incarnations: Seq...');
 const $RaftClients_12_9 = site('RaftClients.tla', 12, 9, 'cluster = Unknown');
 const $RaftBase_25_21 = site('RaftBase.tla', 25, 21, 's = {}');
+const $RaftTypes_15_49 = site('RaftTypes.tla', 15, 49, 'Seq(STRING)');
 const $RaftMembership_16_21 = site('RaftMembership.tla', 16, 21, '[i \\in Founders |-> NoIncarnation]');
 const $RaftBase_25_51 = site('RaftBase.tla', 25, 51, 'CHOOSE e \\in s : TRUE');
+const $RaftTypes_15_76 = site('RaftTypes.tla', 15, 76, 'Seq([name: STRING, index: Nat])');
 const $RaftStateMachine_14_6 = site('RaftStateMachine.tla', 14, 6, 'client \\in DOMAIN sessions');
+const $RaftTypes_15_80 = site('RaftTypes.tla', 15, 80, '[name: STRING, index: Nat]');
 const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
 const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN sessions');
 const $RaftBase_25_83 = site('RaftBase.tla', 25, 83, 's \\ {e2}');
 const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
+const $RaftTypes_16_19 = site('RaftTypes.tla', 16, 19, 'SUBSET ServerId');
 const $RaftReplication_16_3 = site('RaftReplication.tla', 16, 3, '\\E k \\in (committed + 1)..LastIndex(xlog) : EntryAt(xlog, k) = [term ...');
 const $RaftReplication_16_12 = site('RaftReplication.tla', 16, 12, '(committed + 1)..LastIndex(xlog)');
 const $RaftReplication_16_13 = site('RaftReplication.tla', 16, 13, 'committed + 1');
+const $RaftTypes_16_45 = site('RaftTypes.tla', 16, 45, 'SUBSET ServerId');
 const $RaftStateMachine_16_14 = site('RaftStateMachine.tla', 16, 14, 'cmd.session');
 const $RaftStateMachine_16_14b = site('RaftStateMachine.tla', 16, 14, 'cmd.session = last.session');
 const $RaftStateMachine_16_28 = site('RaftStateMachine.tla', 16, 28, 'last.session');
+const $RaftTypes_17_6 = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations)');
+const $RaftTypes_17_6b = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations) = Len(c.servers)');
+const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
 const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftMessages_27_22 = site('RaftMessages.tla', 27, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
 const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
+const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
+const $RaftTypes_17_32 = site('RaftTypes.tla', 17, 32, 'c.servers');
 const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
+const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
+const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
 const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
 const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
 const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
+const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
 const $RaftClients_16_8 = site('RaftClients.tla', 16, 8, 'type = Put');
 const $RaftLog_21_27 = site('RaftLog.tla', 21, 27, 'cmd.type');
 const $RaftLog_21_27b = site('RaftLog.tla', 21, 27, 'cmd.type = Get');
+const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
@@ -9568,8 +11225,9 @@ const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
 const $RaftMembership_20_26 = site('RaftMembership.tla', 20, 26, 'entry.cmd');
 const $RaftMembership_20_26b = site('RaftMembership.tla', 20, 26, 'entry.cmd.type');
 const $RaftMembership_20_26c = site('RaftMembership.tla', 20, 26, 'entry.cmd.type = Members');
-const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $RaftTypes_21_25 = site('RaftTypes.tla', 21, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
 const $RaftMessages_29_22 = site('RaftMessages.tla', 29, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
+const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
 const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
 const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
 const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
@@ -9582,6 +11240,7 @@ const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..
 const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
 const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
+const $RaftTypes_23_34 = site('RaftTypes.tla', 23, 34, '{Get, Put}');
 const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
 const $RaftMembership_22_66 = site('RaftMembership.tla', 22, 66, 'entries[k]');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
@@ -9591,15 +11250,20 @@ const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
 const $RaftSnapshots_22_6 = site('RaftSnapshots.tla', 22, 6, 'part >= transfer.part');
 const $RaftSnapshots_22_14 = site('RaftSnapshots.tla', 22, 14, 'transfer.part');
 const $RaftSnapshots_22_32 = site('RaftSnapshots.tla', 22, 32, 'transfer.isLast');
+const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
+const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftClients_20_26 = site('RaftClients.tla', 20, 26, 'cmd.type');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
+const $RaftTypes_27_17 = site('RaftTypes.tla', 27, 17, '{Delete, OpenSession}');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
 const $RaftMessages_33_6 = site('RaftMessages.tla', 33, 6, 'cluster = Unknown');
 const $RaftSnapshots_23_11 = site('RaftSnapshots.tla', 23, 11, 'part = transfer.part - 1');
+const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
 const $RaftSnapshots_23_18 = site('RaftSnapshots.tla', 23, 18, 'transfer.part');
 const $RaftSnapshots_23_18b = site('RaftSnapshots.tla', 23, 18, 'transfer.part - 1');
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
+const $RaftTypes_28_15 = site('RaftTypes.tla', 28, 15, '{CompareAndSet}');
 const $RaftMessages_33_27 = site('RaftMessages.tla', 33, 27, 'learner = Unknown');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
 const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
@@ -9625,7 +11289,9 @@ const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessio
 const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
 const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
 const $RaftStateMachine_26_39d = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session + 1');
+const $RaftTypes_29_8 = site('RaftTypes.tla', 29, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
 const $RaftReplication_26_32 = site('RaftReplication.tla', 26, 32, 'prev + known');
+const $RaftTypes_29_15 = site('RaftTypes.tla', 29, 15, '{List}');
 const $RaftReplication_27_11 = site('RaftReplication.tla', 27, 11, 'prev + known');
 const $RaftReplication_27_11b = site('RaftReplication.tla', 27, 11, 'prev + known = LastIndex(xlog)');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
@@ -9648,9 +11314,11 @@ const $RaftReplication_28_27 = site('RaftReplication.tla', 28, 27, 'xlog.index')
 const $RaftMessages_36_41 = site('RaftMessages.tla', 36, 41, 'DOMAIN message');
 const $ModelEnvironment_45_60 = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i]');
 const $ModelEnvironment_45_60b = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i].index');
+const $RaftTypes_31_18 = site('RaftTypes.tla', 31, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftReplication_28_41 = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_28_41b = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftSnapshots_27_90 = site('RaftSnapshots.tla', 27, 90, 'content.isLast');
+const $RaftTypes_31_25 = site('RaftTypes.tla', 31, 25, '{ChangeServer}');
 const $RaftLog_34_20 = site('RaftLog.tla', 34, 20, 'xlog.index');
 const $RaftLog_34_20b = site('RaftLog.tla', 34, 20, 'xlog.index + Len(xlog.entries)');
 const $RaftMessages_36_61 = site('RaftMessages.tla', 36, 61, 'message.mlearner');
@@ -9691,15 +11359,21 @@ const $RaftMessages_38_41 = site('RaftMessages.tla', 38, 41, 'DOMAIN message');
 const $RaftLog_36_46 = site('RaftLog.tla', 36, 46, 'xlog.index');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftMessages_38_61 = site('RaftMessages.tla', 38, 61, 'message.mcluster');
+const $RaftTypes_34_3 = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
+const $RaftTypes_34_3b = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
+const $RaftTypes_34_3c = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
 const $ModelEnvironment_46_59 = site('ModelEnvironment.tla', 46, 59, 'InitialLogs[i]');
+const $RaftTypes_34_17 = site('RaftTypes.tla', 34, 17, '{NoOperation}');
 const $RaftLog_38_27 = site('RaftLog.tla', 38, 27, 'index = xlog.index');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftReplication_30_47 = site('RaftReplication.tla', 30, 47, 'known + 1');
 const $RaftLog_38_35 = site('RaftLog.tla', 38, 35, 'xlog.index');
 const $RaftClients_27_59 = site('RaftClients.tla', 27, 59, 'xsm.data');
 const $RaftClients_27_59b = site('RaftClients.tla', 27, 59, 'xsm.data[cmd.key]');
+const $RaftTypes_35_8 = site('RaftTypes.tla', 35, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $RaftClients_27_68 = site('RaftClients.tla', 27, 68, 'cmd.key');
 const $RaftLog_38_51 = site('RaftLog.tla', 38, 51, 'xlog.term');
+const $RaftTypes_35_15 = site('RaftTypes.tla', 35, 15, '{Members}');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
@@ -9722,15 +11396,17 @@ const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters
 const $RaftClients_28_30 = site('RaftClients.tla', 28, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
 const $RaftMessages_42_36 = site('RaftMessages.tla', 42, 36, 'message.mcluster');
 const $RaftMessages_42_36b = site('RaftMessages.tla', 42, 36, 'message.mcluster # cluster');
+const $RaftTypes_36_8 = site('RaftTypes.tla', 36, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $RaftTypes_36_15 = site('RaftTypes.tla', 36, 15, '{ChangeServer}');
 const $RaftClients_28_61 = site('RaftClients.tla', 28, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
-const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
 const $RaftMessages_42_66 = site('RaftMessages.tla', 42, 66, 'Unknown \\notin {message.mcluster, cluster}');
+const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
 const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
 const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
 const $RaftMessages_42_81 = site('RaftMessages.tla', 42, 81, '{message.mcluster, cluster}');
-const $RaftClients_28_90 = site('RaftClients.tla', 28, 90, 'xsm.data');
 const $RaftMessages_42_82 = site('RaftMessages.tla', 42, 82, 'message.mcluster');
+const $RaftClients_28_90 = site('RaftClients.tla', 28, 90, 'xsm.data');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
 const $RaftReplication_35_6 = site('RaftReplication.tla', 35, 6, 'index <= low');
@@ -9751,8 +11427,10 @@ const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessi
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
 const $RaftLog_43_64 = site('RaftLog.tla', 43, 64, 'xlog.index');
 const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $RaftTypes_38_8 = site('RaftTypes.tla', 38, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftLog_43_76 = site('RaftLog.tla', 43, 76, 'last - xlog.index');
 const $RaftSnapshots_36_23 = site('RaftSnapshots.tla', 36, 23, 'request.mindex');
+const $RaftTypes_38_15 = site('RaftTypes.tla', 38, 15, '{EndSessions}');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
 const $RaftLog_43_83 = site('RaftLog.tla', 43, 83, 'xlog.index');
@@ -9771,7 +11449,11 @@ const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessi
 const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
 const $RaftSnapshots_37_32 = site('RaftSnapshots.tla', 37, 32, 'request.mterm');
 const $ModelEnvironment_55_11 = site('ModelEnvironment.tla', 55, 11, '{Key1, Key2}');
+const $RaftTypes_40_13 = site('RaftTypes.tla', 40, 13, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
+const $RaftTypes_40_33 = site('RaftTypes.tla', 40, 33, 'ClientId \\cup {Nil}');
 const $RaftClients_33_88 = site('RaftClients.tla', 33, 88, '@ @@ [opened |-> session]');
+const $RaftTypes_40_59 = site('RaftTypes.tla', 40, 59, 'Version1Command \\cup Version2Command');
+const $RaftTypes_40_59b = site('RaftTypes.tla', 40, 59, 'Version1Command \\cup Version2Command \\cup LeaderCommand');
 const $RaftLog_48_43 = site('RaftLog.tla', 48, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
 const $RaftLog_48_68 = site('RaftLog.tla', 48, 68, 'SubSeq(@, 1, last - xlog.index)');
@@ -9784,6 +11466,7 @@ const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(mem
 const $RaftSnapshots_41_25 = site('RaftSnapshots.tla', 41, 25, 'content.data');
 const $RaftLog_48_88 = site('RaftLog.tla', 48, 88, 'xlog.index');
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
+const $RaftTypes_43_3 = site('RaftTypes.tla', 43, 3, '[data: FiniteMap(STRING, STRING), sessions: FiniteMap(ClientId, [sess...');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
 const $RaftSnapshots_41_52 = site('RaftSnapshots.tla', 41, 52, 'had.sessions');
@@ -9795,6 +11478,7 @@ const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessio
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
+const $RaftTypes_43_67 = site('RaftTypes.tla', 43, 67, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
 const $RaftReplication_42_6 = site('RaftReplication.tla', 42, 6, 'prev > LastIndex(xlog)');
 const $RaftConstants_41_32 = site('RaftConstants.tla', 41, 32, '(1 * NumServers + 1)..(2 * NumServers)');
@@ -9806,6 +11490,7 @@ const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers')
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
+const $RaftTypes_44_10 = site('RaftTypes.tla', 44, 10, 'Seq(Any)');
 const $RaftClients_38_17 = site('RaftClients.tla', 38, 17, 'entry.client');
 const $ModelEnvironment_61_32 = site('ModelEnvironment.tla', 61, 32, 'type \\in {Put, CompareAndSet}');
 const $ModelEnvironment_61_41 = site('ModelEnvironment.tla', 61, 41, '{Put, CompareAndSet}');
@@ -9827,9 +11512,16 @@ const $RaftReplication_45_16b = site('RaftReplication.tla', 45, 16, 'Cardinality
 const $RaftReplication_45_16c = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftReplication_45_28 = site('RaftReplication.tla', 45, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftReplication_45_35 = site('RaftReplication.tla', 45, 35, 'DOMAIN s');
+const $RaftTypes_49_3 = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_49_3b = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_49_3c = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_49_3d = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_49_3e = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_49_3f = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftReplication_45_46 = site('RaftReplication.tla', 45, 46, 's[k]');
 const $RaftStateMachine_44_17 = site('RaftStateMachine.tla', 44, 17, 'xentry.client');
 const $ModelEnvironment_63_11 = site('ModelEnvironment.tla', 63, 11, 'type = List');
+const $RaftTypes_49_11 = site('RaftTypes.tla', 49, 11, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
 const $RaftReplication_45_59 = site('RaftReplication.tla', 45, 59, 'Cardinality(DOMAIN s)');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(4 * NumServers + 1)..(5 * NumServers)');
@@ -9866,10 +11558,12 @@ const $RaftConstants_45_53b = site('RaftConstants.tla', 45, 53, '5 * NumServers 
 const $ModelEnvironment_64_37 = site('ModelEnvironment.tla', 64, 37, 'n = 1');
 const $RaftConstants_45_75 = site('RaftConstants.tla', 45, 75, '6 * NumServers');
 const $ModelEnvironment_64_46 = site('ModelEnvironment.tla', 64, 46, 'NumServers \\notin Founders');
+const $RaftTypes_51_8 = site('RaftTypes.tla', 51, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftLog_57_47 = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex');
 const $RaftLog_57_47b = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $RaftClients_43_24 = site('RaftClients.tla', 43, 24, 'xsm.sessions');
 const $RaftClients_43_24b = site('RaftClients.tla', 43, 24, 'xsm.sessions[client]');
+const $RaftTypes_51_16 = site('RaftTypes.tla', 51, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftStateMachine_47_20 = site('RaftStateMachine.tla', 47, 20, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
 const $RaftStateMachine_47_44 = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd');
 const $RaftStateMachine_47_44b = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd.session');
@@ -9901,10 +11595,12 @@ const $RaftConstants_47_68 = site('RaftConstants.tla', 47, 68, '6 * NumServers')
 const $RaftConstants_47_68b = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients');
 const $RaftConstants_47_68c = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients + NumGuests');
 const $RaftStateMachine_49_20 = site('RaftStateMachine.tla', 49, 20, 'xsm.opened');
+const $RaftTypes_53_8 = site('RaftTypes.tla', 53, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
 const $RaftClients_46_32 = site('RaftClients.tla', 46, 32, 'last.nonce');
 const $RaftClients_46_32b = site('RaftClients.tla', 46, 32, 'last.nonce = Nil');
 const $RaftReplication_50_59 = site('RaftReplication.tla', 50, 59, '{matched[j] : j \\in voters}');
 const $RaftReplication_50_60 = site('RaftReplication.tla', 50, 60, 'matched[j]');
+const $RaftTypes_53_16 = site('RaftTypes.tla', 53, 16, '{RequestVoteResponse}');
 const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
 const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
 const $RaftClients_46_52 = site('RaftClients.tla', 46, 52, 'cmd.session');
@@ -9934,6 +11630,8 @@ const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(-2 * NumServers
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '-2 * NumServers');
 const $RaftConstants_49_34 = site('RaftConstants.tla', 49, 34, '2 * NumServers');
 const $RaftLog_61_83 = site('RaftLog.tla', 61, 83, 'TermAt(xlog, index) = term');
+const $RaftTypes_54_8 = site('RaftTypes.tla', 54, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftTypes_54_16 = site('RaftTypes.tla', 54, 16, '{RequestVoteResponse}');
 const $RaftConstants_49_52 = site('RaftConstants.tla', 49, 52, '-NumServers');
 const $RaftConstants_49_52b = site('RaftConstants.tla', 49, 52, '-NumServers - 1');
 const $RaftClients_47_67 = site('RaftClients.tla', 47, 67, 'last.session');
@@ -9967,6 +11665,8 @@ const $RaftStateMachine_56_37b = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.v
 const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
 const $RaftStateMachine_56_41 = site('RaftStateMachine.tla', 56, 41, 'cmd.value');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $RaftTypes_56_8 = site('RaftTypes.tla', 56, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftTypes_56_16 = site('RaftTypes.tla', 56, 16, '{PreVoteResponse}');
 const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
 const $ModelEnvironment_74_45 = site('ModelEnvironment.tla', 74, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data');
@@ -9992,9 +11692,11 @@ const $ModelEnvironment_76_28 = site('ModelEnvironment.tla', 76, 28, '[link EXCE
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
 const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
 const $ModelEnvironment_76_49 = site('ModelEnvironment.tla', 76, 49, '@ (-) SetToBag({message})');
+const $RaftTypes_57_8 = site('RaftTypes.tla', 57, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftReplication_57_20 = site('RaftReplication.tla', 57, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
 const $RaftReplication_57_21 = site('RaftReplication.tla', 57, 21, 'matchIndex[k]');
 const $ModelEnvironment_76_55 = site('ModelEnvironment.tla', 76, 55, 'SetToBag({message})');
+const $RaftTypes_57_16 = site('RaftTypes.tla', 57, 16, '{PreVoteResponse}');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
 const $RaftLog_67_25 = site('RaftLog.tla', 67, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
 const $ModelEnvironment_76_64 = site('ModelEnvironment.tla', 76, 64, '{message}');
@@ -10019,6 +11721,13 @@ const $RaftClients_54_13 = site('RaftClients.tla', 54, 13, 'members.servers');
 const $RaftStateMachine_63_16 = site('RaftStateMachine.tla', 63, 16, 'cmd.type');
 const $RaftStateMachine_63_16b = site('RaftStateMachine.tla', 63, 16, 'cmd.type = EndSessions');
 const $ModelEnvironment_80_35 = site('ModelEnvironment.tla', 80, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $RaftTypes_61_3 = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_3b = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_3c = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_3d = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_3e = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_3f = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_61_11 = site('RaftTypes.tla', 61, 11, '{AppendEntriesRequest}');
 const $ModelEnvironment_80_60 = site('ModelEnvironment.tla', 80, 60, '@ \\o command.entries');
 const $ModelEnvironment_80_65 = site('ModelEnvironment.tla', 80, 65, 'command.entries');
 const $RaftStateMachine_63_60 = site('RaftStateMachine.tla', 63, 60, 'cmd.unused');
@@ -10039,12 +11748,15 @@ const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
 const $ModelEnvironment_81_82 = site('ModelEnvironment.tla', 81, 82, 'command.cnt');
+const $RaftTypes_62_53 = site('RaftTypes.tla', 62, 53, 'Seq(LogEntry)');
 const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
 const $RaftStateMachine_65_30 = site('RaftStateMachine.tla', 65, 30, 'xentry.client');
 const $ModelEnvironment_82_8 = site('ModelEnvironment.tla', 82, 8, 'command.cmd');
 const $ModelEnvironment_82_8b = site('ModelEnvironment.tla', 82, 8, 'command.cmd = LogDrop');
+const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_63_16 = site('RaftTypes.tla', 63, 16, '{AppendEntriesRequest}');
 const $ModelEnvironment_82_48 = site('ModelEnvironment.tla', 82, 48, 'disk.dropped');
 const $ModelEnvironment_82_48b = site('ModelEnvironment.tla', 82, 48, 'disk.dropped + command.cnt');
 const $ModelEnvironment_82_63 = site('ModelEnvironment.tla', 82, 63, 'command.cnt');
@@ -10065,6 +11777,7 @@ const $RaftStateMachine_68_33b = site('RaftStateMachine.tla', 68, 33, 'cmd.type 
 const $ModelEnvironment_83_86 = site('ModelEnvironment.tla', 83, 86, 'Len(disk.entries)');
 const $ModelEnvironment_83_90 = site('ModelEnvironment.tla', 83, 90, 'disk.entries');
 const $RaftMessages_74_46 = site('RaftMessages.tla', 74, 46, 'snapshot.term');
+const $RaftTypes_64_58 = site('RaftTypes.tla', 64, 58, 'Seq(LogEntry)');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
 const $ModelEnvironment_84_8 = site('ModelEnvironment.tla', 84, 8, 'command.cmd');
 const $ModelEnvironment_84_8b = site('ModelEnvironment.tla', 84, 8, 'command.cmd = LogReset');
@@ -10078,7 +11791,9 @@ const $RaftMessages_75_16b = site('RaftMessages.tla', 75, 16, 'snapshot.sm.opene
 const $RaftClients_60_34 = site('RaftClients.tla', 60, 34, 'request.mcmd');
 const $RaftStateMachine_69_39 = site('RaftStateMachine.tla', 69, 39, '(cmd.key :> cmd.value) @@ xsm.data');
 const $RaftStateMachine_69_40 = site('RaftStateMachine.tla', 69, 40, 'cmd.key');
+const $RaftTypes_66_8 = site('RaftTypes.tla', 66, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftStateMachine_69_51 = site('RaftStateMachine.tla', 69, 51, 'cmd.value');
+const $RaftTypes_66_16 = site('RaftTypes.tla', 66, 16, '{AppendEntriesResponse}');
 const $RaftStateMachine_69_65 = site('RaftStateMachine.tla', 69, 65, 'xsm.data');
 const $RaftClients_60_77 = site('RaftClients.tla', 60, 77, 'request.mdest');
 const $RaftClients_60_92 = site('RaftClients.tla', 60, 92, 'request.msource');
@@ -10092,8 +11807,10 @@ const $RaftStateMachine_70_64 = site('RaftStateMachine.tla', 70, 64, 'xsmDomain 
 const $RaftStateMachine_70_80 = site('RaftStateMachine.tla', 70, 80, 'cmd.key');
 const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
 const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Delete');
+const $RaftTypes_68_8 = site('RaftTypes.tla', 68, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftStateMachine_71_35 = site('RaftStateMachine.tla', 71, 35, 'cmd.key');
 const $RaftStateMachine_71_35b = site('RaftStateMachine.tla', 71, 35, 'cmd.key \\in xsmDomain');
+const $RaftTypes_68_16 = site('RaftTypes.tla', 68, 16, '{AppendEntriesResponse}');
 const $ModelEnvironment_92_6 = site('ModelEnvironment.tla', 92, 6, 'after = <<>>');
 const $ModelEnvironment_93_18 = site('ModelEnvironment.tla', 93, 18, 'xsm.data');
 const $RaftStateMachine_72_50 = site('RaftStateMachine.tla', 72, 50, 'xsm.data');
@@ -10105,22 +11822,26 @@ const $RaftMessages_79_66 = site('RaftMessages.tla', 79, 66, 'request.mindex');
 const $RaftStateMachine_73_39 = site('RaftStateMachine.tla', 73, 39, 'xsm.data');
 const $RaftClients_66_49 = site('RaftClients.tla', 66, 49, 'result.session');
 const $RaftStateMachine_73_49 = site('RaftStateMachine.tla', 73, 49, 'cmd.type');
-const $RaftStateMachine_73_49b = site('RaftStateMachine.tla', 73, 49, 'cmd.type = ChangeServer');
 const $RaftMessages_80_31 = site('RaftMessages.tla', 80, 31, 'request.mpart');
+const $RaftStateMachine_73_49b = site('RaftStateMachine.tla', 73, 49, 'cmd.type = ChangeServer');
 const $ModelEnvironment_94_37 = site('ModelEnvironment.tla', 94, 37, 'xsm.sessions');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
+const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftClients_66_73 = site('RaftClients.tla', 66, 73, 'result.idx');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
+const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftStateMachine_73_76 = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal');
-const $RaftStateMachine_73_76b = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal = NoValue');
 const $RaftMessages_80_58 = site('RaftMessages.tla', 80, 58, 'request.mdest');
+const $RaftStateMachine_73_76b = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal = NoValue');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
 const $RaftMessages_80_83 = site('RaftMessages.tla', 80, 83, 'request.msource');
 const $RaftClients_67_27 = site('RaftClients.tla', 67, 27, 'req.type');
 const $RaftClients_67_45 = site('RaftClients.tla', 67, 45, 'req.key');
 const $RaftClients_67_61 = site('RaftClients.tla', 67, 61, 'result.ok');
+const $RaftTypes_71_8 = site('RaftTypes.tla', 71, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftClients_68_31 = site('RaftClients.tla', 68, 31, 'req.type');
 const $RaftClients_68_31b = site('RaftClients.tla', 68, 31, 'req.type = Put');
+const $RaftTypes_71_16 = site('RaftTypes.tla', 71, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftClients_68_51 = site('RaftClients.tla', 68, 51, 'req.value');
 const $ModelEnvironment_98_15 = site('ModelEnvironment.tla', 98, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
 const $RaftClients_68_66 = site('RaftClients.tla', 68, 66, 'result.value');
@@ -10139,43 +11860,98 @@ const $ModelEnvironment_99_23 = site('ModelEnvironment.tla', 99, 23, 'cmd.limit'
 const $ModelEnvironment_99_34 = site('ModelEnvironment.tla', 99, 34, 'Len(keys)');
 const $ModelEnvironment_99_51 = site('ModelEnvironment.tla', 99, 51, 'keys[k]');
 const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'data[keys[k]]');
+const $RaftTypes_75_3 = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_75_3b = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_75_3c = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_75_3d = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
 const $ModelEnvironment_99_65 = site('ModelEnvironment.tla', 99, 65, 'keys[k]');
+const $RaftTypes_75_11 = site('RaftTypes.tla', 75, 11, '{InstallSnapshotRequest}');
 const $RaftStateMachine_80_26 = site('RaftStateMachine.tla', 80, 26, 'start + 1');
 const $RaftStateMachine_80_42 = site('RaftStateMachine.tla', 80, 42, 'applied[1]');
 const $RaftStateMachine_80_54 = site('RaftStateMachine.tla', 80, 54, 'applied[2]');
+const $RaftTypes_77_8 = site('RaftTypes.tla', 77, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_77_16 = site('RaftTypes.tla', 77, 16, '{InstallSnapshotRequest}');
 const $RaftClients_80_22 = site('RaftClients.tla', 80, 22, '"failure" \\in DOMAIN answer');
 const $RaftClients_80_36 = site('RaftClients.tla', 80, 36, 'DOMAIN answer');
 const $ModelEnvironment_110_36 = site('ModelEnvironment.tla', 110, 36, '6 * NumServers');
 const $ModelEnvironment_110_36b = site('ModelEnvironment.tla', 110, 36, '6 * NumServers + 1');
+const $RaftTypes_80_8 = site('RaftTypes.tla', 80, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_80_16 = site('RaftTypes.tla', 80, 16, '{InstallSnapshotResponse}');
 const $ModelEnvironment_111_88 = site('ModelEnvironment.tla', 111, 88, '"old" \\o ToString(number)');
 const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
 const $ModelEnvironment_113_9 = site('ModelEnvironment.tla', 113, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
 const $ModelEnvironment_113_41 = site('ModelEnvironment.tla', 113, 41, 'i = 1');
+const $RaftTypes_82_8 = site('RaftTypes.tla', 82, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_82_16 = site('RaftTypes.tla', 82, 16, '{InstallSnapshotResponse}');
 const $ModelEnvironment_114_46 = site('ModelEnvironment.tla', 114, 46, 'i = 2');
+const $RaftTypes_86_3 = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
+const $RaftTypes_86_3b = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_86_3c = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_86_3d = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_86_11 = site('RaftTypes.tla', 86, 11, '{JoinRequest}');
+const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_87_16 = site('RaftTypes.tla', 87, 16, '{JoinRequest}');
 const $ModelEnvironment_119_3 = site('ModelEnvironment.tla', 119, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
 const $ModelEnvironment_120_6 = site('ModelEnvironment.tla', 120, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
 const $ModelEnvironment_121_9 = site('ModelEnvironment.tla', 121, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
+const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_88_16 = site('RaftTypes.tla', 88, 16, '{JoinResponse}');
 const $ModelEnvironment_121_35 = site('ModelEnvironment.tla', 121, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $ModelEnvironment_121_68 = site('ModelEnvironment.tla', 121, 68, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftTypes_89_8 = site('RaftTypes.tla', 89, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
 const $ModelEnvironment_122_42 = site('ModelEnvironment.tla', 122, 42, '6 * NumServers');
 const $ModelEnvironment_122_42b = site('ModelEnvironment.tla', 122, 42, '6 * NumServers + 1');
+const $RaftTypes_89_16 = site('RaftTypes.tla', 89, 16, '{JoinResponse}');
 const $ModelEnvironment_124_22 = site('ModelEnvironment.tla', 124, 22, 'i = 1');
 const $ModelEnvironment_124_43 = site('ModelEnvironment.tla', 124, 43, 'i = 2');
+const $RaftTypes_95_3 = site('RaftTypes.tla', 95, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
+const $RaftTypes_95_3b = site('RaftTypes.tla', 95, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
 const $75_21 = site('raftkvs.tla', 75, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
+const $RaftTypes_96_8 = site('RaftTypes.tla', 96, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $75_42 = site('raftkvs.tla', 75, 42, 'i \\in EmptiedServers');
 const $ModelEnvironment_128_72 = site('ModelEnvironment.tla', 128, 72, '[i \\in ServerSet |-> Unknown]');
+const $RaftTypes_99_3 = site('RaftTypes.tla', 99, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_99_13 = site('RaftTypes.tla', 99, 13, '{ClientPutRequest, ClientGetRequest}');
 const $ModelEnvironment_129_34 = site('ModelEnvironment.tla', 129, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $RaftTypes_100_18 = site('RaftTypes.tla', 100, 18, '{ClientCommandRequest}');
+const $RaftTypes_100_42 = site('RaftTypes.tla', 100, 42, 'Version2Command \\cup ChangeRequest');
 const $ModelEnvironment_130_6 = site('ModelEnvironment.tla', 130, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $ModelEnvironment_131_12 = site('ModelEnvironment.tla', 131, 12, 'i = 1');
+const $RaftTypes_102_17 = site('RaftTypes.tla', 102, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
 const $ModelEnvironment_131_76 = site('ModelEnvironment.tla', 131, 76, 'Command(Members) @@ [members |-> grown]');
+const $RaftTypes_105_3 = site('RaftTypes.tla', 105, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_105_3b = site('RaftTypes.tla', 105, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_106_8 = site('RaftTypes.tla', 106, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
 const $80_13 = site('raftkvs.tla', 80, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $RaftTypes_107_8 = site('RaftTypes.tla', 107, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $80_77 = site('raftkvs.tla', 80, 77, '[n \\in NodeSet |-> FALSE]');
+const $RaftTypes_107_81 = site('RaftTypes.tla', 107, 81, 'Seq(STRING \\X STRING)');
+const $RaftTypes_107_85 = site('RaftTypes.tla', 107, 85, 'STRING \\X STRING');
+const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_110_70 = site('RaftTypes.tla', 110, 70, 'ServerId \\cup {Nil}');
+const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_111_75 = site('RaftTypes.tla', 111, 75, 'ServerId \\cup {Nil}');
+const $RaftTypes_112_31 = site('RaftTypes.tla', 112, 31, 'Seq(STRING)');
 const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
 const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
 const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');
+const $RaftTypes_116_3 = site('RaftTypes.tla', 116, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
+const $RaftTypes_116_16 = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage');
+const $RaftTypes_116_16b = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
+const $RaftTypes_116_16c = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_116_16d = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_117_6 = site('RaftTypes.tla', 117, 6, 'message.msource');
+const $RaftTypes_117_6b = site('RaftTypes.tla', 117, 6, 'message.msource # message.mdest');
 const $88_22 = site('raftkvs.tla', 88, 22, 'Debug');
+const $RaftTypes_117_24 = site('RaftTypes.tla', 117, 24, 'message.mdest');
+const $RaftTypes_117_41 = site('RaftTypes.tla', 117, 41, 'message.mtype');
+const $RaftTypes_117_41b = site('RaftTypes.tla', 117, 41, 'message.mtype = RequestVoteResponse');
 const $90_29 = site('raftkvs.tla', 90, 29, 'ExploreFail');
 const $90_50 = site('raftkvs.tla', 90, 50, 'netEnabled[srvId]');
+const $RaftTypes_120_3 = site('RaftTypes.tla', 120, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $RaftTypes_120_14 = site('RaftTypes.tla', 120, 14, '{ClientPutResponse, ClientGetResponse}');
+const $RaftTypes_121_19 = site('RaftTypes.tla', 121, 19, '{ClientCommandResponse}');
 const $94_7 = site('raftkvs.tla', 94, 7, 'ExploreFail');
 const $94_66 = site('raftkvs.tla', 94, 66, 'fd[dest]');
 const $100_31 = site('raftkvs.tla', 100, 31, 'plain.mdest');
@@ -10543,370 +12319,370 @@ const $576_32 = site('raftkvs.tla', 576, 32, 'fd[hint]');
 const $577_21 = site('raftkvs.tla', 577, 21, 'CHOOSE r \\in waiting : TRUE');
 const $578_18 = site('raftkvs.tla', 578, 18, 'waiting \\ {request}');
 const $579_11 = site('raftkvs.tla', 579, 11, 'request.msource');
-const $599_15 = site('raftkvs.tla', 599, 15, 'reqIdx + 1');
-const $601_9 = site('raftkvs.tla', 601, 9, 'isAbandoned');
-const $605_11 = site('raftkvs.tla', 605, 11, 'leader = Nil');
-const $605_37 = site('raftkvs.tla', 605, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $605_44 = site('raftkvs.tla', 605, 44, 'DOMAIN known');
-const $605_59 = site('raftkvs.tla', 605, 59, 'known[j]');
-const $605_59b = site('raftkvs.tla', 605, 59, 'known[j].isMember');
-const $606_25 = site('raftkvs.tla', 606, 25, 'fd[i]');
-const $606_45 = site('raftkvs.tla', 606, 45, 'timeout');
-const $609_11 = site('raftkvs.tla', 609, 11, 'session = Nil');
-const $609_28 = site('raftkvs.tla', 609, 28, 'leader \\in DOMAIN known');
-const $609_39 = site('raftkvs.tla', 609, 39, 'DOMAIN known');
-const $609_55 = site('raftkvs.tla', 609, 55, 'known[leader]');
-const $609_55b = site('raftkvs.tla', 609, 55, 'known[leader].isOld');
-const $609_89 = site('raftkvs.tla', 609, 89, 'req.session');
-const $610_11 = site('raftkvs.tla', 610, 11, 'leader \\in DOMAIN known');
-const $610_22 = site('raftkvs.tla', 610, 22, 'DOMAIN known');
-const $610_39 = site('raftkvs.tla', 610, 39, 'known[leader]');
-const $610_39b = site('raftkvs.tla', 610, 39, 'known[leader].isOld');
-const $610_62 = site('raftkvs.tla', 610, 62, 'session # Nil');
-const $611_39 = site('raftkvs.tla', 611, 39, 'session = Nil');
+const $600_15 = site('raftkvs.tla', 600, 15, 'reqIdx + 1');
+const $602_9 = site('raftkvs.tla', 602, 9, 'isAbandoned');
+const $606_11 = site('raftkvs.tla', 606, 11, 'leader = Nil');
+const $606_37 = site('raftkvs.tla', 606, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $606_44 = site('raftkvs.tla', 606, 44, 'DOMAIN known');
+const $606_59 = site('raftkvs.tla', 606, 59, 'known[j]');
+const $606_59b = site('raftkvs.tla', 606, 59, 'known[j].isMember');
+const $607_25 = site('raftkvs.tla', 607, 25, 'fd[i]');
+const $607_45 = site('raftkvs.tla', 607, 45, 'timeout');
+const $610_11 = site('raftkvs.tla', 610, 11, 'session = Nil');
+const $610_28 = site('raftkvs.tla', 610, 28, 'leader \\in DOMAIN known');
+const $610_39 = site('raftkvs.tla', 610, 39, 'DOMAIN known');
+const $610_55 = site('raftkvs.tla', 610, 55, 'known[leader]');
+const $610_55b = site('raftkvs.tla', 610, 55, 'known[leader].isOld');
+const $610_89 = site('raftkvs.tla', 610, 89, 'req.session');
+const $611_11 = site('raftkvs.tla', 611, 11, 'leader \\in DOMAIN known');
+const $611_22 = site('raftkvs.tla', 611, 22, 'DOMAIN known');
+const $611_39 = site('raftkvs.tla', 611, 39, 'known[leader]');
+const $611_39b = site('raftkvs.tla', 611, 39, 'known[leader].isOld');
+const $611_62 = site('raftkvs.tla', 611, 62, 'session # Nil');
 const $612_39 = site('raftkvs.tla', 612, 39, 'session = Nil');
-const $612_58 = site('raftkvs.tla', 612, 58, 'req.nonce');
-const $612_81 = site('raftkvs.tla', 612, 81, 'known[leader]');
-const $612_81b = site('raftkvs.tla', 612, 81, 'known[leader].cluster');
-const $615_15 = site('raftkvs.tla', 615, 15, 'timeout');
-const $623_38 = site('raftkvs.tla', 623, 38, 'message.mresponse');
-const $625_13 = site('raftkvs.tla', 625, 13, 'result.session');
-const $625_13b = site('raftkvs.tla', 625, 13, 'result.session # session');
-const $625_41 = site('raftkvs.tla', 625, 41, 'result.idx');
-const $625_41b = site('raftkvs.tla', 625, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $625_58 = site('raftkvs.tla', 625, 58, 'session = Nil');
-const $625_77 = site('raftkvs.tla', 625, 77, 'req.nonce');
-const $627_21 = site('raftkvs.tla', 627, 21, 'message.msuccess');
-const $627_41 = site('raftkvs.tla', 627, 41, 'result.value');
-const $627_41b = site('raftkvs.tla', 627, 41, 'result.value = StoreFull');
-const $630_21 = site('raftkvs.tla', 630, 21, 'message.mleaderHint');
-const $631_16 = site('raftkvs.tla', 631, 16, 'message.msuccess');
-const $631_37 = site('raftkvs.tla', 631, 37, 'leader # Nil');
-const $631_53 = site('raftkvs.tla', 631, 53, 'session = Nil');
-const $633_22 = site('raftkvs.tla', 633, 22, 'session = Nil');
-const $634_27 = site('raftkvs.tla', 634, 27, 'result.opened');
-const $634_27b = site('raftkvs.tla', 634, 27, 'result.opened = Nil');
-const $634_52 = site('raftkvs.tla', 634, 52, 'req.session');
-const $634_69 = site('raftkvs.tla', 634, 69, 'result.opened');
-const $636_22 = site('raftkvs.tla', 636, 22, 'message.msuccess');
-const $645_12 = site('raftkvs.tla', 645, 12, 'timeout');
-const $645_24 = site('raftkvs.tla', 645, 24, 'isAbandoned');
-const $645_45 = site('raftkvs.tla', 645, 45, 'fd[leader]');
-const $645_64 = site('raftkvs.tla', 645, 64, 'netLen[self] = 0');
-const $646_20 = site('raftkvs.tla', 646, 20, 'session # Nil');
-const $664_13 = site('raftkvs.tla', 664, 13, 'config.index');
-const $664_13b = site('raftkvs.tla', 664, 13, 'config.index > 0');
-const $666_26 = site('raftkvs.tla', 666, 26, 'state[srvId] = Leader');
-const $666_53 = site('raftkvs.tla', 666, 53, 'matchIndex[srvId][srvId]');
-const $669_15 = site('raftkvs.tla', 669, 15, 'start > xlog.index');
-const $669_23 = site('raftkvs.tla', 669, 23, 'xlog.index');
-const $669_37 = site('raftkvs.tla', 669, 37, 'written >= committed');
-const $669_61 = site('raftkvs.tla', 669, 61, 'config.index');
-const $669_61b = site('raftkvs.tla', 669, 61, 'config.index <= committed');
-const $671_50 = site('raftkvs.tla', 671, 50, 'start - xlog.index');
-const $671_58 = site('raftkvs.tla', 671, 58, 'xlog.index');
-const $672_13 = site('raftkvs.tla', 672, 13, 'state[srvId] = Leader');
-const $672_38 = site('raftkvs.tla', 672, 38, 'Cardinality(DOMAIN now.sessions)');
-const $672_38b = site('raftkvs.tla', 672, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $672_50 = site('raftkvs.tla', 672, 50, 'DOMAIN now.sessions');
-const $672_57 = site('raftkvs.tla', 672, 57, 'now.sessions');
-const $675_90 = site('raftkvs.tla', 675, 90, 'before.sm');
-const $685_49 = site('raftkvs.tla', 685, 49, 'last.index');
-const $686_17 = site('raftkvs.tla', 686, 17, 'last @@ [entries |-> <<>>]');
-const $687_22 = site('raftkvs.tla', 687, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $689_41 = site('raftkvs.tla', 689, 41, 'DOMAIN xsm.data');
-const $689_48 = site('raftkvs.tla', 689, 48, 'xsm.data');
-const $689_81 = site('raftkvs.tla', 689, 81, 'last.index');
-const $694_66 = site('raftkvs.tla', 694, 66, 'm.mterm');
-const $694_81 = site('raftkvs.tla', 694, 81, 'm.mindex');
-const $694_91 = site('raftkvs.tla', 694, 91, 'm.mindex');
-const $694_108 = site('raftkvs.tla', 694, 108, 'm.msource');
-const $695_30 = site('raftkvs.tla', 695, 30, 'm.mindex');
-const $695_40 = site('raftkvs.tla', 695, 40, 'm.mindexTerm');
-const $697_16 = site('raftkvs.tla', 697, 16, 'm.mcontent');
-const $697_16b = site('raftkvs.tla', 697, 16, 'm.mcontent = <<>>');
-const $697_37 = site('raftkvs.tla', 697, 37, 'm.mpart');
-const $697_37b = site('raftkvs.tla', 697, 37, 'm.mpart # had.part + 1');
-const $697_47 = site('raftkvs.tla', 697, 47, 'had.part');
-const $697_47b = site('raftkvs.tla', 697, 47, 'had.part + 1');
-const $698_39 = site('raftkvs.tla', 698, 39, 'm.mterm');
-const $698_51 = site('raftkvs.tla', 698, 51, 'had.part');
-const $699_28 = site('raftkvs.tla', 699, 28, 'm.mcontent');
-const $699_28b = site('raftkvs.tla', 699, 28, 'm.mcontent[1]');
-const $699_72 = site('raftkvs.tla', 699, 72, 'm.mopened');
-const $700_36 = site('raftkvs.tla', 700, 36, 'm.mindex');
-const $700_55 = site('raftkvs.tla', 700, 55, 'm.mindexTerm');
-const $701_12 = site('raftkvs.tla', 701, 12, 'content.isLast');
-const $702_21 = site('raftkvs.tla', 702, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $702_42 = site('raftkvs.tla', 702, 42, 'm.mpart');
-const $702_60 = site('raftkvs.tla', 702, 60, 'new.data');
-const $702_83 = site('raftkvs.tla', 702, 83, 'new.sessions');
-const $703_41 = site('raftkvs.tla', 703, 41, 'm.mterm');
-const $703_53 = site('raftkvs.tla', 703, 53, 'm.mpart');
-const $705_23 = site('raftkvs.tla', 705, 23, 'm.mmembers');
-const $715_13 = site('raftkvs.tla', 715, 13, 'm.msource');
-const $716_18 = site('raftkvs.tla', 716, 18, 'j \\in DOMAIN active');
-const $716_24 = site('raftkvs.tla', 716, 24, 'DOMAIN active');
-const $716_43 = site('raftkvs.tla', 716, 43, 'active[j]');
-const $717_9 = site('raftkvs.tla', 717, 9, 'nextIndex[srvId][j]');
-const $717_9b = site('raftkvs.tla', 717, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $717_32 = site('raftkvs.tla', 717, 32, 'log[srvId].index');
-const $717_52 = site('raftkvs.tla', 717, 52, 'm.mindex');
-const $717_52b = site('raftkvs.tla', 717, 52, 'm.mindex = was.snapshot.index');
-const $717_63 = site('raftkvs.tla', 717, 63, 'was.snapshot');
-const $717_63b = site('raftkvs.tla', 717, 63, 'was.snapshot.index');
-const $717_85 = site('raftkvs.tla', 717, 85, 'm.masked');
-const $717_85b = site('raftkvs.tla', 717, 85, 'm.masked = was.part');
-const $717_96 = site('raftkvs.tla', 717, 96, 'was.part');
-const $718_39 = site('raftkvs.tla', 718, 39, 'm.mpart');
-const $718_79 = site('raftkvs.tla', 718, 79, 'acked.snapshot');
-const $718_79b = site('raftkvs.tla', 718, 79, 'acked.snapshot.sm');
-const $718_98 = site('raftkvs.tla', 718, 98, 'acked.to');
-const $720_29 = site('raftkvs.tla', 720, 29, '(j :> sent) @@ active');
-const $721_36 = site('raftkvs.tla', 721, 36, 'm.mterm');
-const $721_45 = site('raftkvs.tla', 721, 45, 'sent.snapshot');
-const $721_60 = site('raftkvs.tla', 721, 60, 'sent.part');
-const $732_9 = site('raftkvs.tla', 732, 9, 'config.index');
-const $732_9b = site('raftkvs.tla', 732, 9, 'config.index > 0');
-const $732_29 = site('raftkvs.tla', 732, 29, 'config.index');
-const $732_29b = site('raftkvs.tla', 732, 29, 'config.index <= commitIndex[srvId]');
-const $733_9 = site('raftkvs.tla', 733, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $738_38 = site('raftkvs.tla', 738, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $738_63 = site('raftkvs.tla', 738, 63, 'LastIndex(xlog) + 1');
-const $741_46 = site('raftkvs.tla', 741, 46, 'command @@ [members |-> indexed]');
-const $742_52 = site('raftkvs.tla', 742, 52, 'Len(indexed.servers)');
-const $742_56 = site('raftkvs.tla', 742, 56, 'indexed.servers');
-const $743_50 = site('raftkvs.tla', 743, 50, 'Len(indexed.servers)');
-const $743_54 = site('raftkvs.tla', 743, 54, 'indexed.servers');
-const $756_20 = site('raftkvs.tla', 756, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $757_11 = site('raftkvs.tla', 757, 11, 'state[srvId] # Leader');
-const $758_15 = site('raftkvs.tla', 758, 15, 'changesCh[srvId].msource');
-const $758_15b = site('raftkvs.tla', 758, 15, 'changesCh[srvId].msource # Nil');
-const $759_18 = site('raftkvs.tla', 759, 18, 'config.index');
-const $759_18b = site('raftkvs.tla', 759, 18, 'config.index = 0');
-const $763_17 = site('raftkvs.tla', 763, 17, 'known.old');
-const $763_17b = site('raftkvs.tla', 763, 17, 'known.old = {}');
-const $764_15 = site('raftkvs.tla', 764, 15, 'known.new');
-const $764_15b = site('raftkvs.tla', 764, 15, 'known.new # Founders');
-const $764_45 = site('raftkvs.tla', 764, 45, 'LastIndex(log[srvId]) = 0');
-const $766_23 = site('raftkvs.tla', 766, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $769_49 = site('raftkvs.tla', 769, 49, 'request.mcmd');
-const $772_53 = site('raftkvs.tla', 772, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $772_53b = site('raftkvs.tla', 772, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $773_43 = site('raftkvs.tla', 773, 43, 'cmd.server');
-const $773_55 = site('raftkvs.tla', 773, 55, 'cmd.value');
-const $774_25 = site('raftkvs.tla', 774, 25, 'refusal = NoValue');
-const $774_64 = site('raftkvs.tla', 774, 64, 'request.msource');
-const $774_81 = site('raftkvs.tla', 774, 81, 'sm[srvId].sessions');
-const $775_60 = site('raftkvs.tla', 775, 60, 'cmd.server');
-const $775_72 = site('raftkvs.tla', 775, 72, 'cmd.value');
-const $776_27 = site('raftkvs.tla', 776, 27, 'request.msource');
-const $776_44 = site('raftkvs.tla', 776, 44, 'cmd @@ [refusal |-> refusal]');
-const $781_21 = site('raftkvs.tla', 781, 21, 'DOMAIN joining[srvId]');
-const $781_51 = site('raftkvs.tla', 781, 51, 'joining[srvId][j]');
-const $781_51b = site('raftkvs.tla', 781, 51, 'joining[srvId][j].name');
-const $784_15 = site('raftkvs.tla', 784, 15, 'config.incarnations');
-const $784_15b = site('raftkvs.tla', 784, 15, 'config.incarnations[j]');
-const $784_15c = site('raftkvs.tla', 784, 15, 'config.incarnations[j].name');
-const $784_15d = site('raftkvs.tla', 784, 15, 'config.incarnations[j].name = name');
-const $785_19 = site('raftkvs.tla', 785, 19, 'j \\notin config.voters');
-const $785_28 = site('raftkvs.tla', 785, 28, 'config.voters');
-const $785_45 = site('raftkvs.tla', 785, 45, 'joining[srvId][j]');
-const $785_45b = site('raftkvs.tla', 785, 45, 'joining[srvId][j].since');
-const $785_45c = site('raftkvs.tla', 785, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $788_54 = site('raftkvs.tla', 788, 54, 'LastIndex(log[srvId]) + 1');
-const $789_27 = site('raftkvs.tla', 789, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $794_21 = site('raftkvs.tla', 794, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $794_28 = site('raftkvs.tla', 794, 28, 'DOMAIN config.servers');
-const $794_28b = site('raftkvs.tla', 794, 28, 'DOMAIN config.servers \\ config.voters');
-const $794_35 = site('raftkvs.tla', 794, 35, 'config.servers');
-const $794_52 = site('raftkvs.tla', 794, 52, 'config.voters');
-const $796_17 = site('raftkvs.tla', 796, 17, 'j \\notin DOMAIN joining[srvId]');
-const $796_26 = site('raftkvs.tla', 796, 26, 'DOMAIN joining[srvId]');
-const $797_17 = site('raftkvs.tla', 797, 17, 'matchIndex[srvId][j]');
-const $797_17b = site('raftkvs.tla', 797, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $797_49 = site('raftkvs.tla', 797, 49, 'config.index');
-const $797_63 = site('raftkvs.tla', 797, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $798_27 = site('raftkvs.tla', 798, 27, 'heard[srvId] \\cup {j}');
-const $799_25 = site('raftkvs.tla', 799, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $799_51 = site('raftkvs.tla', 799, 51, '@ \\cup {j}');
-const $815_9 = site('raftkvs.tla', 815, 9, 'name # Unknown');
-const $816_11 = site('raftkvs.tla', 816, 11, 'j \\in DOMAIN learners');
-const $816_17 = site('raftkvs.tla', 816, 17, 'DOMAIN learners');
-const $816_36 = site('raftkvs.tla', 816, 36, 'learners[j]');
-const $816_36b = site('raftkvs.tla', 816, 36, 'learners[j].name');
-const $816_36c = site('raftkvs.tla', 816, 36, 'learners[j].name # name');
-const $817_27 = site('raftkvs.tla', 817, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $818_30 = site('raftkvs.tla', 818, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $820_16 = site('raftkvs.tla', 820, 16, 'j \\in DOMAIN learners');
-const $820_22 = site('raftkvs.tla', 820, 22, 'DOMAIN learners');
-const $820_41 = site('raftkvs.tla', 820, 41, 'm.msuccess');
-const $820_55 = site('raftkvs.tla', 820, 55, 'm.mmatchIndex');
-const $820_55b = site('raftkvs.tla', 820, 55, 'm.mmatchIndex > learners[j].since');
-const $820_71 = site('raftkvs.tla', 820, 71, 'learners[j]');
-const $820_71b = site('raftkvs.tla', 820, 71, 'learners[j].since');
-const $828_7 = site('raftkvs.tla', 828, 7, 'm.msource');
-const $828_7b = site('raftkvs.tla', 828, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $828_24 = site('raftkvs.tla', 828, 24, 'DOMAIN origins[srvId]');
-const $828_50 = site('raftkvs.tla', 828, 50, 'origin = "data"');
-const $828_69 = site('raftkvs.tla', 828, 69, 'origins[srvId][m.msource]');
-const $828_69b = site('raftkvs.tla', 828, 69, 'origins[srvId][m.msource] # "data"');
-const $828_84 = site('raftkvs.tla', 828, 84, 'm.msource');
-const $829_23 = site('raftkvs.tla', 829, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $829_24 = site('raftkvs.tla', 829, 24, 'm.msource');
-const $835_29 = site('raftkvs.tla', 835, 29, 'isLearner[srvId]');
-const $835_49 = site('raftkvs.tla', 835, 49, 'ClusterOf(m) # Unknown');
-const $839_7 = site('raftkvs.tla', 839, 7, 'isLearner[srvId]');
-const $840_9 = site('raftkvs.tla', 840, 9, 'm.msource');
-const $840_9b = site('raftkvs.tla', 840, 9, 'm.msource \\in versions.old');
-const $840_23 = site('raftkvs.tla', 840, 23, 'versions.old');
-const $840_55 = site('raftkvs.tla', 840, 55, 'm.mlastLogIndex');
-const $840_55b = site('raftkvs.tla', 840, 55, 'm.mlastLogIndex = 0');
-const $845_7 = site('raftkvs.tla', 845, 7, 'isLearner[srvId]');
-const $845_27 = site('raftkvs.tla', 845, 27, 'm.mincarnation');
-const $845_27b = site('raftkvs.tla', 845, 27, 'm.mincarnation = incarnation[srvId]');
-const $846_22 = site('raftkvs.tla', 846, 22, 'm.misEmpty');
-const $846_53 = site('raftkvs.tla', 846, 53, 'LearnerOf(m) = Unknown');
-const $852_22 = site('raftkvs.tla', 852, 22, 'silent \\ greeted');
-const $855_16 = site('raftkvs.tla', 855, 16, 'greeted \\cup {j}');
-const $858_11 = site('raftkvs.tla', 858, 11, 'greeted # {}');
-const $858_27 = site('raftkvs.tla', 858, 27, 'joinTimeout');
-const $867_34 = site('raftkvs.tla', 867, 34, 'commitIndex[srvId] + 1');
-const $867_58 = site('raftkvs.tla', 867, 58, 'last.index');
-const $868_17 = site('raftkvs.tla', 868, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $868_75 = site('raftkvs.tla', 868, 75, '{srvId}');
-const $869_26 = site('raftkvs.tla', 869, 26, 'applied[1]');
-const $870_23 = site('raftkvs.tla', 870, 23, 'alone.cluster');
-const $887_15 = site('raftkvs.tla', 887, 15, 'cluster[srvId] = Unknown');
-const $887_43 = site('raftkvs.tla', 887, 43, 'config.cluster');
-const $887_43b = site('raftkvs.tla', 887, 43, 'config.cluster # Unknown');
-const $888_15 = site('raftkvs.tla', 888, 15, 'commitIndex[srvId] >= config.index');
-const $888_37 = site('raftkvs.tla', 888, 37, 'config.index');
-const $889_27 = site('raftkvs.tla', 889, 27, 'config.cluster');
-const $891_15 = site('raftkvs.tla', 891, 15, 'isLearner[srvId]');
-const $891_35 = site('raftkvs.tla', 891, 35, 'srvId \\in DOMAIN config.incarnations');
-const $891_45 = site('raftkvs.tla', 891, 45, 'DOMAIN config.incarnations');
-const $891_52 = site('raftkvs.tla', 891, 52, 'config.incarnations');
-const $892_15 = site('raftkvs.tla', 892, 15, 'config.incarnations');
-const $892_15b = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId]');
-const $892_15c = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId].name');
-const $892_15d = site('raftkvs.tla', 892, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $893_15 = site('raftkvs.tla', 893, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $893_37 = site('raftkvs.tla', 893, 37, 'config.incarnations');
-const $893_37b = site('raftkvs.tla', 893, 37, 'config.incarnations[srvId]');
-const $893_37c = site('raftkvs.tla', 893, 37, 'config.incarnations[srvId].index');
-const $896_15 = site('raftkvs.tla', 896, 15, 'isLearner[srvId]');
-const $896_35 = site('raftkvs.tla', 896, 35, 'isVouchedFor[srvId]');
-const $898_15 = site('raftkvs.tla', 898, 15, 'config.index');
-const $898_15b = site('raftkvs.tla', 898, 15, 'config.index = 0');
-const $898_53 = site('raftkvs.tla', 898, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $898_53b = site('raftkvs.tla', 898, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $898_60 = site('raftkvs.tla', 898, 60, 'DOMAIN known');
-const $898_75 = site('raftkvs.tla', 898, 75, 'known[j]');
-const $898_75b = site('raftkvs.tla', 898, 75, 'known[j] # "new"');
-const $901_46 = site('raftkvs.tla', 901, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $901_55 = site('raftkvs.tla', 901, 55, 'DOMAIN known');
-const $901_70 = site('raftkvs.tla', 901, 70, 'known[j]');
-const $901_70b = site('raftkvs.tla', 901, 70, 'known[j] # "data"');
-const $902_19 = site('raftkvs.tla', 902, 19, 'foundingTimeout');
-const $904_27 = site('raftkvs.tla', 904, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $904_49 = site('raftkvs.tla', 904, 49, 'DOMAIN known');
-const $904_49b = site('raftkvs.tla', 904, 49, 'DOMAIN known \\cup {srvId}');
-const $907_15 = site('raftkvs.tla', 907, 15, 'isLearner[srvId]');
-const $907_35 = site('raftkvs.tla', 907, 35, 'srvId \\in Founders');
-const $908_15 = site('raftkvs.tla', 908, 15, 'LastIndex(log[srvId]) = 0');
-const $909_23 = site('raftkvs.tla', 909, 23, '(srvId :> "new") @@ origins[srvId]');
-const $910_17 = site('raftkvs.tla', 910, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $910_26 = site('raftkvs.tla', 910, 26, 'DOMAIN known');
-const $910_41 = site('raftkvs.tla', 910, 41, 'known[j]');
-const $910_41b = site('raftkvs.tla', 910, 41, 'known[j] # "data"');
-const $911_15 = site('raftkvs.tla', 911, 15, 'Contacts = {srvId}');
-const $911_26 = site('raftkvs.tla', 911, 26, '{srvId}');
-const $912_19 = site('raftkvs.tla', 912, 19, 'foundingTimeout');
-const $914_22 = site('raftkvs.tla', 914, 22, 'Contacts \\subseteq DOMAIN known');
-const $914_41 = site('raftkvs.tla', 914, 41, 'DOMAIN known');
-const $917_28 = site('raftkvs.tla', 917, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $917_35 = site('raftkvs.tla', 917, 35, 'DOMAIN known');
-const $917_50 = site('raftkvs.tla', 917, 50, 'known[j]');
-const $917_50b = site('raftkvs.tla', 917, 50, 'known[j] = "new"');
-const $918_19 = site('raftkvs.tla', 918, 19, 'foundingTimeout');
-const $920_27 = site('raftkvs.tla', 920, 27, 'Contacts \\ DOMAIN known');
-const $920_38 = site('raftkvs.tla', 920, 38, 'DOMAIN known');
-const $930_7 = site('raftkvs.tla', 930, 7, 'm.mterm');
-const $930_7b = site('raftkvs.tla', 930, 7, 'm.mterm < currentTerm[srvId]');
-const $932_75 = site('raftkvs.tla', 932, 75, 'm.msource');
-const $934_18 = site('raftkvs.tla', 934, 18, 'm.msource');
-const $935_9 = site('raftkvs.tla', 935, 9, 'm.mtype');
-const $935_9b = site('raftkvs.tla', 935, 9, 'm.mtype = AppendEntriesRequest');
-const $936_14 = site('raftkvs.tla', 936, 14, 'm.mtype');
-const $936_14b = site('raftkvs.tla', 936, 14, 'm.mtype = ReadIndexRequest');
-const $936_70 = site('raftkvs.tla', 936, 70, 'm.mterm');
-const $936_79 = site('raftkvs.tla', 936, 79, 'm.mround');
-const $936_96 = site('raftkvs.tla', 936, 96, 'm.msource');
-const $943_7 = site('raftkvs.tla', 943, 7, 'm.mterm');
-const $943_7b = site('raftkvs.tla', 943, 7, 'm.mterm = currentTerm[srvId]');
-const $943_39 = site('raftkvs.tla', 943, 39, 'state[srvId] = Leader');
-const $943_64 = site('raftkvs.tla', 943, 64, 'm.msource');
-const $943_64b = site('raftkvs.tla', 943, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $943_78 = site('raftkvs.tla', 943, 78, 'DOMAIN matchIndex[srvId]');
-const $944_9 = site('raftkvs.tla', 944, 9, 'm.mtype');
-const $944_9b = site('raftkvs.tla', 944, 9, 'm.mtype = AppendEntriesResponse');
-const $945_11 = site('raftkvs.tla', 945, 11, 'm.mmatchIndex');
-const $945_11b = site('raftkvs.tla', 945, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $945_66 = site('raftkvs.tla', 945, 66, 'm.msource');
-const $947_14 = site('raftkvs.tla', 947, 14, 'm.mtype');
-const $947_14b = site('raftkvs.tla', 947, 14, 'm.mtype = InstallSnapshotResponse');
-const $948_14 = site('raftkvs.tla', 948, 14, 'm.mround');
-const $948_14b = site('raftkvs.tla', 948, 14, 'm.mround = 0');
-const $948_46 = site('raftkvs.tla', 948, 46, 'heard[srvId] \\cup {m.msource}');
-const $948_65 = site('raftkvs.tla', 948, 65, 'm.msource');
+const $613_39 = site('raftkvs.tla', 613, 39, 'session = Nil');
+const $613_58 = site('raftkvs.tla', 613, 58, 'req.nonce');
+const $613_81 = site('raftkvs.tla', 613, 81, 'known[leader]');
+const $613_81b = site('raftkvs.tla', 613, 81, 'known[leader].cluster');
+const $616_15 = site('raftkvs.tla', 616, 15, 'timeout');
+const $624_38 = site('raftkvs.tla', 624, 38, 'message.mresponse');
+const $626_13 = site('raftkvs.tla', 626, 13, 'result.session');
+const $626_13b = site('raftkvs.tla', 626, 13, 'result.session # session');
+const $626_41 = site('raftkvs.tla', 626, 41, 'result.idx');
+const $626_41b = site('raftkvs.tla', 626, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $626_58 = site('raftkvs.tla', 626, 58, 'session = Nil');
+const $626_77 = site('raftkvs.tla', 626, 77, 'req.nonce');
+const $628_21 = site('raftkvs.tla', 628, 21, 'message.msuccess');
+const $628_41 = site('raftkvs.tla', 628, 41, 'result.value');
+const $628_41b = site('raftkvs.tla', 628, 41, 'result.value = StoreFull');
+const $631_21 = site('raftkvs.tla', 631, 21, 'message.mleaderHint');
+const $632_16 = site('raftkvs.tla', 632, 16, 'message.msuccess');
+const $632_37 = site('raftkvs.tla', 632, 37, 'leader # Nil');
+const $632_53 = site('raftkvs.tla', 632, 53, 'session = Nil');
+const $634_22 = site('raftkvs.tla', 634, 22, 'session = Nil');
+const $635_27 = site('raftkvs.tla', 635, 27, 'result.opened');
+const $635_27b = site('raftkvs.tla', 635, 27, 'result.opened = Nil');
+const $635_52 = site('raftkvs.tla', 635, 52, 'req.session');
+const $635_69 = site('raftkvs.tla', 635, 69, 'result.opened');
+const $637_22 = site('raftkvs.tla', 637, 22, 'message.msuccess');
+const $646_12 = site('raftkvs.tla', 646, 12, 'timeout');
+const $646_24 = site('raftkvs.tla', 646, 24, 'isAbandoned');
+const $646_45 = site('raftkvs.tla', 646, 45, 'fd[leader]');
+const $646_64 = site('raftkvs.tla', 646, 64, 'netLen[self] = 0');
+const $647_20 = site('raftkvs.tla', 647, 20, 'session # Nil');
+const $665_13 = site('raftkvs.tla', 665, 13, 'config.index');
+const $665_13b = site('raftkvs.tla', 665, 13, 'config.index > 0');
+const $667_26 = site('raftkvs.tla', 667, 26, 'state[srvId] = Leader');
+const $667_53 = site('raftkvs.tla', 667, 53, 'matchIndex[srvId][srvId]');
+const $670_15 = site('raftkvs.tla', 670, 15, 'start > xlog.index');
+const $670_23 = site('raftkvs.tla', 670, 23, 'xlog.index');
+const $670_37 = site('raftkvs.tla', 670, 37, 'written >= committed');
+const $670_61 = site('raftkvs.tla', 670, 61, 'config.index');
+const $670_61b = site('raftkvs.tla', 670, 61, 'config.index <= committed');
+const $672_50 = site('raftkvs.tla', 672, 50, 'start - xlog.index');
+const $672_58 = site('raftkvs.tla', 672, 58, 'xlog.index');
+const $673_13 = site('raftkvs.tla', 673, 13, 'state[srvId] = Leader');
+const $673_38 = site('raftkvs.tla', 673, 38, 'Cardinality(DOMAIN now.sessions)');
+const $673_38b = site('raftkvs.tla', 673, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $673_50 = site('raftkvs.tla', 673, 50, 'DOMAIN now.sessions');
+const $673_57 = site('raftkvs.tla', 673, 57, 'now.sessions');
+const $676_90 = site('raftkvs.tla', 676, 90, 'before.sm');
+const $686_49 = site('raftkvs.tla', 686, 49, 'last.index');
+const $687_17 = site('raftkvs.tla', 687, 17, 'last @@ [entries |-> <<>>]');
+const $688_22 = site('raftkvs.tla', 688, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $690_41 = site('raftkvs.tla', 690, 41, 'DOMAIN xsm.data');
+const $690_48 = site('raftkvs.tla', 690, 48, 'xsm.data');
+const $690_81 = site('raftkvs.tla', 690, 81, 'last.index');
+const $695_66 = site('raftkvs.tla', 695, 66, 'm.mterm');
+const $695_81 = site('raftkvs.tla', 695, 81, 'm.mindex');
+const $695_91 = site('raftkvs.tla', 695, 91, 'm.mindex');
+const $695_108 = site('raftkvs.tla', 695, 108, 'm.msource');
+const $696_30 = site('raftkvs.tla', 696, 30, 'm.mindex');
+const $696_40 = site('raftkvs.tla', 696, 40, 'm.mindexTerm');
+const $698_16 = site('raftkvs.tla', 698, 16, 'm.mcontent');
+const $698_16b = site('raftkvs.tla', 698, 16, 'm.mcontent = <<>>');
+const $698_37 = site('raftkvs.tla', 698, 37, 'm.mpart');
+const $698_37b = site('raftkvs.tla', 698, 37, 'm.mpart # had.part + 1');
+const $698_47 = site('raftkvs.tla', 698, 47, 'had.part');
+const $698_47b = site('raftkvs.tla', 698, 47, 'had.part + 1');
+const $699_39 = site('raftkvs.tla', 699, 39, 'm.mterm');
+const $699_51 = site('raftkvs.tla', 699, 51, 'had.part');
+const $700_28 = site('raftkvs.tla', 700, 28, 'm.mcontent');
+const $700_28b = site('raftkvs.tla', 700, 28, 'm.mcontent[1]');
+const $700_72 = site('raftkvs.tla', 700, 72, 'm.mopened');
+const $701_36 = site('raftkvs.tla', 701, 36, 'm.mindex');
+const $701_55 = site('raftkvs.tla', 701, 55, 'm.mindexTerm');
+const $702_12 = site('raftkvs.tla', 702, 12, 'content.isLast');
+const $703_21 = site('raftkvs.tla', 703, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
+const $703_42 = site('raftkvs.tla', 703, 42, 'm.mpart');
+const $703_60 = site('raftkvs.tla', 703, 60, 'new.data');
+const $703_83 = site('raftkvs.tla', 703, 83, 'new.sessions');
+const $704_41 = site('raftkvs.tla', 704, 41, 'm.mterm');
+const $704_53 = site('raftkvs.tla', 704, 53, 'm.mpart');
+const $706_23 = site('raftkvs.tla', 706, 23, 'm.mmembers');
+const $716_13 = site('raftkvs.tla', 716, 13, 'm.msource');
+const $717_18 = site('raftkvs.tla', 717, 18, 'j \\in DOMAIN active');
+const $717_24 = site('raftkvs.tla', 717, 24, 'DOMAIN active');
+const $717_43 = site('raftkvs.tla', 717, 43, 'active[j]');
+const $718_9 = site('raftkvs.tla', 718, 9, 'nextIndex[srvId][j]');
+const $718_9b = site('raftkvs.tla', 718, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $718_32 = site('raftkvs.tla', 718, 32, 'log[srvId].index');
+const $718_52 = site('raftkvs.tla', 718, 52, 'm.mindex');
+const $718_52b = site('raftkvs.tla', 718, 52, 'm.mindex = was.snapshot.index');
+const $718_63 = site('raftkvs.tla', 718, 63, 'was.snapshot');
+const $718_63b = site('raftkvs.tla', 718, 63, 'was.snapshot.index');
+const $718_85 = site('raftkvs.tla', 718, 85, 'm.masked');
+const $718_85b = site('raftkvs.tla', 718, 85, 'm.masked = was.part');
+const $718_96 = site('raftkvs.tla', 718, 96, 'was.part');
+const $719_39 = site('raftkvs.tla', 719, 39, 'm.mpart');
+const $719_79 = site('raftkvs.tla', 719, 79, 'acked.snapshot');
+const $719_79b = site('raftkvs.tla', 719, 79, 'acked.snapshot.sm');
+const $719_98 = site('raftkvs.tla', 719, 98, 'acked.to');
+const $721_29 = site('raftkvs.tla', 721, 29, '(j :> sent) @@ active');
+const $722_36 = site('raftkvs.tla', 722, 36, 'm.mterm');
+const $722_45 = site('raftkvs.tla', 722, 45, 'sent.snapshot');
+const $722_60 = site('raftkvs.tla', 722, 60, 'sent.part');
+const $733_9 = site('raftkvs.tla', 733, 9, 'config.index');
+const $733_9b = site('raftkvs.tla', 733, 9, 'config.index > 0');
+const $733_29 = site('raftkvs.tla', 733, 29, 'config.index');
+const $733_29b = site('raftkvs.tla', 733, 29, 'config.index <= commitIndex[srvId]');
+const $734_9 = site('raftkvs.tla', 734, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $739_38 = site('raftkvs.tla', 739, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $739_63 = site('raftkvs.tla', 739, 63, 'LastIndex(xlog) + 1');
+const $742_46 = site('raftkvs.tla', 742, 46, 'command @@ [members |-> indexed]');
+const $743_52 = site('raftkvs.tla', 743, 52, 'Len(indexed.servers)');
+const $743_56 = site('raftkvs.tla', 743, 56, 'indexed.servers');
+const $744_50 = site('raftkvs.tla', 744, 50, 'Len(indexed.servers)');
+const $744_54 = site('raftkvs.tla', 744, 54, 'indexed.servers');
+const $757_20 = site('raftkvs.tla', 757, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $758_11 = site('raftkvs.tla', 758, 11, 'state[srvId] # Leader');
+const $759_15 = site('raftkvs.tla', 759, 15, 'changesCh[srvId].msource');
+const $759_15b = site('raftkvs.tla', 759, 15, 'changesCh[srvId].msource # Nil');
+const $760_18 = site('raftkvs.tla', 760, 18, 'config.index');
+const $760_18b = site('raftkvs.tla', 760, 18, 'config.index = 0');
+const $764_17 = site('raftkvs.tla', 764, 17, 'known.old');
+const $764_17b = site('raftkvs.tla', 764, 17, 'known.old = {}');
+const $765_15 = site('raftkvs.tla', 765, 15, 'known.new');
+const $765_15b = site('raftkvs.tla', 765, 15, 'known.new # Founders');
+const $765_45 = site('raftkvs.tla', 765, 45, 'LastIndex(log[srvId]) = 0');
+const $767_23 = site('raftkvs.tla', 767, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $770_49 = site('raftkvs.tla', 770, 49, 'request.mcmd');
+const $773_53 = site('raftkvs.tla', 773, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $773_53b = site('raftkvs.tla', 773, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $774_43 = site('raftkvs.tla', 774, 43, 'cmd.server');
+const $774_55 = site('raftkvs.tla', 774, 55, 'cmd.value');
+const $775_25 = site('raftkvs.tla', 775, 25, 'refusal = NoValue');
+const $775_64 = site('raftkvs.tla', 775, 64, 'request.msource');
+const $775_81 = site('raftkvs.tla', 775, 81, 'sm[srvId].sessions');
+const $776_60 = site('raftkvs.tla', 776, 60, 'cmd.server');
+const $776_72 = site('raftkvs.tla', 776, 72, 'cmd.value');
+const $777_27 = site('raftkvs.tla', 777, 27, 'request.msource');
+const $777_44 = site('raftkvs.tla', 777, 44, 'cmd @@ [refusal |-> refusal]');
+const $782_21 = site('raftkvs.tla', 782, 21, 'DOMAIN joining[srvId]');
+const $782_51 = site('raftkvs.tla', 782, 51, 'joining[srvId][j]');
+const $782_51b = site('raftkvs.tla', 782, 51, 'joining[srvId][j].name');
+const $785_15 = site('raftkvs.tla', 785, 15, 'config.incarnations');
+const $785_15b = site('raftkvs.tla', 785, 15, 'config.incarnations[j]');
+const $785_15c = site('raftkvs.tla', 785, 15, 'config.incarnations[j].name');
+const $785_15d = site('raftkvs.tla', 785, 15, 'config.incarnations[j].name = name');
+const $786_19 = site('raftkvs.tla', 786, 19, 'j \\notin config.voters');
+const $786_28 = site('raftkvs.tla', 786, 28, 'config.voters');
+const $786_45 = site('raftkvs.tla', 786, 45, 'joining[srvId][j]');
+const $786_45b = site('raftkvs.tla', 786, 45, 'joining[srvId][j].since');
+const $786_45c = site('raftkvs.tla', 786, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $789_54 = site('raftkvs.tla', 789, 54, 'LastIndex(log[srvId]) + 1');
+const $790_27 = site('raftkvs.tla', 790, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $795_21 = site('raftkvs.tla', 795, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $795_28 = site('raftkvs.tla', 795, 28, 'DOMAIN config.servers');
+const $795_28b = site('raftkvs.tla', 795, 28, 'DOMAIN config.servers \\ config.voters');
+const $795_35 = site('raftkvs.tla', 795, 35, 'config.servers');
+const $795_52 = site('raftkvs.tla', 795, 52, 'config.voters');
+const $797_17 = site('raftkvs.tla', 797, 17, 'j \\notin DOMAIN joining[srvId]');
+const $797_26 = site('raftkvs.tla', 797, 26, 'DOMAIN joining[srvId]');
+const $798_17 = site('raftkvs.tla', 798, 17, 'matchIndex[srvId][j]');
+const $798_17b = site('raftkvs.tla', 798, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $798_49 = site('raftkvs.tla', 798, 49, 'config.index');
+const $798_63 = site('raftkvs.tla', 798, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $799_27 = site('raftkvs.tla', 799, 27, 'heard[srvId] \\cup {j}');
+const $800_25 = site('raftkvs.tla', 800, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $800_51 = site('raftkvs.tla', 800, 51, '@ \\cup {j}');
+const $816_9 = site('raftkvs.tla', 816, 9, 'name # Unknown');
+const $817_11 = site('raftkvs.tla', 817, 11, 'j \\in DOMAIN learners');
+const $817_17 = site('raftkvs.tla', 817, 17, 'DOMAIN learners');
+const $817_36 = site('raftkvs.tla', 817, 36, 'learners[j]');
+const $817_36b = site('raftkvs.tla', 817, 36, 'learners[j].name');
+const $817_36c = site('raftkvs.tla', 817, 36, 'learners[j].name # name');
+const $818_27 = site('raftkvs.tla', 818, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $819_30 = site('raftkvs.tla', 819, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $821_16 = site('raftkvs.tla', 821, 16, 'j \\in DOMAIN learners');
+const $821_22 = site('raftkvs.tla', 821, 22, 'DOMAIN learners');
+const $821_41 = site('raftkvs.tla', 821, 41, 'm.msuccess');
+const $821_55 = site('raftkvs.tla', 821, 55, 'm.mmatchIndex');
+const $821_55b = site('raftkvs.tla', 821, 55, 'm.mmatchIndex > learners[j].since');
+const $821_71 = site('raftkvs.tla', 821, 71, 'learners[j]');
+const $821_71b = site('raftkvs.tla', 821, 71, 'learners[j].since');
+const $829_7 = site('raftkvs.tla', 829, 7, 'm.msource');
+const $829_7b = site('raftkvs.tla', 829, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $829_24 = site('raftkvs.tla', 829, 24, 'DOMAIN origins[srvId]');
+const $829_50 = site('raftkvs.tla', 829, 50, 'origin = "data"');
+const $829_69 = site('raftkvs.tla', 829, 69, 'origins[srvId][m.msource]');
+const $829_69b = site('raftkvs.tla', 829, 69, 'origins[srvId][m.msource] # "data"');
+const $829_84 = site('raftkvs.tla', 829, 84, 'm.msource');
+const $830_23 = site('raftkvs.tla', 830, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $830_24 = site('raftkvs.tla', 830, 24, 'm.msource');
+const $836_29 = site('raftkvs.tla', 836, 29, 'isLearner[srvId]');
+const $836_49 = site('raftkvs.tla', 836, 49, 'ClusterOf(m) # Unknown');
+const $840_7 = site('raftkvs.tla', 840, 7, 'isLearner[srvId]');
+const $841_9 = site('raftkvs.tla', 841, 9, 'm.msource');
+const $841_9b = site('raftkvs.tla', 841, 9, 'm.msource \\in versions.old');
+const $841_23 = site('raftkvs.tla', 841, 23, 'versions.old');
+const $841_55 = site('raftkvs.tla', 841, 55, 'm.mlastLogIndex');
+const $841_55b = site('raftkvs.tla', 841, 55, 'm.mlastLogIndex = 0');
+const $846_7 = site('raftkvs.tla', 846, 7, 'isLearner[srvId]');
+const $846_27 = site('raftkvs.tla', 846, 27, 'm.mincarnation');
+const $846_27b = site('raftkvs.tla', 846, 27, 'm.mincarnation = incarnation[srvId]');
+const $847_22 = site('raftkvs.tla', 847, 22, 'm.misEmpty');
+const $847_53 = site('raftkvs.tla', 847, 53, 'LearnerOf(m) = Unknown');
+const $853_22 = site('raftkvs.tla', 853, 22, 'silent \\ greeted');
+const $856_16 = site('raftkvs.tla', 856, 16, 'greeted \\cup {j}');
+const $859_11 = site('raftkvs.tla', 859, 11, 'greeted # {}');
+const $859_27 = site('raftkvs.tla', 859, 27, 'joinTimeout');
+const $868_34 = site('raftkvs.tla', 868, 34, 'commitIndex[srvId] + 1');
+const $868_58 = site('raftkvs.tla', 868, 58, 'last.index');
+const $869_17 = site('raftkvs.tla', 869, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $869_75 = site('raftkvs.tla', 869, 75, '{srvId}');
+const $870_26 = site('raftkvs.tla', 870, 26, 'applied[1]');
+const $871_23 = site('raftkvs.tla', 871, 23, 'alone.cluster');
+const $888_15 = site('raftkvs.tla', 888, 15, 'cluster[srvId] = Unknown');
+const $888_43 = site('raftkvs.tla', 888, 43, 'config.cluster');
+const $888_43b = site('raftkvs.tla', 888, 43, 'config.cluster # Unknown');
+const $889_15 = site('raftkvs.tla', 889, 15, 'commitIndex[srvId] >= config.index');
+const $889_37 = site('raftkvs.tla', 889, 37, 'config.index');
+const $890_27 = site('raftkvs.tla', 890, 27, 'config.cluster');
+const $892_15 = site('raftkvs.tla', 892, 15, 'isLearner[srvId]');
+const $892_35 = site('raftkvs.tla', 892, 35, 'srvId \\in DOMAIN config.incarnations');
+const $892_45 = site('raftkvs.tla', 892, 45, 'DOMAIN config.incarnations');
+const $892_52 = site('raftkvs.tla', 892, 52, 'config.incarnations');
+const $893_15 = site('raftkvs.tla', 893, 15, 'config.incarnations');
+const $893_15b = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId]');
+const $893_15c = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId].name');
+const $893_15d = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $894_15 = site('raftkvs.tla', 894, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $894_37 = site('raftkvs.tla', 894, 37, 'config.incarnations');
+const $894_37b = site('raftkvs.tla', 894, 37, 'config.incarnations[srvId]');
+const $894_37c = site('raftkvs.tla', 894, 37, 'config.incarnations[srvId].index');
+const $897_15 = site('raftkvs.tla', 897, 15, 'isLearner[srvId]');
+const $897_35 = site('raftkvs.tla', 897, 35, 'isVouchedFor[srvId]');
+const $899_15 = site('raftkvs.tla', 899, 15, 'config.index');
+const $899_15b = site('raftkvs.tla', 899, 15, 'config.index = 0');
+const $899_53 = site('raftkvs.tla', 899, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $899_53b = site('raftkvs.tla', 899, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $899_60 = site('raftkvs.tla', 899, 60, 'DOMAIN known');
+const $899_75 = site('raftkvs.tla', 899, 75, 'known[j]');
+const $899_75b = site('raftkvs.tla', 899, 75, 'known[j] # "new"');
+const $902_46 = site('raftkvs.tla', 902, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $902_55 = site('raftkvs.tla', 902, 55, 'DOMAIN known');
+const $902_70 = site('raftkvs.tla', 902, 70, 'known[j]');
+const $902_70b = site('raftkvs.tla', 902, 70, 'known[j] # "data"');
+const $903_19 = site('raftkvs.tla', 903, 19, 'foundingTimeout');
+const $905_27 = site('raftkvs.tla', 905, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $905_49 = site('raftkvs.tla', 905, 49, 'DOMAIN known');
+const $905_49b = site('raftkvs.tla', 905, 49, 'DOMAIN known \\cup {srvId}');
+const $908_15 = site('raftkvs.tla', 908, 15, 'isLearner[srvId]');
+const $908_35 = site('raftkvs.tla', 908, 35, 'srvId \\in Founders');
+const $909_15 = site('raftkvs.tla', 909, 15, 'LastIndex(log[srvId]) = 0');
+const $910_23 = site('raftkvs.tla', 910, 23, '(srvId :> "new") @@ origins[srvId]');
+const $911_17 = site('raftkvs.tla', 911, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $911_26 = site('raftkvs.tla', 911, 26, 'DOMAIN known');
+const $911_41 = site('raftkvs.tla', 911, 41, 'known[j]');
+const $911_41b = site('raftkvs.tla', 911, 41, 'known[j] # "data"');
+const $912_15 = site('raftkvs.tla', 912, 15, 'Contacts = {srvId}');
+const $912_26 = site('raftkvs.tla', 912, 26, '{srvId}');
+const $913_19 = site('raftkvs.tla', 913, 19, 'foundingTimeout');
+const $915_22 = site('raftkvs.tla', 915, 22, 'Contacts \\subseteq DOMAIN known');
+const $915_41 = site('raftkvs.tla', 915, 41, 'DOMAIN known');
+const $918_28 = site('raftkvs.tla', 918, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $918_35 = site('raftkvs.tla', 918, 35, 'DOMAIN known');
+const $918_50 = site('raftkvs.tla', 918, 50, 'known[j]');
+const $918_50b = site('raftkvs.tla', 918, 50, 'known[j] = "new"');
+const $919_19 = site('raftkvs.tla', 919, 19, 'foundingTimeout');
+const $921_27 = site('raftkvs.tla', 921, 27, 'Contacts \\ DOMAIN known');
+const $921_38 = site('raftkvs.tla', 921, 38, 'DOMAIN known');
+const $931_7 = site('raftkvs.tla', 931, 7, 'm.mterm');
+const $931_7b = site('raftkvs.tla', 931, 7, 'm.mterm < currentTerm[srvId]');
+const $933_75 = site('raftkvs.tla', 933, 75, 'm.msource');
+const $935_18 = site('raftkvs.tla', 935, 18, 'm.msource');
+const $936_9 = site('raftkvs.tla', 936, 9, 'm.mtype');
+const $936_9b = site('raftkvs.tla', 936, 9, 'm.mtype = AppendEntriesRequest');
+const $937_14 = site('raftkvs.tla', 937, 14, 'm.mtype');
+const $937_14b = site('raftkvs.tla', 937, 14, 'm.mtype = ReadIndexRequest');
+const $937_70 = site('raftkvs.tla', 937, 70, 'm.mterm');
+const $937_79 = site('raftkvs.tla', 937, 79, 'm.mround');
+const $937_96 = site('raftkvs.tla', 937, 96, 'm.msource');
+const $944_7 = site('raftkvs.tla', 944, 7, 'm.mterm');
+const $944_7b = site('raftkvs.tla', 944, 7, 'm.mterm = currentTerm[srvId]');
+const $944_39 = site('raftkvs.tla', 944, 39, 'state[srvId] = Leader');
+const $944_64 = site('raftkvs.tla', 944, 64, 'm.msource');
+const $944_64b = site('raftkvs.tla', 944, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $944_78 = site('raftkvs.tla', 944, 78, 'DOMAIN matchIndex[srvId]');
+const $945_9 = site('raftkvs.tla', 945, 9, 'm.mtype');
+const $945_9b = site('raftkvs.tla', 945, 9, 'm.mtype = AppendEntriesResponse');
+const $946_11 = site('raftkvs.tla', 946, 11, 'm.mmatchIndex');
+const $946_11b = site('raftkvs.tla', 946, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $946_66 = site('raftkvs.tla', 946, 66, 'm.msource');
+const $948_14 = site('raftkvs.tla', 948, 14, 'm.mtype');
+const $948_14b = site('raftkvs.tla', 948, 14, 'm.mtype = InstallSnapshotResponse');
 const $949_14 = site('raftkvs.tla', 949, 14, 'm.mround');
-const $949_14b = site('raftkvs.tla', 949, 14, 'm.mround = round');
-const $949_34 = site('raftkvs.tla', 949, 34, 'LearnerOf(m) = Unknown');
-const $949_73 = site('raftkvs.tla', 949, 73, 'confirmed \\cup {m.msource}');
-const $949_89 = site('raftkvs.tla', 949, 89, 'm.msource');
-const $954_7 = site('raftkvs.tla', 954, 7, 'm.mtype');
-const $954_7b = site('raftkvs.tla', 954, 7, 'm.mtype # PreVoteRequest');
-const $954_46 = site('raftkvs.tla', 954, 46, 'm.mterm');
+const $949_14b = site('raftkvs.tla', 949, 14, 'm.mround = 0');
+const $949_46 = site('raftkvs.tla', 949, 46, 'heard[srvId] \\cup {m.msource}');
+const $949_65 = site('raftkvs.tla', 949, 65, 'm.msource');
+const $950_14 = site('raftkvs.tla', 950, 14, 'm.mround');
+const $950_14b = site('raftkvs.tla', 950, 14, 'm.mround = round');
+const $950_34 = site('raftkvs.tla', 950, 34, 'LearnerOf(m) = Unknown');
+const $950_73 = site('raftkvs.tla', 950, 73, 'confirmed \\cup {m.msource}');
+const $950_89 = site('raftkvs.tla', 950, 89, 'm.msource');
 const $955_7 = site('raftkvs.tla', 955, 7, 'm.mtype');
-const $955_7b = site('raftkvs.tla', 955, 7, 'm.mtype \\in FollowerResponses');
-const $956_12 = site('raftkvs.tla', 956, 12, 'm.mtype');
-const $956_12b = site('raftkvs.tla', 956, 12, 'm.mtype \\in LeaderRequests');
+const $955_7b = site('raftkvs.tla', 955, 7, 'm.mtype # PreVoteRequest');
+const $955_46 = site('raftkvs.tla', 955, 46, 'm.mterm');
+const $956_7 = site('raftkvs.tla', 956, 7, 'm.mtype');
+const $956_7b = site('raftkvs.tla', 956, 7, 'm.mtype \\in FollowerResponses');
 const $957_12 = site('raftkvs.tla', 957, 12, 'm.mtype');
-const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype = RequestVoteRequest');
+const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype \\in LeaderRequests');
 const $958_12 = site('raftkvs.tla', 958, 12, 'm.mtype');
-const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = RequestVoteResponse');
+const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = RequestVoteRequest');
 const $959_12 = site('raftkvs.tla', 959, 12, 'm.mtype');
-const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = PreVoteRequest');
+const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = RequestVoteResponse');
 const $960_12 = site('raftkvs.tla', 960, 12, 'm.mtype');
-const $960_12b = site('raftkvs.tla', 960, 12, 'm.mtype = PreVoteResponse');
+const $960_12b = site('raftkvs.tla', 960, 12, 'm.mtype = PreVoteRequest');
 const $961_12 = site('raftkvs.tla', 961, 12, 'm.mtype');
-const $961_12b = site('raftkvs.tla', 961, 12, 'm.mtype = JoinRequest');
-const $962_60 = site('raftkvs.tla', 962, 60, 'LastIndex(log[srvId]) = 0');
-const $962_94 = site('raftkvs.tla', 962, 94, 'm.msource');
-const $966_7 = site('raftkvs.tla', 966, 7, 'Len(reply)');
-const $966_7b = site('raftkvs.tla', 966, 7, 'Len(reply) > 0');
-const $966_36 = site('raftkvs.tla', 966, 36, 'reply[1]');
-const $990_11 = site('raftkvs.tla', 990, 11, 'm.mtype');
-const $990_11b = site('raftkvs.tla', 990, 11, 'm.mtype \\in ClientRequests');
-const $998_13 = site('raftkvs.tla', 998, 13, 'reads # <<>>');
-const $998_29 = site('raftkvs.tla', 998, 29, 'asked = <<>>');
-const $999_46 = site('raftkvs.tla', 999, 46, 'arrived = 0');
-const $999_61 = site('raftkvs.tla', 999, 61, 'Len(reads)');
-const $999_61b = site('raftkvs.tla', 999, 61, 'Len(reads) >= MaxAppendEntries');
-const $1000_49 = site('raftkvs.tla', 1000, 49, 'round + 1');
-const $1001_20 = site('raftkvs.tla', 1001, 20, '{srvId}');
-const $1004_14 = site('raftkvs.tla', 1004, 14, 'next <= Len(matchIndex[srvId])');
-const $1004_22 = site('raftkvs.tla', 1004, 22, 'Len(matchIndex[srvId])');
-const $1006_13 = site('raftkvs.tla', 1006, 13, 'next # srvId');
-const $1006_29 = site('raftkvs.tla', 1006, 29, 'next \\in members[srvId].voters');
-const $1006_38 = site('raftkvs.tla', 1006, 38, 'members[srvId].voters');
-const $1009_17 = site('raftkvs.tla', 1009, 17, 'next + 1');
-const $1013_13 = site('raftkvs.tla', 1013, 13, 'asked # <<>>');
-const $1016_14 = site('raftkvs.tla', 1016, 14, 'asked # <<>>');
-const $1018_25 = site('raftkvs.tla', 1018, 25, 'Head(asked)');
-const $1019_15 = site('raftkvs.tla', 1019, 15, 'request.msource');
-const $1019_48 = site('raftkvs.tla', 1019, 48, 'request.mcmd');
-const $1019_97 = site('raftkvs.tla', 1019, 97, 'request.msource');
-const $1021_18 = site('raftkvs.tla', 1021, 18, 'Tail(asked)');
+const $961_12b = site('raftkvs.tla', 961, 12, 'm.mtype = PreVoteResponse');
+const $962_12 = site('raftkvs.tla', 962, 12, 'm.mtype');
+const $962_12b = site('raftkvs.tla', 962, 12, 'm.mtype = JoinRequest');
+const $963_60 = site('raftkvs.tla', 963, 60, 'LastIndex(log[srvId]) = 0');
+const $963_94 = site('raftkvs.tla', 963, 94, 'm.msource');
+const $967_7 = site('raftkvs.tla', 967, 7, 'Len(reply)');
+const $967_7b = site('raftkvs.tla', 967, 7, 'Len(reply) > 0');
+const $967_36 = site('raftkvs.tla', 967, 36, 'reply[1]');
+const $992_11 = site('raftkvs.tla', 992, 11, 'm.mtype');
+const $992_11b = site('raftkvs.tla', 992, 11, 'm.mtype \\in ClientRequests');
+const $1000_13 = site('raftkvs.tla', 1000, 13, 'reads # <<>>');
+const $1000_29 = site('raftkvs.tla', 1000, 29, 'asked = <<>>');
+const $1001_46 = site('raftkvs.tla', 1001, 46, 'arrived = 0');
+const $1001_61 = site('raftkvs.tla', 1001, 61, 'Len(reads)');
+const $1001_61b = site('raftkvs.tla', 1001, 61, 'Len(reads) >= MaxAppendEntries');
+const $1002_49 = site('raftkvs.tla', 1002, 49, 'round + 1');
+const $1003_20 = site('raftkvs.tla', 1003, 20, '{srvId}');
+const $1006_14 = site('raftkvs.tla', 1006, 14, 'next <= Len(matchIndex[srvId])');
+const $1006_22 = site('raftkvs.tla', 1006, 22, 'Len(matchIndex[srvId])');
+const $1008_13 = site('raftkvs.tla', 1008, 13, 'next # srvId');
+const $1008_29 = site('raftkvs.tla', 1008, 29, 'next \\in members[srvId].voters');
+const $1008_38 = site('raftkvs.tla', 1008, 38, 'members[srvId].voters');
+const $1011_17 = site('raftkvs.tla', 1011, 17, 'next + 1');
+const $1015_13 = site('raftkvs.tla', 1015, 13, 'asked # <<>>');
+const $1018_14 = site('raftkvs.tla', 1018, 14, 'asked # <<>>');
+const $1020_25 = site('raftkvs.tla', 1020, 25, 'Head(asked)');
+const $1021_15 = site('raftkvs.tla', 1021, 15, 'request.msource');
+const $1021_48 = site('raftkvs.tla', 1021, 48, 'request.mcmd');
+const $1021_97 = site('raftkvs.tla', 1021, 97, 'request.msource');
+const $1023_18 = site('raftkvs.tla', 1023, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

@@ -1,5 +1,5 @@
 ---------------------------------------------- MODULE RaftMessages -----------------------------------------------
-(* The types of all messages, and the messages between servers. RaftClients builds those of clients. *)
+(* The tags of all messages, and the messages between servers. RaftClients builds those of clients. *)
 EXTENDS RaftLog
 
 RequestVoteRequest      == "rvq"

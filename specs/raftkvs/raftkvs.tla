@@ -34,7 +34,7 @@
    On a first reading, assume that no server is a learner (part 8), and that members[srvId].index > 0. That index is
    0 only until the first leader has logged a configuration. Until then, a peer may still run version 1 (see v1/). *)
 EXTENDS RaftLog, RaftMessages, RaftReplication, RaftMembership, RaftStateMachine, RaftSnapshots, RaftClients,
-        ModelEnvironment
+        RaftTypes, ModelEnvironment
 
 (* --mpcal raftkvs {
 
@@ -585,6 +585,7 @@ macro Finish(answer) { respCh := answer;  req := Nil;  isInDoubt := FALSE; }
 
 \* Sends its user's requests one at a time, and retries until a leader replies. It opens a session first.
 \* `servers` maps each known server to [isMember, isOld, cluster]; isOld means version 1.
+\* @reads AClient.net: MessageToClient
 archetype AClient(
   ref net[_], ref netLen[_], ref fd[_], ref reqCh, ref respCh, ref timeout, ref servers, ref isAbandoned)
 variables
@@ -966,6 +967,7 @@ macro OnPeerMessage() {
   if (Len(reply) > 0) { SendToPeer(reply[1]);  reply := <<>>; };
 }
 
+\* @reads AServer.net: MessageToServer
 archetype AServer(
   srvId, ref net[_], ref netLen[_], ref netEnabled[_], ref fd[_], ref state[_], ref currentTerm[_], ref log[_],
   ref plog[_], ref commitIndex[_], ref nextIndex[_], ref matchIndex[_], ref votedFor[_], ref votesResponded[_],

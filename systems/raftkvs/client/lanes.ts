@@ -1,12 +1,12 @@
 import { asFunction, fieldOf, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Mailboxes, Value } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, Plain, Schema, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
 import { mailboxesOptions } from '../protocol/links.ts';
-import { clientMessageCheck } from '../protocol/messages.ts';
+import { clientMessageSchema } from '../protocol/messages.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { guestStart } from '../protocol/sessions.ts';
@@ -39,7 +39,7 @@ export class ClientLanes {
   private readonly failureDetector: ServerDetectors;
   private readonly backlog = { bytes: 0 };
   private readonly scheduler: Scheduler;
-  private readonly isMessage = clientMessageCheck();
+  private readonly schema: Schema<Plain> = clientMessageSchema();
   private readonly lanes: ClientLane[] = [];
   private readonly nets: Mailboxes[] = [];
 
@@ -126,15 +126,15 @@ export class ClientLanes {
       addressOf: (node) => this.servers.server(node as number)?.mailboxAddr,
       hub: this.hub,
       local,
+      schema: this.schema,
       isAcceptable,
     });
     this.nets.push(net);
     return net;
   }
 
-  /** Validates a message and records any server addresses in it. */
+  /** Records any server addresses in a message that fits the schema. */
   private admit(message: Value): boolean {
-    if (!this.isMessage(message)) return false;
     const servers = asFunction(message).get('mservers');
     if (servers !== undefined) this.servers.noteHint(fieldOf(message, 'msource') as number, servers);
     return true;

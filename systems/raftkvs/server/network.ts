@@ -1,9 +1,9 @@
 import { asFunction, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Mailboxes, TlaFunctionLike } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, Plain, TlaFunctionLike } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
-import { serverMessageCheck } from '../protocol/messages.ts';
+import { serverMessageSchema, suitsServer } from '../protocol/messages.ts';
 import { PeerVersions } from '../protocol/peer-versions.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { AddressBook } from './address-book.ts';
@@ -38,7 +38,6 @@ export class ServerNetwork {
     id: number,
     { hub, environment, storage, budget, onMessage, describe }: NetworkParts,
   ) {
-    const isMessage = serverMessageCheck(config, id);
     const cluster = (): string => storage.cluster.value as string;
     this.addresses = new AddressBook(config, id, hub, cluster, (server) => {
       this.net.readdress(server);
@@ -52,14 +51,15 @@ export class ServerNetwork {
       addressOf,
       describe,
     });
-    this.net = newRelaxedMailboxes({
+    this.net = newRelaxedMailboxes<Plain>({
       ...mailboxesOptions(config),
       receiveChanBytes: budget.mailboxBytes,
       addressOf,
       hub,
       local: [id],
+      schema: serverMessageSchema(config.numServers),
       isAcceptable: (message) => {
-        if (!isMessage(message)) return false;
+        if (!suitsServer(id, message)) return false;
         onMessage(asFunction(message));
         return true;
       },

@@ -1,20 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { decodeValue, encodeValue, parseTlaValue } from '../../../runtime/tla/index.ts';
-import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
-import { clientMessageCheck, serverMessageCheck } from '../../../systems/raftkvs/protocol/messages.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import {
+  clientMessageSchema,
+  serverMessageSchema,
+  suitsServer,
+} from '../../../systems/raftkvs/protocol/messages.ts';
 import { requestLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 
-const config = parseConfig(
-  `numServers: 2
-numClients: 3
-servers:
-  1: { mailboxAddr: "127.0.0.1:8001", monitorAddr: "127.0.0.1:9001" }
-  2: { mailboxAddr: "127.0.0.1:8002", monitorAddr: "127.0.0.1:9002" }
-clients:
-  1-3: { mailboxAddr: "127.0.0.1:7001" }
-`,
-  'c.yaml',
-);
+const [toServer, toClient] = [serverMessageSchema(2), clientMessageSchema()];
+const isForServer = (message: Value): boolean => toServer.accepts(message) && suitsServer(1, message);
 
 const command = '[session |-> 5, idx |-> 1, type |-> "put", key |-> "k", value |-> "v"]';
 const entry = `[term |-> 1, client |-> 13, cmd |-> ${command}]`;
@@ -56,7 +51,7 @@ const [, vote = '', , appendEntries = '', , put = ''] = serverMessages;
 
 describe('a message to a server', () => {
   it.each(serverMessages)('may be %s', (text) => {
-    expect(serverMessageCheck(config, 1)(received(text))).toBe(true);
+    expect(isForServer(received(text))).toBe(true);
   });
 
   it.each([
@@ -82,19 +77,27 @@ describe('a message to a server', () => {
     ['with a value that is a record', put.replace('value |-> "v"', 'value |-> [a |-> 1]')],
     ['for clients', clientMessage],
   ])('is refused if it is %s', (_what, text) => {
-    expect(serverMessageCheck(config, 1)(received(text))).toBe(false);
+    expect(isForServer(received(text))).toBe(false);
+  });
+
+  it('is refused with the path of the wrong part', () => {
+    const message = received(appendEntries.replace('key |-> "k"', 'key |-> 1'));
+    expect(toServer.problemWith(message, 'message')?.path).toBe('.mentries[1].cmd.key');
   });
 
   it('is refused if its value is too large to replicate', () => {
     const withValue = (length: number) => received(put.replace('"v"', `"${'x'.repeat(length)}"`));
-    expect(serverMessageCheck(config, 1)(withValue(requestLimitBytes - 1))).toBe(true);
-    expect(serverMessageCheck(config, 1)(withValue(requestLimitBytes))).toBe(false);
+    expect(isForServer(withValue(requestLimitBytes - 1))).toBe(true);
+    expect(isForServer(withValue(requestLimitBytes))).toBe(false);
+    expect(isForServer(received(appendEntries.replace('"v"', `"${'x'.repeat(requestLimitBytes)}"`)))).toBe(
+      false,
+    );
   });
 });
 
 describe('a message to a client', () => {
   it('may be an answer', () => {
-    expect(clientMessageCheck()(received(clientMessage))).toBe(true);
+    expect(toClient.accepts(received(clientMessage))).toBe(true);
   });
 
   it.each([
@@ -106,6 +109,6 @@ describe('a message to a client', () => {
     ['with an answer that is none', clientMessage.replace(answer, '"v"')],
     ['with a success that is none', clientMessage.replace('msuccess |-> TRUE', 'msuccess |-> 1')],
   ])('is refused if it is %s', (_what, text) => {
-    expect(clientMessageCheck()(received(text))).toBe(false);
+    expect(toClient.accepts(received(text))).toBe(false);
   });
 });
