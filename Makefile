@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli systems generated web -name '*.ts' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
-.PHONY: playground bench-tla help install build run test test-long test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -36,7 +36,10 @@ run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill th
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
 
-test-long: oracle oracle-orders racetest check-mutants mc ## Run the long tests: oracle, oracle-orders, racetest, check-mutants and mc
+test-long: test-slow oracle oracle-orders racetest check-mutants mc ## Run the long tests: test-slow, oracle, oracle-orders, racetest, check-mutants and mc
+
+test-slow: $(DIST) ## Run the tests named *.long.ts, without the oracle
+	npx vitest run --config vitest.long.config.ts .long.ts --exclude '**/oracle.long.ts' $(VITEST_FLAGS)
 
 test-browser: $(DIST) ## Test the playground, the diagrams and a user's bundle in Chromium (CHROMIUM=path if it is not on the PATH)
 	npx vitest run --config vitest.browser.config.ts

@@ -36,8 +36,8 @@ const takeOldest = tla`await $variable.values # <<>>;
 
 const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
 
-const unreadable = 'read { assert FALSE; }';
-const unwritable = 'write { assert FALSE; }';
+const unreadable = 'read { await Assert(FALSE, "This resource cannot be read."); assert FALSE; }';
+const unwritable = 'write { await Assert(FALSE, "This resource cannot be written."); }';
 const plain = 'read { yield $variable; } write { yield $value; }';
 
 const bases = ['Integers', 'Sequences', 'TLC'];
@@ -125,11 +125,13 @@ LOCAL RelaxedMailbox_Fair(mailbox, access) ==
 LOCAL RelaxedMailbox_Restart(mailbox, crash) == TcpMailbox_Restart(mailbox, crash)
 \* A log shows a loss only when a later message is read. Guessing it at the write would double the search each time.
 LOCAL RelaxedMailbox_Validate(mailbox, access) ==
-  LET IsAt(queue, i) == Same(queue.messages[i], access.value)
-      Skipped(queue) == Part(queue, CHOOSE i \in DOMAIN queue.messages : IsAt(queue, i), Len(queue.messages))
+  LET First(places) == IF places = {} THEN {} ELSE {CHOOSE i \in places : \A j \in places : i <= j}
+      Places(messages) == IF "value" \notin DOMAIN access THEN DOMAIN messages
+                          ELSE First({i \in DOMAIN messages : Same(messages[i], access.value)})
+      Skipping(queue) == {[mailbox EXCEPT !.unread = (@ \ {queue}) \cup Part(queue, i, Len(queue.messages))] :
+                            i \in Places(queue.messages)}
   IN  IF access.kind = "write" THEN {[unread |-> mailbox.unread, lossless |-> TRUE]}
-      ELSE {[mailbox EXCEPT !.unread = (@ \ {queue}) \cup Skipped(queue)] :
-              queue \in {one \in mailbox.unread : \E i \in DOMAIN one.messages : IsAt(one, i)}}
+      ELSE UNION {Skipping(queue) : queue \in mailbox.unread}
 
 LOCAL Endpoint_Restart(endpoint, crash) ==
   LET Lost(one) == IF one.status = "open" THEN [one EXCEPT !.status = "lost"] ELSE one
@@ -291,7 +293,10 @@ LOCAL FileSystem_Restart(file, crash) == {file}
     ${unwritable}
   }
   mapping macro OutputChannel { ${unreadable} write { yield Append($variable, $value); } }
-  mapping macro SingleOutputChannel { ${unreadable} write { assert $variable = <<>>; yield <<$value>>; } }
+  mapping macro SingleOutputChannel {
+    ${unreadable}
+    write { await Assert($variable = <<>>, "A single output channel takes only one value."); yield <<$value>>; }
+  }
 
   mapping macro SharedVariable { ${plain} }
   mapping macro Immutable { read { yield $variable; } ${unwritable} }
@@ -303,7 +308,7 @@ LOCAL FileSystem_Restart(file, crash) == {file}
     read { yield $variable.entries; }
     write {
       with (named = {name \in DOMAIN $variable.commands : $variable.commands[name] = $value.cmd}) {
-        assert named # {};
+        await Assert(named # {}, "The field cmd is not one of the commands of this log.");
         yield CASE named = {"concat"} -> [$variable EXCEPT !.entries = @ \o $value.entries]
                 [] named = {"pop"} -> [$variable EXCEPT !.entries = SubSeq(@, 1, Len(@) - $value.cnt)]
                 [] named = {"drop"} ->
@@ -314,7 +319,7 @@ LOCAL FileSystem_Restart(file, crash) == {file}
     }
   }
   mapping macro FileSystem {
-    read { assert $variable.exists; yield $variable.content; }
+    read { await Assert($variable.exists, "This file does not exist."); yield $variable.content; }
     write { yield [exists |-> TRUE, content |-> $value]; }
   }
 } *)

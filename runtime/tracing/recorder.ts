@@ -30,6 +30,8 @@ interface Use {
   isWritten: boolean;
   /** The resource has a clock for each message, so its users do not depend on each other. */
   readonly carriesClocks: boolean;
+  /** Its reads are inputs, although sections write it too. */
+  readonly readsFromHost: boolean;
 }
 
 const uses = new WeakMap<object, Use>();
@@ -117,7 +119,11 @@ export class Recorder {
     let use = uses.get(resource);
     if (use === undefined) {
       const carriesClocks = 'carriesClocks' in resource && resource.carriesClocks === true;
-      uses.set(resource, (use = { clock: undefined, life: '', isWritten: false, carriesClocks }));
+      const readsFromHost = 'readsFromHost' in resource && resource.readsFromHost === true;
+      uses.set(
+        resource,
+        (use = { clock: undefined, life: '', isWritten: false, carriesClocks, readsFromHost }),
+      );
     }
     this.lastUse = use;
     if (!use.carriesClocks) this.used.push(use);
@@ -130,7 +136,8 @@ export class Recorder {
   }
 
   read(variable: VariableText, indices: readonly Value[], value: Value): void {
-    const kind = this.isReceiving ? 'receive' : this.lastUse?.isWritten === true ? 'read' : 'input';
+    const isComputed = this.lastUse?.isWritten === true && !this.lastUse.readsFromHost;
+    const kind = this.isReceiving ? 'receive' : isComputed ? 'read' : 'input';
     this.isReceiving = false;
     this.accesses.push({ kind, variable, indices, value });
   }

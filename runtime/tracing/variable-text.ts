@@ -7,7 +7,7 @@ const mostCharacters = 1000;
 /** Validation cannot compute inputs, so they get more room. */
 const mostInputCharacters = 1 << 22;
 
-/** An `input` is a read of a resource that no section writes. */
+/** An `input` is a read of a resource that no section writes, or of an endpoint or task. */
 export type AccessKind = 'read' | 'input' | 'receive' | 'write';
 
 /** One access of an attempt. It is formatted only if the attempt is logged. */

@@ -10,7 +10,10 @@ export async function checked(
   spec: string,
   config: string,
   options: CheckOptions &
-    Pick<SpecTexts, 'surroundings' | 'bigIntegers' | 'invariants' | 'properties'> & {
+    Pick<
+      SpecTexts,
+      'surroundings' | 'bigIntegers' | 'invariants' | 'properties' | 'restarts' | 'durable' | 'assumptions'
+    > & {
       readonly modules?: Readonly<Record<string, string>>;
     } = {},
 ): Promise<CheckReport> {

@@ -218,13 +218,18 @@ class Binder {
     const [owner, label] = splitName(logged.label);
     const touched = new Map<number, boolean>();
     const shared = draft.shared.map(
-      ({ access, target: { slot, names, isChangedByReads, isOutput = false } }): SharedAccess => {
+      ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
         const { kind, indices, isMessage } = access;
         const part = this.parts.numberOf(slot, indices);
         const isInput = kind === 'read' && this.exemptions.isInput(names);
         const changes = !logged.isAborted && (kind === 'write' || isChangedByReads);
         if (!isInput) touched.set(part, changes || touched.get(part) === true);
-        const value = isInput ? this.inputOf(access, logged.place) : access.value;
+        const isModelled = kind === 'read' && isMessage !== true && macro?.validate !== undefined;
+        const value = isInput
+          ? this.inputOf(access, logged.place)
+          : isModelled
+            ? this.inFull(access)
+            : access.value;
         const known = this.exemptions.knownDifference(names, label, (listed) => isLogged(listed, value));
         return {
           kind,
@@ -257,6 +262,13 @@ class Binder {
       isAssumed: false,
       onlyReads: false,
     };
+  }
+
+  /** The operator `M_Validate` needs the value of a read, if the log has had it in full. */
+  private inFull({ value }: LoggedAccess): LoggedAccess['value'] {
+    if (value instanceof Digest) return this.inputs.get(value.text) ?? value;
+    if (typeof value !== 'number') this.inputs.set(digestOf(value), value);
+    return value;
   }
 
   private inputOf({ variable, value }: LoggedAccess, place: LogPlace): Value {

@@ -63,9 +63,10 @@ export function withValidateOperators(program: Program): Program {
     const prepare = (machine: Machine, target: Target, written?: Value): void => {
       const { script, choices } = machine as ScriptedMachine;
       const access = script.running;
-      const value = written ?? access?.value;
-      if (access === undefined || value === undefined || value instanceof Digest) return;
-      const values = elements(validate(machine, target, makeRecordFromObject({ kind: access.kind, value })));
+      if (access === undefined) return;
+      const value = written ?? access.value;
+      const fields = { kind: access.kind, ...(value instanceof Digest ? {} : { value }) };
+      const values = elements(validate(machine, target, makeRecordFromObject(fields)));
       if (values.length > 0) target.set(machine, values[choices.choose(values.length)] as Value);
     };
     return [

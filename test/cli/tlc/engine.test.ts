@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { counterConfig, counterSpec, folderWith, jsonOf } from '../check-spec.ts';
 import { runIn } from '../harness.ts';
 import { folderWithJava, folderWithRecording, recording } from './fake-java.ts';
-import { mayEnd, relay, scenarios, stairs } from './scenarios.ts';
+import { mayEnd, moduleOf, relay, scenarios, stairs } from './scenarios.ts';
 
 const counter = { 'Counter.tla': counterSpec, 'Counter.cfg': counterConfig };
 const engine = ['check', 'Counter.tla', '--engine', 'tlc'] as const;
@@ -52,6 +52,21 @@ describe('mpcal-ts check --engine tlc', () => {
     expect([code, error]).toEqual([0, '']);
     expect(readFileSync(join(folder, 'bin', 'Relay.tla'), 'utf8')).toContain('--algorithm Relay');
     expect(readFileSync(join(folder, 'arguments'), 'utf8')).toContain('pcal.trans -nocfg Relay.tla');
+  });
+
+  it('gives TLC a copy of the module Resources, and refuses liveness under @fair', async () => {
+    const block =
+      'archetype A(ref t) { l: (* @fair *) await t } fair process (P = 1) == instance A(NewTimer) mapping @1 via Timer;';
+    const files = {
+      'Fair.tla': moduleOf('Fair', `EXTENDS Types\n(* --mpcal Fair { ${block} } *)`),
+      'Types.tla': moduleOf('Types', 'EXTENDS Resources'),
+    };
+    const folder = folderWithRecording(files, ok);
+    const args = ['check', 'Fair.tla', '--engine', 'tlc'] as const;
+    expect((await runIn(folder, ...args)).code).toBe(0);
+    expect(readFileSync(join(folder, 'bin', 'Types.tla'), 'utf8')).toContain('NewTimer ==');
+    const { code, error } = await runIn(folder, ...args, '--prop', 'Termination');
+    expect([code, error]).toEqual([1, expect.stringContaining('TLC cannot assume the fairness of @fair')]);
   });
 
   it('gives TLC the modules beside the spec and those of --module-path', async () => {

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { resourceConfig, resourceSpecs } from '../../compiler/library/resource-specs.ts';
 import { jsonOf } from '../check-spec.ts';
 import { runIn } from '../harness.ts';
 import { folderWithJava, recordingPath } from './fake-java.ts';
@@ -57,6 +58,12 @@ describe('TLC agrees with our engine', () => {
   it.each(supported)('%s', async (name, scenario) => {
     const folder = folderWithSpy(scenario.files);
     await expectAgreement(scenario, folder, []).finally(() => record(folder, name));
+  });
+
+  it.each(Object.entries(resourceSpecs))('on the built-in models of %s', async (_, { text, distinct }) => {
+    const folder = folderWithSpy({ 'Spec.tla': text, 'Spec.cfg': resourceConfig });
+    const { report } = await jsonOf(folder, 'check', 'Spec.tla', '--engine', 'tlc');
+    expect(report).toMatchObject({ result: 'ok', distinct });
   });
 
   it.each(supported.filter(([, { isDistributed }]) => isDistributed))(

@@ -1,0 +1,155 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckReport } from '../../../checker/index.ts';
+import { checked } from '../../checker/checked.ts';
+import { errorsOf, spec } from '../emit/harness.ts';
+
+const tla = String.raw;
+
+const withResources = (block: string, after = ''): string => spec(block, { extends: 'Resources', after });
+
+function check(text: string, options: Parameters<typeof checked>[2] = {}): Promise<CheckReport> {
+  return checked(text, 'SPECIFICATION Spec CHECK_DEADLOCK FALSE', options);
+}
+
+/** An archetype with one parameter `r` and a variable `x`. */
+const single = (macro: string, initial: string, body: string): string =>
+  tla`archetype A(ref r) variables x = <<>>; { ${body} }
+      variables v = ${initial};
+      process (P = 1) == instance A(ref v) mapping v via ${macro};`;
+
+/** Asserts that the values of an expression, over all states in which a condition holds, are exactly those of a set. */
+async function expectValues(
+  block: string,
+  [condition, expression, set]: readonly [string, string, readonly string[]],
+  options: Parameters<typeof checked>[2] = {},
+): Promise<void> {
+  const definitions = set.map((value, at) => tla`Is${at} == ${condition} /\ ${expression} = ${value}`);
+  const names = set.map((_, at) => `Is${at}`);
+  const text = withResources(
+    block,
+    [...definitions, `Only == ${condition} => ${names.join(tla` \/ `)}`].join('\n'),
+  );
+  const config = `SPECIFICATION Spec CHECK_DEADLOCK FALSE INVARIANT Only _POSSIBLE ${names.join(' ')}`;
+  const { result, message } = await checked(text, config, options);
+  expect(result, message).toBe('ok');
+}
+
+describe('the module Resources', () => {
+  const clock = single('Clock', 'NewClock(1)', 'l: x := r');
+
+  it('is named by the hints for its macros and operators', () => {
+    expect(errorsOf(spec(clock)).map(({ code, hint }) => `${code} ${hint ?? ''}`)).toEqual([
+      expect.stringMatching(/^MP201 .*add Resources to EXTENDS/),
+      expect.stringMatching(/^MP702 Add Resources to EXTENDS/),
+    ]);
+    expect(errorsOf(withResources(clock.replace('via Clock', 'via Clok')))[0]?.hint).toBe(
+      'Did you mean Clock?',
+    );
+  });
+
+  it("gives way to the user's macro, which does not get its operators", async () => {
+    const own = `mapping macro Clock { read { yield $variable } write { skip } } ${single('Clock', '7', 'l: x := r')}`;
+    await expectValues(own, ['pc[1] = "Done"', 'x', ['7']]);
+  });
+
+  it("gives way to the user's module", async () => {
+    const modules = { Resources: '---- MODULE Resources ----\nNewClock(n) == n\n====\n' };
+    await expect(check(withResources(clock), { modules })).rejects.toThrow('MP702');
+  });
+
+  it("keeps its own operators although the user's hide them", async () => {
+    const block = `define { NewTask(a, b) == 0 } ${single('Task', '[results |-> {1}, status |-> "idle"]', 'l: r := 1')}`;
+    expect((await check(withResources(block), { restarts: 1 })).result).toBe('ok');
+  });
+
+  it('refuses an operator of a macro with the wrong parameters', () => {
+    const own = `mapping macro M { read { yield 1 } write { skip } } ${single('M', '7', 'l: x := r')}`;
+    expect(errorsOf(spec(own, { before: 'M_Restart(value) == {value}' }))[0]?.hint).toContain(
+      'M_Restart(value, crash)',
+    );
+  });
+});
+
+describe('the models of the resources', () => {
+  const done = 'pc[1] = "Done"';
+
+  it('a clock is constant within a step, and never goes back', async () => {
+    const block = single('Clock', 'NewClock(1)', 'a: x := <<r, r>>; b: x := Append(x, r)');
+    await expectValues(block, [done, 'x', ['<<0, 0, 0>>', '<<0, 0, 1>>', '<<1, 1, 1>>']]);
+  });
+
+  it('a task cannot be read in the step that starts it', async () => {
+    const { message } = await check(withResources(single('Task', 'NewTask({Ok(1)})', 'l: r := 1; x := r')));
+    expect(message).toContain('A task starts when its step ends');
+  });
+
+  it.each([
+    [['A'], ['Ok(1)', 'Failed("interrupted")']],
+    [[], ['Ok(1)']],
+  ])('a task of the durable archetypes %j gives %j', async (durable, results) => {
+    const block = single('Task', 'NewTask({Ok(1)})', 'a: r := 1; b: x := r');
+    await expectValues(block, [done, 'x', results], { restarts: 1, durable });
+  });
+
+  it('an endpoint loses its open call in a crash, and keeps counting', async () => {
+    const block = single(
+      'Endpoint',
+      'NewEndpoint({0}, 2)',
+      'a: x := r; b: r := [id |-> x.id, reply |-> 0]; c: x := r',
+    );
+    const statuses = ['"answered"', '"lost"'];
+    await expectValues(block, [done, 'v.calls[1].status', statuses], { restarts: 1, durable: ['A'] });
+  });
+
+  it('a persistent variable survives without being listed', async () => {
+    await expectValues(single('Persistent', '0', 'l: r := r + 1'), [done, 'v', ['1', '2']], { restarts: 1 });
+  });
+
+  /** Process 0 collects what the senders send, once all have finished. */
+  const network = (macro: string, senders: string): string => tla`
+    archetype ASender(ref net[_], ref sent) { a: net[0] := 10 * self + 1; b: net[0] := 10 * self + 2; sent := sent + 1 }
+    archetype AReceiver(ref net[_], ref sent) variables got = <<>>; {
+      take: while (TRUE) { await sent = Len(${senders}); got := Append(got, net[0]) }
+    }
+    variables net = NewMailboxes({0}), sent = 0;
+    process (Sender \in DOMAIN ${senders}) == instance ASender(ref net[_], ref sent) mapping net[_] via ${macro};
+    process (Receiver = 0) == instance AReceiver(ref net[_], ref sent) mapping net[_] via ${macro};`;
+  const drained = tla`pc[1] = "Done" /\ UnreadCount(net[0]) = 0`;
+  const crashOf = (id: number): Parameters<typeof checked>[2] => ({
+    restarts: 1,
+    assumptions: { restarts: { durable: ['ASender', 'AReceiver'], mayCrash: `{${id}}` } },
+  });
+
+  it('TCP mailboxes keep the order of each sender only', async () => {
+    const orders = [
+      '11, 12, 21, 22',
+      '11, 21, 12, 22',
+      '11, 21, 22, 12',
+      '21, 11, 12, 22',
+      '21, 11, 22, 12',
+      '21, 22, 11, 12',
+    ];
+    await expectValues(network('TcpMailbox', '<<1, 2>>'), [
+      'Len(got) = 4',
+      'got',
+      orders.map((one) => `<<${one}>>`),
+    ]);
+  });
+
+  it('relaxed mailboxes lose messages, but neither repeat nor reorder them', async () => {
+    await expectValues(network('RelaxedMailbox', '<<1>>'), [
+      drained,
+      'got',
+      ['<<>>', '<<11>>', '<<12>>', '<<11, 12>>'],
+    ]);
+  });
+
+  it.each([
+    ['sender loses its newest messages', 1, '{11}'],
+    ['receiver loses the oldest messages', 0, '{12}'],
+  ])('a crash of the %s', async (_, id, remnant) => {
+    const block = network('TcpMailbox', '<<1>>').replace('b: net', 'net');
+    const untouched = tla`pc[1] = "Done" /\ got = <<>>`;
+    await expectValues(block, [untouched, 'Unread(net[0])', ['{}', remnant, '{11, 12}']], crashOf(id));
+  });
+});
