@@ -36,7 +36,13 @@ it('keeps its jobs over a kill, reports their outcomes, refuses bad input, and c
   const specs = new URL('../../../specs/jobqueue/', import.meta.url).pathname;
   const logs = join(queue.folder, 'logs');
   assertConforms(
-    await validateTrace({ spec: `${specs}jobqueue.tla`, config: `${specs}models/MC.cfg`, logs }),
+    await validateTrace({
+      spec: `${specs}jobqueue.tla`,
+      config: `${specs}models/MC.cfg`,
+      constants: ['LeaseTime = 10000'],
+      logs,
+      strict: true,
+    }),
   );
 });
 
