@@ -186,37 +186,37 @@ export const AConsumer: MPCalArchetype = {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly NumProducers?: Plain;
-  readonly NumConsumers?: Plain;
-  readonly BufferSize?: Plain;
-  readonly NumItems?: Plain;
+export interface Constants<Data$ = Value> {
+  readonly NumProducers?: Data$;
+  readonly NumConsumers?: Data$;
+  readonly BufferSize?: Data$;
+  readonly NumItems?: Data$;
 }
 
 /** The labels of AProducer and of its procedures, as `currentLabel` gives them. */
 export type AProducerLabel = 'AProducer.producerLoop' | 'AProducer.produce';
 
-export interface AProducerBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface AProducerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Writable>;
     readonly stream: Indexed<never, Readable>;
-    readonly consumers: Plain;
+    readonly consumers: Data$;
   };
 }
 
 /** Creates a context that runs AProducer. */
-export function newAProducer(bindings: AProducerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAProducer(bindings: AProducerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AProducer, bindings, configs);
 }
 
 /** The labels of AConsumer and of its procedures, as `currentLabel` gives them. */
 export type AConsumerLabel = 'AConsumer.consumerLoop';
 
-export interface AConsumerBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface AConsumerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable>;
     readonly out: Indexed<never, Writable>;
@@ -224,12 +224,12 @@ export interface AConsumerBindings {
 }
 
 /** Creates a context that runs AConsumer. */
-export function newAConsumer(bindings: AConsumerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAConsumer(bindings: AConsumerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AConsumer, bindings, configs);
 }
 
 /** The operators, initial values and schemas of dqueue. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {

@@ -501,20 +501,20 @@ function binding$schemas(_iface: ArchetypeInterface) {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly Workers?: Plain;
-  readonly JobIds?: Plain;
-  readonly MostCalls?: Plain;
-  readonly LeaseTime?: Plain;
-  readonly EndOfTime?: Plain;
+export interface Constants<Data$ = Value> {
+  readonly Workers?: Data$;
+  readonly JobIds?: Data$;
+  readonly MostCalls?: Data$;
+  readonly LeaseTime?: Data$;
+  readonly EndOfTime?: Data$;
 }
 
 /** The labels of ABroker and of its procedures, as `currentLabel` gives them. */
 export type ABrokerLabel = 'ABroker.serve';
 
-export interface ABrokerBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface ABrokerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly api: Readable<{ readonly id: number; readonly request: Request }>
       & Writable<{ readonly id: number; readonly reply: Status }>;
@@ -525,16 +525,16 @@ export interface ABrokerBindings {
 }
 
 /** Creates a context that runs ABroker. */
-export function newABroker(bindings: ABrokerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newABroker(bindings: ABrokerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(ABroker, bindings, configs, binding$schemas);
 }
 
 /** The labels of AWorker and of its procedures, as `currentLabel` gives them. */
 export type AWorkerLabel = 'AWorker.claim' | 'AWorker.receive' | 'AWorker.report';
 
-export interface AWorkerBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface AWorkerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable<Job> & Writable<ToBroker>>;
     readonly work: Readable<{ readonly ok: true; readonly value: Output }
@@ -545,12 +545,12 @@ export interface AWorkerBindings {
 }
 
 /** Creates a context that runs AWorker. */
-export function newAWorker(bindings: AWorkerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAWorker(bindings: AWorkerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AWorker, bindings, configs, binding$schemas);
 }
 
 /** The operators, initial values and schemas of jobqueue. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants, binding$schemas);
   const schemas = { Request, Status, Output, ToBroker, Job };
   return {

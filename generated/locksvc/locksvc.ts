@@ -260,23 +260,23 @@ function set$schemas(iface: ArchetypeInterface) {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly NumClients?: Plain;
+export interface Constants<Data$ = Value> {
+  readonly NumClients?: Data$;
 }
 
 /** The labels of AServer and of its procedures, as `currentLabel` gives them. */
 export type AServerLabel = 'AServer.serverLoop';
 
-export interface AServerBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface AServerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable<ToServer> & Writable<ToClient>>;
   };
 }
 
 /** Creates a context that runs AServer. */
-export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServer(bindings: AServerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServer, bindings, configs);
 }
 
@@ -286,23 +286,23 @@ export type AClientLabel =
   | 'AClient.enterCriticalSection'
   | 'AClient.leaveCriticalSection';
 
-export interface AClientBindings {
-  readonly self: Plain;
-  readonly constants?: Constants;
+export interface AClientBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants?: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable<ToClient> & Writable<ToServer>>;
     readonly hasLock: Indexed<never, Writable<boolean>>;
-    readonly server: Plain;
+    readonly server: Data$;
   };
 }
 
 /** Creates a context that runs AClient. */
-export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAClient(bindings: AClientBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AClient, bindings, configs);
 }
 
 /** The operators, initial values and schemas of locksvc. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = { ToClient, ...set$schemas(iface) };
   return {

@@ -307,14 +307,14 @@ function first$lazy(_iface: ArchetypeInterface, s: Value, default_: () => Value)
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly Nodes?: Plain;
-  readonly Threshold?: Plain;
-  readonly Weight?: (x1: Value) => Plain;
+export interface Constants<Data$ = Value> {
+  readonly Nodes?: Data$;
+  readonly Threshold?: Data$;
+  readonly Weight?: (x1: Value) => Data$;
 }
 
 /** The operators, initial values and schemas of Expressions. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {

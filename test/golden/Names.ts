@@ -271,10 +271,10 @@ export const Frame_: MPCalArchetype = {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly default: Plain;
-  readonly iface: Plain;
-  readonly class: Plain;
+export interface Constants<Data$ = Value> {
+  readonly default: Data$;
+  readonly iface: Data$;
+  readonly class: Data$;
 }
 
 /** The labels of ArchetypeInterface and of its procedures, as `currentLabel` gives them. */
@@ -284,41 +284,41 @@ export type ArchetypeInterfaceLabel =
   | 'ArchetypeInterface.async'
   | 'delete.function';
 
-export interface ArchetypeInterfaceBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface ArchetypeInterfaceBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly net: Writable;
     readonly constructor: Indexed<never, Writable>;
     readonly toString: Readable & Writable;
-    readonly new: Plain;
-    readonly caller: Plain;
+    readonly new: Data$;
+    readonly caller: Data$;
   };
 }
 
 /** Creates a context that runs ArchetypeInterface. */
-export function newArchetypeInterface(bindings: ArchetypeInterfaceBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newArchetypeInterface(bindings: ArchetypeInterfaceBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(ArchetypeInterface, bindings, configs);
 }
 
 /** The labels of Frame_ and of its procedures, as `currentLabel` gives them. */
 export type Frame_Label = 'Frame_.frame';
 
-export interface Frame_Bindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface Frame_Bindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly iface_: Writable;
   };
 }
 
 /** Creates a context that runs Frame_. */
-export function newFrame_(bindings: Frame_Bindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newFrame_(bindings: Frame_Bindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Frame_, bindings, configs);
 }
 
 /** The operators, initial values and schemas of Names. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {

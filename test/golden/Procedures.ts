@@ -256,17 +256,17 @@ export type BankLabel =
   | 'Countdown.down'
   | 'Countdown.up';
 
-export interface BankBindings {
-  readonly self: Plain;
+export interface BankBindings<Data$ = Value> {
+  readonly self: Data$;
   readonly params: {
     readonly accounts: Indexed<never, Readable & Writable>;
     readonly total: Readable & Writable;
-    readonly share: Plain;
+    readonly share: Data$;
   };
 }
 
 /** Creates a context that runs Bank. */
-export function newBank(bindings: BankBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newBank(bindings: BankBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Bank, bindings, configs);
 }
 

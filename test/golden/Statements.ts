@@ -432,18 +432,18 @@ export const Guards: MPCalArchetype = {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly Nodes: Plain;
-  readonly Limit: Plain;
-  readonly Cost: (x1: Value, x2: Value) => Plain;
+export interface Constants<Data$ = Value> {
+  readonly Nodes: Data$;
+  readonly Limit: Data$;
+  readonly Cost: (x1: Value, x2: Value) => Data$;
 }
 
 /** The labels of Assignments and of its procedures, as `currentLabel` gives them. */
 export type AssignmentsLabel = 'Assignments.whole' | 'Assignments.element' | 'Assignments.swap';
 
-export interface AssignmentsBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AssignmentsBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly x: Readable & Writable;
     readonly table: Indexed<never, Readable & Writable>;
@@ -452,7 +452,7 @@ export interface AssignmentsBindings {
 }
 
 /** Creates a context that runs Assignments. */
-export function newAssignments(bindings: AssignmentsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAssignments(bindings: AssignmentsBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Assignments, bindings, configs);
 }
 
@@ -464,25 +464,25 @@ export type BranchesLabel =
   | 'Branches.decide'
   | 'Branches.rest';
 
-export interface BranchesBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface BranchesBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly out: Writable;
   };
 }
 
 /** Creates a context that runs Branches. */
-export function newBranches(bindings: BranchesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newBranches(bindings: BranchesBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Branches, bindings, configs);
 }
 
 /** The labels of Loops and of its procedures, as `currentLabel` gives them. */
 export type LoopsLabel = 'Loops.loop' | 'Loops.get' | 'Loops.after';
 
-export interface LoopsBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface LoopsBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable & Writable>;
     readonly timer: Readable;
@@ -490,44 +490,44 @@ export interface LoopsBindings {
 }
 
 /** Creates a context that runs Loops. */
-export function newLoops(bindings: LoopsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newLoops(bindings: LoopsBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Loops, bindings, configs);
 }
 
 /** The labels of Checks and of its procedures, as `currentLabel` gives them. */
 export type ChecksLabel = 'Checks.check' | 'Checks.wait';
 
-export interface ChecksBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface ChecksBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly state: Readable;
   };
 }
 
 /** Creates a context that runs Checks. */
-export function newChecks(bindings: ChecksBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newChecks(bindings: ChecksBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Checks, bindings, configs);
 }
 
 /** The labels of Guards and of its procedures, as `currentLabel` gives them. */
 export type GuardsLabel = 'Guards.guarded';
 
-export interface GuardsBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface GuardsBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly out: Writable;
   };
 }
 
 /** Creates a context that runs Guards. */
-export function newGuards(bindings: GuardsBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newGuards(bindings: GuardsBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(Guards, bindings, configs);
 }
 
 /** The operators, initial values and schemas of Statements. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   withConstants(mpcalModule, constants);
   const schemas = {};
   return {

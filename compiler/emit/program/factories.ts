@@ -26,10 +26,16 @@ export function factoryNames(archetypes: Iterable<string>): readonly string[] {
   return ['Constants', ...ofArchetypes];
 }
 
+/**
+ * The type parameter that stands for data without an annotation. Factories take plain data, but its default is `Value`,
+ * because released programs read such fields back as values. TLA+ names contain no `$`, so this name is always free.
+ */
+const data = 'Data$';
+
 /** Create it after emitting the rest of the module, so that the spec's own names win any clash. */
 export class FactoryEmitter {
   /** The name of the interface. Undefined if the spec has no constants. */
-  readonly constantsType: string | undefined;
+  private readonly constantsName: string | undefined;
   private readonly required: ReadonlySet<object>;
   private readonly module: ModuleContext;
   private readonly exported: ExportedTypes;
@@ -50,8 +56,27 @@ export class FactoryEmitter {
     this.procedures = bodies.filter(({ kind }) => kind === 'procedure');
     this.directions = directionsIn(bodies);
     this.constants = [...module.constants, ...module.constantOperators];
-    this.constantsType = this.constants.length === 0 ? undefined : module.declare('Constants');
+    this.constantsName = this.constants.length === 0 ? undefined : module.declare('Constants');
   }
+
+  /** The type of the constants as a host gives them. Undefined if the spec has none. */
+  get constantsType(): string | undefined {
+    return (
+      this.constantsName &&
+      this.constantsName + this.typeArguments(this.constantNames, () => this.exported.plain())
+    );
+  }
+
+  private get constantNames(): readonly string[] {
+    return this.constants.map(({ name }) => name);
+  }
+
+  /** `<argument>` if any of the named values lacks an annotation. */
+  private typeArguments(names: readonly string[], argument: () => string): string {
+    return names.some((name) => this.exported.types.of(name) === undefined) ? `<${argument()}>` : '';
+  }
+
+  private readonly dataParameter = (): string => `${data} = ${this.module.useType('Value')}`;
 
   /** `archetypes` maps each archetype to its exported name. */
   emit(archetypes: ReadonlyMap<LoweredArchetype, string>): readonly Doc[] {
@@ -63,21 +88,18 @@ export class FactoryEmitter {
   }
 
   private constantsInterface(): readonly Doc[] {
-    if (this.constantsType === undefined) return [];
+    if (this.constantsName === undefined) return [];
     const members = this.constants.map((constant) => {
       const value = (): string => this.module.useType('Value');
       const args = Array.from({ length: constant.arity }, (_, index) => `x${index + 1}: ${value()}`);
-      const type =
-        args.length === 0
-          ? this.valueType(constant.name)
-          : `(${args.join(', ')}) => ${this.exported.plain()}`;
+      const type = args.length === 0 ? this.valueType(constant.name) : `(${args.join(', ')}) => ${data}`;
       return member(constant.name, type, this.required.has(constant));
     });
     return [
       [
         "/** The spec's constants. Those that no archetype reads are optional. */",
         hardLine,
-        `export interface ${this.constantsType} `,
+        `export interface ${this.constantsName}${this.typeArguments(this.constantNames, this.dataParameter)} `,
         blockOf(members),
       ],
     ];
@@ -89,15 +111,20 @@ export class FactoryEmitter {
     const type = module.declare(`${capitalised(exported)}Bindings`);
     const bindings = uniqueName('bindings', (candidate) => candidate === exported);
     const configs = uniqueName('configs', (candidate) => candidate === exported);
+    const values = ['self', ...archetype.params.filter(({ ref }) => !ref).map((parameter) => parameter.name)];
+    const names = [...this.constantNames, ...values.map((value) => `${archetype.name}.${value}`)];
     const args = [exported, bindings, configs, this.exported.bindingSchemas ?? []].flat();
     return [
       this.labelType(archetype, exported),
-      [`export interface ${type} `, blockOf(this.bindingMembers(archetype))],
+      [
+        `export interface ${type}${this.typeArguments(names, this.dataParameter)} `,
+        blockOf(this.bindingMembers(archetype)),
+      ],
       [
         `/** Creates a context that runs ${archetype.name}. */`,
         hardLine,
         `export function ${name}`,
-        `(${bindings}: ${type}, ...${configs}: ${module.useType('MPCalContextConfig')}[])`,
+        `(${bindings}: ${type}${this.typeArguments(names, () => this.exported.plain())}, ...${configs}: ${module.useType('MPCalContextConfig')}[])`,
         `: ${module.useType('MPCalContext')} `,
         blockOf([`return ${module.useStandard('newBoundContext')}(${args.join(', ')});`]),
       ],
@@ -128,13 +155,22 @@ export class FactoryEmitter {
     });
     return [
       member('self', this.valueType(`${owner}.self`)),
-      ...(this.constantsType === undefined ? [] : [member('constants', this.constantsType, needsConstants)]),
+      ...(this.constantsName === undefined
+        ? []
+        : [
+            member(
+              'constants',
+              this.constantsName + this.typeArguments(this.constantNames, () => data),
+              needsConstants,
+            ),
+          ]),
       ...(members.length === 0 ? [] : [member('params', blockOf(members))]),
     ];
   }
 
   private valueType(name: string): Doc {
-    return this.exported.typeOf(this.exported.types.of(name));
+    const type = this.exported.types.of(name);
+    return type === undefined ? data : this.exported.typeOf(type);
   }
 
   private resourceType(name: string, parameter: ArchetypeParameterSymbol): Doc {

@@ -3241,36 +3241,36 @@ export const AClient: MPCalArchetype = {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly NumServers: Plain;
-  readonly NumClients?: Plain;
-  readonly MaxAppendEntries: Plain;
-  readonly MaxApply: Plain;
-  readonly Debug: Plain;
-  readonly LeaderTimeoutReset: Plain;
-  readonly LogConcat: Plain;
-  readonly LogPop: Plain;
-  readonly ExploreFail: Plain;
-  readonly PerfectDetector?: Plain;
-  readonly NumRequests?: Plain;
-  readonly RequestTypes?: Plain;
-  readonly RequestKeys?: Plain;
-  readonly MaxClientTimeouts?: Plain;
-  readonly MaxElections?: Plain;
-  readonly MaxTerm?: Plain;
-  readonly MaxCommitIndex?: Plain;
-  readonly MaxNodeFail?: Plain;
-  readonly BufferSize?: Plain;
+export interface Constants<Data$ = Value> {
+  readonly NumServers: Data$;
+  readonly NumClients?: Data$;
+  readonly MaxAppendEntries: Data$;
+  readonly MaxApply: Data$;
+  readonly Debug: Data$;
+  readonly LeaderTimeoutReset: Data$;
+  readonly LogConcat: Data$;
+  readonly LogPop: Data$;
+  readonly ExploreFail: Data$;
+  readonly PerfectDetector?: Data$;
+  readonly NumRequests?: Data$;
+  readonly RequestTypes?: Data$;
+  readonly RequestKeys?: Data$;
+  readonly MaxClientTimeouts?: Data$;
+  readonly MaxElections?: Data$;
+  readonly MaxTerm?: Data$;
+  readonly MaxCommitIndex?: Data$;
+  readonly MaxNodeFail?: Data$;
+  readonly BufferSize?: Data$;
 }
 
 /** The labels of AServer and of its procedures, as `currentLabel` gives them. */
 export type AServerLabel = 'AServer.serverLoop' | 'AServer.askLoop' | 'AServer.answerLoop';
 
-export interface AServerBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Readable & Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -3295,7 +3295,7 @@ export interface AServerBindings {
 }
 
 /** Creates a context that runs AServer. */
-export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServer(bindings: AServerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServer, bindings, configs);
 }
 
@@ -3304,11 +3304,11 @@ export type AServerRequestVoteLabel =
   'AServerRequestVote.serverRequestVoteLoop'
   | 'AServerRequestVote.requestVoteLoop';
 
-export interface AServerRequestVoteBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerRequestVoteBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -3333,7 +3333,7 @@ export interface AServerRequestVoteBindings {
 }
 
 /** Creates a context that runs AServerRequestVote. */
-export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerRequestVote(bindings: AServerRequestVoteBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerRequestVote, bindings, configs);
 }
 
@@ -3342,11 +3342,11 @@ export type AServerAppendEntriesLabel =
   'AServerAppendEntries.serverAppendEntriesLoop'
   | 'AServerAppendEntries.appendEntriesLoop';
 
-export interface AServerAppendEntriesBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerAppendEntriesBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -3371,7 +3371,7 @@ export interface AServerAppendEntriesBindings {
 }
 
 /** Creates a context that runs AServerAppendEntries. */
-export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerAppendEntries, bindings, configs);
 }
 
@@ -3380,11 +3380,11 @@ export type AServerAdvanceCommitIndexLabel =
   'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop'
   | 'AServerAdvanceCommitIndex.applyLoop';
 
-export interface AServerAdvanceCommitIndexBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Resource;
     readonly netEnabled: Indexed<never, Readable>;
@@ -3409,18 +3409,18 @@ export interface AServerAdvanceCommitIndexBindings {
 }
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
-export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerAdvanceCommitIndex, bindings, configs);
 }
 
 /** The labels of AServerBecomeLeader and of its procedures, as `currentLabel` gives them. */
 export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLoop';
 
-export interface AServerBecomeLeaderBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerBecomeLeaderBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Resource;
     readonly netLen: Resource;
     readonly netEnabled: Indexed<never, Readable>;
@@ -3445,34 +3445,34 @@ export interface AServerBecomeLeaderBindings {
 }
 
 /** Creates a context that runs AServerBecomeLeader. */
-export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerBecomeLeader, bindings, configs);
 }
 
 /** The labels of AServerCrasher and of its procedures, as `currentLabel` gives them. */
 export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher.detectCrash';
 
-export interface AServerCrasherBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerCrasherBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Writable>;
     readonly fd: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerCrasher. */
-export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerCrasher(bindings: AServerCrasherBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerCrasher, bindings, configs);
 }
 
 /** The labels of AClient and of its procedures, as `currentLabel` gives them. */
 export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClient.receiveResponse';
 
-export interface AClientBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AClientBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable & Writable>;
     readonly netLen: Indexed<never, Readable>;
@@ -3484,12 +3484,12 @@ export interface AClientBindings {
 }
 
 /** Creates a context that runs AClient. */
-export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAClient(bindings: AClientBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AClient, bindings, configs);
 }
 
 /** The operators, initial values and schemas of raftkvs1. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {

@@ -42,7 +42,10 @@ describe('a typed factory', () => {
       typescriptOf(adder),
       'declare const out: Resource;',
       right,
-      right.replace('N: 4', 'N: 4, Unused: 0'),
+      right.replace('N: 4', 'N: 4, Unused: [0]'),
+      // Released programs read their bindings back as values.
+      'export const readBack = (given: ABindings): Value[] => [given.self, given.constants.N, given.constants.F(1)];',
+      'export const passOn = (given: ABindings) => newA(given);',
       ...mistakes.map(([from, to]) => `// @ts-expect-error\n${right.replace(from, to)}`),
     ];
     expect(typeErrorsOf(program.join('\n'))).toEqual([]);
