@@ -9875,37 +9875,37 @@ function set$schemas(iface: ArchetypeInterface) {
 // -------- typed factories --------
 
 /** The spec's constants. Those that no archetype reads are optional. */
-export interface Constants {
-  readonly NumServers: Plain;
-  readonly NumClients?: Plain;
-  readonly NumGuests?: Plain;
-  readonly AddedServers: Plain;
-  readonly MaxAppendEntries: Plain;
-  readonly MaxApply: Plain;
-  readonly MaxSessions: Plain;
-  readonly SendPulses: Plain;
-  readonly Thrifty: Plain;
-  readonly ExploreFail: Plain;
-  readonly Debug: Plain;
-  readonly LeaderTimeoutReset: Plain;
-  readonly LogConcat: Plain;
-  readonly LogPop: Plain;
-  readonly LogDrop: Plain;
-  readonly LogReset: Plain;
-  readonly PerfectDetector?: Plain;
-  readonly NumRequests?: Plain;
-  readonly RequestTypes?: Plain;
-  readonly RequestKeys?: Plain;
-  readonly MaxClientTimeouts?: Plain;
-  readonly MaxElections?: Plain;
-  readonly MaxTerm?: Plain;
-  readonly MaxCommitIndex?: Plain;
-  readonly MaxNodeFail?: Plain;
-  readonly BufferSize?: Plain;
-  readonly Fitting: (x1: Value) => Plain;
-  readonly SnapshotPart: (x1: Value, x2: Value) => Plain;
-  readonly Listing: (x1: Value, x2: Value, x3: Value) => Plain;
-  readonly WithoutKey: (x1: Value, x2: Value) => Plain;
+export interface Constants<Data$ = Value> {
+  readonly NumServers: Data$;
+  readonly NumClients?: Data$;
+  readonly NumGuests?: Data$;
+  readonly AddedServers: Data$;
+  readonly MaxAppendEntries: Data$;
+  readonly MaxApply: Data$;
+  readonly MaxSessions: Data$;
+  readonly SendPulses: Data$;
+  readonly Thrifty: Data$;
+  readonly ExploreFail: Data$;
+  readonly Debug: Data$;
+  readonly LeaderTimeoutReset: Data$;
+  readonly LogConcat: Data$;
+  readonly LogPop: Data$;
+  readonly LogDrop: Data$;
+  readonly LogReset: Data$;
+  readonly PerfectDetector?: Data$;
+  readonly NumRequests?: Data$;
+  readonly RequestTypes?: Data$;
+  readonly RequestKeys?: Data$;
+  readonly MaxClientTimeouts?: Data$;
+  readonly MaxElections?: Data$;
+  readonly MaxTerm?: Data$;
+  readonly MaxCommitIndex?: Data$;
+  readonly MaxNodeFail?: Data$;
+  readonly BufferSize?: Data$;
+  readonly Fitting: (x1: Value) => Data$;
+  readonly SnapshotPart: (x1: Value, x2: Value) => Data$;
+  readonly Listing: (x1: Value, x2: Value, x3: Value) => Data$;
+  readonly WithoutKey: (x1: Value, x2: Value) => Data$;
 }
 
 /** The labels of AServerRequestVote and of its procedures, as `currentLabel` gives them. */
@@ -9913,11 +9913,11 @@ export type AServerRequestVoteLabel =
   'AServerRequestVote.serverRequestVoteLoop'
   | 'AServerRequestVote.requestVoteLoop';
 
-export interface AServerRequestVoteBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerRequestVoteBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -9954,18 +9954,18 @@ export interface AServerRequestVoteBindings {
 }
 
 /** Creates a context that runs AServerRequestVote. */
-export function newAServerRequestVote(bindings: AServerRequestVoteBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerRequestVote(bindings: AServerRequestVoteBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerRequestVote, bindings, configs);
 }
 
 /** The labels of AServerBecomeLeader and of its procedures, as `currentLabel` gives them. */
 export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLoop';
 
-export interface AServerBecomeLeaderBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerBecomeLeaderBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Resource;
     readonly netLen: Resource;
     readonly netEnabled: Indexed<never, Readable>;
@@ -9997,7 +9997,7 @@ export interface AServerBecomeLeaderBindings {
 }
 
 /** Creates a context that runs AServerBecomeLeader. */
-export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerBecomeLeader(bindings: AServerBecomeLeaderBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerBecomeLeader, bindings, configs);
 }
 
@@ -10006,11 +10006,11 @@ export type AServerAppendEntriesLabel =
   'AServerAppendEntries.serverAppendEntriesLoop'
   | 'AServerAppendEntries.appendEntriesLoop';
 
-export interface AServerAppendEntriesBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerAppendEntriesBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -10042,7 +10042,7 @@ export interface AServerAppendEntriesBindings {
 }
 
 /** Creates a context that runs AServerAppendEntries. */
-export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerAppendEntries(bindings: AServerAppendEntriesBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerAppendEntries, bindings, configs);
 }
 
@@ -10051,11 +10051,11 @@ export type AServerAdvanceCommitIndexLabel =
   'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop'
   | 'AServerAdvanceCommitIndex.applyLoop';
 
-export interface AServerAdvanceCommitIndexBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netLen: Resource;
     readonly netEnabled: Indexed<never, Readable>;
@@ -10084,16 +10084,16 @@ export interface AServerAdvanceCommitIndexBindings {
 }
 
 /** Creates a context that runs AServerAdvanceCommitIndex. */
-export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerAdvanceCommitIndex(bindings: AServerAdvanceCommitIndexBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerAdvanceCommitIndex, bindings, configs);
 }
 
 /** The labels of AClient and of its procedures, as `currentLabel` gives them. */
 export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClient.receiveResponse';
 
-export interface AClientBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AClientBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
     readonly net: Indexed<never, Readable<MessageToClient> & Writable>;
     readonly netLen: Indexed<never, Readable>;
@@ -10107,18 +10107,18 @@ export interface AClientBindings {
 }
 
 /** Creates a context that runs AClient. */
-export function newAClient(bindings: AClientBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAClient(bindings: AClientBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AClient, bindings, configs);
 }
 
 /** The labels of AServerTakeSnapshot and of its procedures, as `currentLabel` gives them. */
 export type AServerTakeSnapshotLabel = 'AServerTakeSnapshot.serverTakeSnapshotLoop';
 
-export interface AServerTakeSnapshotBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerTakeSnapshotBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Readable>;
     readonly state: Indexed<never, Readable>;
     readonly currentTerm: Indexed<never, Readable>;
@@ -10135,18 +10135,18 @@ export interface AServerTakeSnapshotBindings {
 }
 
 /** Creates a context that runs AServerTakeSnapshot. */
-export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerTakeSnapshot(bindings: AServerTakeSnapshotBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerTakeSnapshot, bindings, configs);
 }
 
 /** The labels of AServerReconfigure and of its procedures, as `currentLabel` gives them. */
 export type AServerReconfigureLabel = 'AServerReconfigure.serverReconfigureLoop';
 
-export interface AServerReconfigureBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerReconfigureBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Readable>;
     readonly state: Indexed<never, Readable>;
     readonly currentTerm: Indexed<never, Readable>;
@@ -10167,18 +10167,18 @@ export interface AServerReconfigureBindings {
 }
 
 /** Creates a context that runs AServerReconfigure. */
-export function newAServerReconfigure(bindings: AServerReconfigureBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerReconfigure(bindings: AServerReconfigureBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerReconfigure, bindings, configs);
 }
 
 /** The labels of AServerJoin and of its procedures, as `currentLabel` gives them. */
 export type AServerJoinLabel = 'AServerJoin.serverJoinLoop';
 
-export interface AServerJoinBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerJoinBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
     readonly netEnabled: Indexed<never, Readable>;
     readonly fd: Indexed<never, Readable>;
@@ -10203,18 +10203,18 @@ export interface AServerJoinBindings {
 }
 
 /** Creates a context that runs AServerJoin. */
-export function newAServerJoin(bindings: AServerJoinBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerJoin(bindings: AServerJoinBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerJoin, bindings, configs);
 }
 
 /** The labels of AServer and of its procedures, as `currentLabel` gives them. */
 export type AServerLabel = 'AServer.serverLoop' | 'AServer.askLoop' | 'AServer.answerLoop';
 
-export interface AServerBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly net: Indexed<never, Readable<MessageToServer> & Writable>;
     readonly netLen: Indexed<never, Readable>;
     readonly netEnabled: Indexed<never, Readable>;
@@ -10255,30 +10255,30 @@ export interface AServerBindings {
 }
 
 /** Creates a context that runs AServer. */
-export function newAServer(bindings: AServerBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServer(bindings: AServerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServer, bindings, configs);
 }
 
 /** The labels of AServerCrasher and of its procedures, as `currentLabel` gives them. */
 export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher.detectCrash';
 
-export interface AServerCrasherBindings {
-  readonly self: Plain;
-  readonly constants: Constants;
+export interface AServerCrasherBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Constants<Data$>;
   readonly params: {
-    readonly srvId: Plain;
+    readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Writable>;
     readonly fd: Indexed<never, Writable>;
   };
 }
 
 /** Creates a context that runs AServerCrasher. */
-export function newAServerCrasher(bindings: AServerCrasherBindings, ...configs: MPCalContextConfig[]): MPCalContext {
+export function newAServerCrasher(bindings: AServerCrasherBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
   return newBoundContext(AServerCrasher, bindings, configs);
 }
 
 /** The operators, initial values and schemas of raftkvs. Give it the constants that they read. */
-export function model(constants: Partial<Constants> = {}) {
+export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {
     SimpleResult,

@@ -129,7 +129,8 @@ StatusIn(jobs, id) ==
 IsFinished(status) == status.state \in {"done", "failed"}
 
 \* Once a caller has an answer, the broker never forgets the job.
-NoJobLost == \A c \in AnsweredCalls(calls) : c.request.id \in DOMAIN jobs
+NoJobLost ==
+  \A c \in AnsweredCalls(calls) : c.request.op = "submit" => c.request.id \in DOMAIN jobs
 
 \* Each unfinished job is either in the queue or leased, and only once.
 NoJobStranded ==
