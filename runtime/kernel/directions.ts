@@ -1,23 +1,26 @@
 /**
  * Types that say how a spec uses a parameter. They exist only for the compiler: no resource has these properties at run
  * time. A resource that declares none of them fits every parameter.
+ *
+ * A resource rules out a use with a type such as `['a clock cannot be written']`, which tsc quotes in its error. Without
+ * the brackets, it may print just `string`.
  */
 import type { Value } from '../tla/index.ts';
 import type { Resource } from './resource.ts';
 
 /** A parameter that the spec reads. `T` is the plain form of the values that it expects. */
 export interface Readable<T = unknown> extends Resource {
-  readonly '~read'?: () => T;
+  readonly '~read'?: (() => T) | undefined;
 }
 
 /** A parameter that the spec writes. `T` is the plain form of the values that it supplies. */
 export interface Writable<T = never> extends Resource {
-  readonly '~write'?: (value: T) => void;
+  readonly '~write'?: ((value: T) => void) | undefined;
 }
 
 /** A parameter such as `net[_]`. The spec supplies indices of type `K`, and uses the elements as `Element` says. */
 export interface Indexed<K = never, Element extends Resource = Resource> extends Resource {
-  readonly '~index'?: (index: K) => Element;
+  readonly '~index'?: ((index: K) => Element) | undefined;
 }
 
 /** The `~read` of a resource that supplies `T`. Without a schema, `T` is `Plain` or `Value`, and fits every parameter. */
@@ -27,4 +30,4 @@ export type Supplies<T> = () => Value extends T ? never : T;
 export type Takes<T> = (value: Value extends T ? unknown : T) => void;
 
 /** The `~read` and `~write` of a resource that has only elements. */
-export type NeedsIndex = 'this resource needs an index: declare the parameter as ref name[_]';
+export type NeedsIndex = ['this resource needs an index: declare the parameter as ref name[_]'];

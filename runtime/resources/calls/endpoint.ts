@@ -48,7 +48,7 @@ const callRecord = recordMaker(['id', 'request']);
 export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   declare readonly '~read'?: () => { id: number; request: Request };
   declare readonly '~write'?: (answer: { readonly id: number; readonly reply: Reply }) => void;
-  declare readonly '~index'?: 'an endpoint has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['an endpoint has no index: wrap it in newHashMap'];
   /** A recording keeps long values in full, because validation cannot compute them. */
   readonly readsFromHost = true;
   readonly capacity: number;

@@ -28,7 +28,7 @@ const failureRecord = recordMaker(['ok', 'error']);
 export class Task<Input = Plain, Output = Plain> extends Interruptible {
   declare readonly '~read'?: () => { ok: true; value: Output } | { ok: false; error: string };
   declare readonly '~write'?: (input: Input) => void;
-  declare readonly '~index'?: 'a task has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['a task has no index: wrap it in newHashMap'];
   /** A recording keeps long values in full, because validation cannot compute them. */
   readonly readsFromHost = true;
   private readonly work: TaskFunction<Input, Output>;

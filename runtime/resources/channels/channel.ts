@@ -11,7 +11,7 @@ import { Deque } from '../../deque.ts';
  * Values stay inside the process, so they do not wait for a sync. Their readers' output waits for it instead.
  */
 export class Channel extends Resource {
-  declare readonly '~index'?: 'a channel has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['a channel has no index: wrap it in newHashMap'];
   readonly capacity: number;
   private readonly queue = new Deque<Value>();
   /** The number of values the current section has taken, first from `queue` and then from its own writes. */

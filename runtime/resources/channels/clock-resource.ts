@@ -14,8 +14,8 @@ export interface ClockOptions {
 /** The Unix time in milliseconds. It is constant within a section, and never goes back while the process lives. */
 export class ClockResource extends Resource {
   declare readonly '~read'?: () => number;
-  declare readonly '~write'?: 'the spec writes this parameter, but a clock cannot be written';
-  declare readonly '~index'?: 'a clock has no index';
+  declare readonly '~write'?: ['the spec writes this parameter, but a clock cannot be written'];
+  declare readonly '~index'?: ['a clock has no index'];
   private readonly clock: Clock;
   private readonly tickMilliseconds: number;
   private readonly alarm: Alarm;

@@ -25,8 +25,10 @@ export interface CustomInChanOptions {
  * it blocks until either happens.
  */
 export class CustomInChan extends Resource {
-  declare readonly '~write'?: 'the spec writes this parameter, but a custom input channel cannot be written';
-  declare readonly '~index'?: 'a custom input channel has no index: wrap it in newHashMap';
+  declare readonly '~write'?: [
+    'the spec writes this parameter, but a custom input channel cannot be written',
+  ];
+  declare readonly '~index'?: ['a custom input channel has no index: wrap it in newHashMap'];
   private readonly channel: Resource;
   private readonly timeoutMilliseconds: number;
   private readonly environment: Environment;

@@ -23,8 +23,8 @@ export interface InputChannelOptions<T = Plain> {
 /** Carries values from the host program to an archetype. A read takes the oldest value and blocks if there is none. */
 export class InputChannel<T = Plain> extends Resource {
   declare readonly '~read'?: Supplies<T>;
-  declare readonly '~write'?: 'the spec writes this parameter, but an input channel cannot be written';
-  declare readonly '~index'?: 'an input channel has no index: wrap it in newHashMap';
+  declare readonly '~write'?: ['the spec writes this parameter, but an input channel cannot be written'];
+  declare readonly '~index'?: ['an input channel has no index: wrap it in newHashMap'];
   readonly capacity: number;
   private readonly schema: Schema<unknown>;
   private readonly queue = new Deque<Value>();

@@ -34,9 +34,9 @@ export interface OutputChannelOptions<T = Value> {
  * synced.
  */
 export class OutputChannel<T = Value> extends Resource {
-  declare readonly '~read'?: 'the spec reads this parameter, but an output channel cannot be read';
+  declare readonly '~read'?: ['the spec reads this parameter, but an output channel cannot be read'];
   declare readonly '~write'?: Takes<T>;
-  declare readonly '~index'?: 'an output channel has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['an output channel has no index: wrap it in newHashMap'];
   readonly capacity: number;
   private readonly schema: Schema<T> | undefined;
   private readonly feed: ConsumerFeed<T> | undefined;

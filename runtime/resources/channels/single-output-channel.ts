@@ -8,9 +8,9 @@ import { outputForm } from './output-form.ts';
 
 /** Carries a single result to the host program. A second write fails with RESOURCE_CLOSED. */
 export class SingleOutputChannel<T = Value> extends Resource {
-  declare readonly '~read'?: 'the spec reads this parameter, but an output channel cannot be read';
+  declare readonly '~read'?: ['the spec reads this parameter, but an output channel cannot be read'];
   declare readonly '~write'?: Takes<T>;
-  declare readonly '~index'?: 'an output channel has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['an output channel has no index: wrap it in newHashMap'];
   private readonly schema: Schema<T> | undefined;
   private written: T | undefined = undefined;
   private committed = false;

@@ -13,7 +13,7 @@ import { closedError, requireNumber } from '../errors.ts';
  */
 export class TimerResource extends Resource {
   declare readonly '~read'?: () => boolean;
-  declare readonly '~index'?: 'a timer has no index: wrap it in newHashMap';
+  declare readonly '~index'?: ['a timer has no index: wrap it in newHashMap'];
   /** If true, a section that read TRUE also resets the timer when it commits. */
   protected readonly restartsOnRead: boolean = false;
   private readonly timeoutMilliseconds: number;

@@ -121,7 +121,7 @@ export class FailureDetector extends Resource {
 /** The detector's current verdict on one node. */
 class Suspicion extends Resource {
   declare readonly '~read'?: () => boolean;
-  declare readonly '~write'?: 'the spec writes this parameter, but a failure detector cannot be written';
+  declare readonly '~write'?: ['the spec writes this parameter, but a failure detector cannot be written'];
   private isSuspected = false;
   private closed = false;
 

@@ -19,7 +19,7 @@ export class MailboxLength extends Resource {
   declare readonly '~read'?: NeedsIndex;
   declare readonly '~write'?: NeedsIndex;
   declare readonly '~index'?: (id: unknown) => Readable<number> & {
-    readonly '~write'?: 'the spec writes this parameter, but a mailbox length cannot be written';
+    readonly '~write'?: ['the spec writes this parameter, but a mailbox length cannot be written'];
   };
   private readonly mailboxes: AnyMailboxes;
 

@@ -10,7 +10,7 @@ import { readElementPath } from './function-value.ts';
  * part in commits.
  */
 export class ImmutableResource extends Resource {
-  declare readonly '~write'?: 'the spec writes this parameter, but an immutable resource cannot be written';
+  declare readonly '~write'?: ['the spec writes this parameter, but an immutable resource cannot be written'];
   declare readonly '~index'?: (index: unknown) => ImmutableResource;
   private readonly value: Value;
 
