@@ -7,10 +7,10 @@ SHELL := /bin/bash
 
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
-SOURCES := $(shell find catalogue compiler runtime checker cli systems generated web -name '*.ts' 2>/dev/null)
+SOURCES := $(shell find catalogue compiler runtime checker cli simulation systems generated web -name '*.ts' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
-.PHONY: playground bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -36,7 +36,7 @@ run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill th
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
 
-test-long: test-slow oracle oracle-orders racetest check-mutants mc ## Run the long tests: test-slow, oracle, oracle-orders, racetest, check-mutants and mc
+test-long: test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults ## Run the long tests: test-slow, oracle, oracle-orders, racetest, check-mutants, mc and raftkvs-faults
 
 test-slow: $(DIST) ## Run the tests named *.long.ts, without the oracle
 	npx vitest run --config vitest.long.config.ts .long.ts --exclude '**/oracle.long.ts' $(VITEST_FLAGS)
@@ -67,6 +67,9 @@ mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mai
 
 racetest: $(DIST) ## Run raftkvs and the job queue under seeded delays, kills, partitions and losses of data (SEED=n to replay)
 	npx vitest run --config vitest.long.config.ts .race.ts
+
+raftkvs-faults: $(MODULES) ## Simulate the real servers and clients of raftkvs under 500 seeds of faults (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts raftkvs/simulation.long.ts
 
 generate: $(DIST) ## Regenerate generated/ from specs/
 	@for spec in $(SPECS); do \

@@ -10,6 +10,7 @@ const arrows = {
   cli: ['checker', 'compiler', 'runtime'],
   checker: ['compiler', 'runtime'],
   web: ['checker'],
+  simulation: ['checker', 'runtime'],
   systems: ['generated', 'runtime'],
   generated: [],
   catalogue: [],
@@ -98,6 +99,7 @@ const ours = [
   'catalogue',
   'cli',
   'web',
+  'simulation',
   'checker',
   'compiler',
   'runtime',
@@ -223,7 +225,7 @@ export default tseslint.config(
     rules: { 'import-x/no-default-export': 'off' },
   },
   {
-    files: ['compiler/**/*.ts', 'runtime/**/*.ts', 'checker/**/*.ts'],
+    files: ['compiler/**/*.ts', 'runtime/**/*.ts', 'checker/**/*.ts', 'simulation/**/*.ts'],
     rules: {
       'no-console': 'error',
       'no-restricted-properties': [

@@ -6,7 +6,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 /** Loading the sources takes as long as most tests, so each worker loads them only once per group. */
 const groups = {
   compiler: ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'],
-  checker: ['test/{language,checker,specs}/**/*.test.ts'],
+  checker: ['test/{language,checker,specs,simulation}/**/*.test.ts'],
   cli: ['test/{cli,systems}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
   resources: ['test/runtime/{net,resources,testing}/**/*.test.ts'],
 };
@@ -19,7 +19,7 @@ export default defineConfig({
       { find: 'mpcal-ts/runtime/generated', replacement: at('./runtime/generated.ts') },
       { find: 'mpcal-ts/runtime', replacement: at('./runtime/index.ts') },
       { find: 'mpcal-ts/checker', replacement: at('./checker/index.ts') },
-      { find: 'mpcal-ts/testing', replacement: at('./runtime/testing/index.ts') },
+      { find: 'mpcal-ts/testing', replacement: at('./simulation/index.ts') },
       { find: /^mpcal-ts$/, replacement: at('./compiler/index.ts') },
     ],
   },

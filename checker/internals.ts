@@ -1,4 +1,4 @@
-/** The parts of the checker that the command line needs, or that were once public. No entry exports this file. */
+/** The parts of the checker that the command line and the simulation need, or that were once public. No entry exports this file. */
 export { startWorkers } from './check-files.ts';
 export { traceExpressions } from './check.ts';
 export { hasOwnConfig, withConstants } from './config/index.ts';
@@ -25,3 +25,4 @@ export type { BlockStore, Spill, StateGraph } from './search/index.ts';
 export { firstWalk } from './simulate-model.ts';
 export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
 export type { Path, WritableTrace } from './trace/index.ts';
+export { loadValidation } from './validate-trace.ts';

@@ -89,7 +89,17 @@ export interface ValidateTraceOptions
 
 /** Decides whether one behaviour of a spec explains all logs. Rejects with SpecProblem, LogProblem, or an error of the file system. */
 export async function validateTrace(options: ValidateTraceOptions): Promise<ConformanceReport> {
-  const { spec, constants = [], logs, assumptions } = options;
+  const { texts, options: all } = loadValidation(options);
+  const read = readSources(logSourcesIn([options.logs].flat(), options), options, megabytesOfKeptSteps);
+  return validateRun(texts, read, all);
+}
+
+/** Reads the spec, its configuration and its assumptions. */
+export function loadValidation(options: Omit<ValidateTraceOptions, 'logs'>): {
+  readonly texts: TraceSpec;
+  readonly options: ValidationOptions;
+} {
+  const { spec, constants = [], assumptions } = options;
   const folder = dirname(spec);
   const own = `${basename(spec, '.tla')}.cfg`;
   const config =
@@ -106,8 +116,7 @@ export async function validateTrace(options: ValidateTraceOptions): Promise<Conf
   };
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readFileSync(assumptions, 'utf8'));
-  const read = readSources(logSourcesIn([logs].flat(), options), options, megabytesOfKeptSteps);
-  return validateRun(texts, read, withAssumptions(options, listed));
+  return { texts, options: withAssumptions(options, listed) };
 }
 
 /** Adds the assumptions of a file to the options. */

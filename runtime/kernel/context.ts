@@ -35,7 +35,8 @@ let lastTouchMark = 0;
 let processScheduler: Scheduler | undefined;
 
 function defaultScheduler(): Scheduler {
-  return (processScheduler ??= new Scheduler(nodeEnvironment()));
+  const environment = nodeEnvironment();
+  return environment.simulation?.scheduler ?? (processScheduler ??= new Scheduler(environment));
 }
 
 /** After this many vetoes in a row a section waits before it tries again. */

@@ -3,6 +3,10 @@
  * Simulation supplies virtual time, seeded randomness, and storage with injected faults.
  */
 
+import type { RecordingTarget } from '../tracing/index.ts';
+import type { MPCalContext } from './context.ts';
+import type { Scheduler } from './scheduler.ts';
+
 /** A timer that has been set. Cancelling one that has fired or was cancelled does nothing. */
 export interface Timer {
   cancel(): void;
@@ -37,6 +41,21 @@ export interface Environment {
    * unsubscribes.
    */
   onStandstill?(listener: () => void): () => void;
+  /** Only `simulate` sets this. It may change in any release. */
+  readonly simulation?: SimulationHooks;
+}
+
+/** What the runtime takes from a simulated process, besides its time, randomness and network. */
+export interface SimulationHooks extends RecordingTarget {
+  /** For contexts that are given none. */
+  readonly scheduler: Scheduler;
+  openStorage(
+    directory: string,
+  ): Promise<Storage & { readonly incarnation: string; readonly origin: 'empty' }>;
+  /** The milliseconds that the context waits before its next section; mostly 0. */
+  delayBefore(context: MPCalContext): number;
+  /** A context has failed. */
+  died(error: unknown): void;
 }
 
 /** One change in an atomic batch. Keys order by code unit. */

@@ -5,6 +5,7 @@ import { boundValue } from './binding.ts';
 import { settingsOf } from './config.ts';
 import type { MPCalContextConfig } from './config.ts';
 import { MPCalContext } from './context.ts';
+import { nodeEnvironment } from './node-environment.ts';
 import { RecordedContext } from './recorded-context.ts';
 
 /**
@@ -18,7 +19,9 @@ export function newMPCalContext(
 ): MPCalContext {
   const id = boundValue(archetype, 'self', self);
   const settings = settingsOf(configs);
-  const tracing = settings.tracing ?? tracingOfEnvironment();
+  const { simulation } = settings.scheduler?.environment ?? nodeEnvironment();
+  // A simulation records every context, and keeps the logs itself.
+  const tracing = simulation === undefined ? (settings.tracing ?? tracingOfEnvironment()) : { directory: '' };
   return tracing === undefined
     ? new MPCalContext(id, archetype, settings)
     : new RecordedContext(id, archetype, settings, tracing);

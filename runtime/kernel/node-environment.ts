@@ -1,5 +1,6 @@
+import { simulated } from '../simulated.ts';
 import { setLongTimer } from '../timers.ts';
-import type { Environment, Timer } from './environment.ts';
+import type { Clock, Environment, Timer } from './environment.ts';
 import { Turns } from './turns.ts';
 
 const nodeTimers = {
@@ -29,19 +30,23 @@ function onStandstill(listener: () => void): () => void {
 /** Shared by all environments, because the process has only one event loop. */
 const turns = new Turns();
 
-/** The production environment: Node's clock, random numbers and event loop. */
+const clock: Clock = {
+  nowMilliseconds: () => performance.now(),
+  unixMilliseconds: () => Date.now(),
+  setTimer: (delayMilliseconds, action) => setLongTimer(nodeTimers, delayMilliseconds, action),
+};
+
+/** Node's clock, random numbers and event loop. Inside `simulate`, those of the simulated node. */
 export function nodeEnvironment(): Environment {
-  return {
-    clock: {
-      nowMilliseconds: () => performance.now(),
-      unixMilliseconds: () => Date.now(),
-      setTimer: (delayMilliseconds, action) => setLongTimer(nodeTimers, delayMilliseconds, action),
-    },
-    random: () => Math.random(),
-    defer: turns.defer,
-    respond: turns.respond,
-    print: (line) => void process.stdout.write(`${line}\n`),
-    warn: (problem) => process.emitWarning(problem),
-    onStandstill,
-  };
+  return (
+    simulated.find?.()?.environment ?? {
+      clock,
+      random: () => Math.random(),
+      defer: turns.defer,
+      respond: turns.respond,
+      print: (line) => void process.stdout.write(`${line}\n`),
+      warn: (problem) => process.emitWarning(problem),
+      onStandstill,
+    }
+  );
 }

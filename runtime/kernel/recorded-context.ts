@@ -67,9 +67,12 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   }
 
   override runSection(): void {
-    const delay = this.wasDelayed ? 0 : (this.disruption?.nextDelayMilliseconds() ?? 0);
+    const { clock, simulation } = this.scheduler.environment;
+    const delay = this.wasDelayed
+      ? 0
+      : (simulation?.delayBefore(this) ?? this.disruption?.nextDelayMilliseconds() ?? 0);
     this.wasDelayed = delay > 0;
-    if (delay > 0) this.scheduler.environment.clock.setTimer(delay, () => this.scheduler.makeReady(this));
+    if (delay > 0) clock.setTimer(delay, () => this.scheduler.makeReady(this));
     else super.runSection();
   }
 
@@ -110,6 +113,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     // An orderly end says that nothing was lost, so it waits for the disk.
     if (error === undefined) this.pending.release(() => this.recorder.end(undefined), fail);
     else fail(error);
+    if (error !== undefined) this.scheduler.environment.simulation?.died(error);
     super.end(error);
   }
 

@@ -1,3 +1,4 @@
+import { simulated } from '../simulated.ts';
 import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { clocksFeature, tracingOfEnvironment } from '../tracing/index.ts';
@@ -22,7 +23,7 @@ import type { RelaxedLink } from './relaxed/link.ts';
 import { RelaxedLinks } from './relaxed/links.ts';
 import { ReliableLink, undelivered } from './reliable/link.ts';
 import { Routes } from './relaxed/routes.ts';
-import { tcpTransport } from './tcp-transport.ts';
+import { defaultTransport } from './tcp-transport.ts';
 import type { Listener, NetEnvironment, Transport } from './transport.ts';
 import { protocols } from './wire/wire.ts';
 
@@ -99,10 +100,10 @@ export class Hub {
   /** Use `startHub`. */
   constructor(options: HubOptions) {
     this.options = options;
-    const { environment, transport = tcpTransport, frameLimitBytes = 64 * 1024 * 1024 } = options;
+    const { environment, transport = defaultTransport(), frameLimitBytes = 64 * 1024 * 1024 } = options;
     const { connectionLimit = 1024, handshakeTimeoutMilliseconds = 5_000, lingerMilliseconds = 0 } = options;
     // A recording process needs its peers to attach clocks to their messages.
-    const ofRecording = tracingOfEnvironment() === undefined ? [] : [clocksFeature];
+    const ofRecording = (simulated.find?.() ?? tracingOfEnvironment()) === undefined ? [] : [clocksFeature];
     const features = [...(options.features ?? []), ...ofRecording];
     requireOption('frameLimitBytes', frameLimitBytes, 2 * dataOverheadBytes, true);
     requireOption('connectionLimit', connectionLimit, 1, true);

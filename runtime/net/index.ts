@@ -17,7 +17,7 @@ export type { Inbox, Letter, MessageOrigin, OutgoingChannel } from './mail.ts';
 export { MonitorClient } from './monitor/client.ts';
 export { MonitorServer } from './monitor/server.ts';
 export type { MonitorServerOptions } from './monitor/server.ts';
-export { tcpTransport } from './tcp-transport.ts';
+export { defaultTransport, tcpTransport } from './tcp-transport.ts';
 export type {
   Connection,
   ConnectionHandler,

@@ -3,6 +3,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { formatAddress } from './address.ts';
 import type { Address } from './address.ts';
 import { Deque } from '../deque.ts';
+import { simulated } from '../simulated.ts';
 import { NetworkError } from './errors.ts';
 import type { NetworkErrorCode } from './errors.ts';
 import type { Connection, ConnectionHandler, Listener, Transport } from './transport.ts';
@@ -63,6 +64,11 @@ export const tcpTransport: Transport = {
     return connection;
   },
 };
+
+/** TCP, or the network of a simulated process. */
+export function defaultTransport(): Transport {
+  return simulated.find?.()?.transport ?? tcpTransport;
+}
 
 class TcpListener implements Listener {
   readonly address: Address;

@@ -11,7 +11,7 @@ import type { Resource, Scheduler } from '../kernel/index.ts';
 import { OwnedResources } from '../kernel/owned-resources.ts';
 import type { Hub } from '../net/index.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
-import { closedError } from '../resources/errors.ts';
+import { closedError, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Plain } from '../tla/index.ts';
@@ -113,6 +113,24 @@ export class SystemNode<Self = Plain> {
   /** Reads TRUE once the timeout and a random part of the offset have passed. A write restarts it. */
   timer(timeoutMilliseconds: number, offsetMilliseconds = 0): resources.TimerResource {
     return this.own(resources.newTimerResource(timeoutMilliseconds, offsetMilliseconds, this.environment));
+  }
+
+  /** Resolves after a time on the node's clock, so it also works in a simulation. Rejects when `signal` aborts. */
+  sleep(milliseconds: number, options?: resources.CallOptions): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const signal = options?.signal;
+      signal?.throwIfAborted();
+      requireNumber('the time to sleep', milliseconds, 0, false);
+      const abort = (): void => {
+        timer.cancel();
+        reject(signal?.reason);
+      };
+      const timer = this.environment.clock.setTimer(milliseconds, () => {
+        signal?.removeEventListener('abort', abort);
+        resolve();
+      });
+      signal?.addEventListener('abort', abort, { once: true });
+    });
   }
 
   /** A variable that survives restarts, and that the node's archetypes can share. */

@@ -38,7 +38,10 @@ export async function openNode<Self extends Plain = string>(
   if (self !== undefined) toValue(self, 'self');
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const scheduler = new Scheduler(environment);
-  const storage = directory === undefined ? options.storage : await openLevelStorage(directory);
+  const storage =
+    directory === undefined
+      ? options.storage
+      : await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
   const store = storage && new DurableStore(storage, scheduler);
   try {
     const hub = await startHub({

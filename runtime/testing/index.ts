@@ -1,5 +1,5 @@
 /**
- * `mpcal-ts/testing`: the conformance suite for resources, and a harness that runs sections step by step. Both work
+ * The conformance suite for resources, and a harness that runs sections step by step. Both work
  * with any test framework. See docs/writing-resources.md.
  *
  * A new rule of the resource contract gets a test in lifecycle-tests.ts, read-tests.ts or write-tests.ts.

@@ -10,4 +10,5 @@ export type { TracingOptions } from './options.ts';
 export type { Listener, Witness } from './recorder.ts';
 export { Recorder, traceFormat } from './recorder.ts';
 export { clocksFeature, sealed, unsealed } from './sealed-message.ts';
+export type { RecordingTarget, TraceSink } from './target.ts';
 export { VariableText } from './variable-text.ts';

@@ -1,10 +1,10 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Clock } from './clock.ts';
-import { nowMicroseconds } from './clock.ts';
 import { lifeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
-import { TraceFiles } from './trace-files.ts';
+import { fileTarget } from './target.ts';
+import type { RecordingTarget, TraceSink } from './target.ts';
 import type { TraceHost } from './trace-files.ts';
 import { RecentAborts } from './recent-aborts.ts';
 import { flattened } from './value-text.ts';
@@ -57,7 +57,8 @@ export interface RecordedProcess {
 
 /** Writes one JSON line for each attempt of a context. docs/recording.md describes the format. */
 export class Recorder {
-  private readonly files: TraceFiles;
+  private readonly target: RecordingTarget;
+  private readonly files: TraceSink;
   private readonly life: string;
   private readonly context: string;
   private readonly linePrefix: string;
@@ -83,7 +84,8 @@ export class Recorder {
   ) {
     const selfText = toTlaString(self);
     const process = `${archetype}(${selfText})`;
-    this.life = lifeOf(host, process);
+    this.target = host.environment.simulation ?? fileTarget(options, host);
+    this.life = lifeOf(host, process, this.target);
     this.context = `${process}@${this.life}`;
     this.linePrefix = flattened(`{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`);
     this.clockPrefix = flattened(`,"clock":{${JSON.stringify(this.context)}:`);
@@ -93,12 +95,12 @@ export class Recorder {
       ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
       ...(stored.length > 0 && { stored }),
-      origin: performance.timeOrigin,
-      start: nowMicroseconds(),
+      origin: this.target.originMilliseconds,
+      start: this.target.nowMicroseconds(),
       constants: Object.fromEntries([...constants].map(([name, value]) => [name, toTlaString(value)])),
     });
     const name = `${archetype}-${selfText}`.replace(/[^\w-]+/g, '_').slice(0, 80);
-    this.files = new TraceFiles(options, `trace-${name}-${this.life}`, header, host);
+    this.files = this.target.newSink(`trace-${name}-${this.life}`, header);
   }
 
   /** Creates the file, so that a context without events still leaves a log. */
@@ -108,7 +110,7 @@ export class Recorder {
 
   beginAttempt(label: string): void {
     this.label = label;
-    this.startMicroseconds = nowMicroseconds();
+    this.startMicroseconds = this.target.nowMicroseconds();
     this.accesses = [];
     this.choices = '';
     this.causes = [];
@@ -202,7 +204,7 @@ export class Recorder {
     }
     line += `${ending}${this.clockPrefix}${this.count}`;
     for (const { prefix, count } of this.raisedEntries()) line += `${prefix}${count}`;
-    return `${line}},"start":${this.startMicroseconds},"end":${nowMicroseconds()}}\n`;
+    return `${line}},"start":${this.startMicroseconds},"end":${this.target.nowMicroseconds()}}\n`;
   }
 
   private raisedEntries(): readonly LoggedEntry[] {

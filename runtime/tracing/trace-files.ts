@@ -1,10 +1,14 @@
 import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TracingOptions } from './options.ts';
+import type { RecordingTarget } from './target.ts';
 
 /** The part of a scheduler that recording uses. */
 export interface TraceHost {
-  readonly environment: { readonly warn?: ((problem: Error) => void) | undefined };
+  readonly environment: {
+    readonly warn?: ((problem: Error) => void) | undefined;
+    readonly simulation?: RecordingTarget;
+  };
   firstAtSliceEnd(action: () => void): void;
 }
 

@@ -76,6 +76,22 @@ describe.each(['host-programs.md', 'types.md', 'durability.md', 'contexts.md', '
   },
 );
 
+describe('docs/simulation.md', () => {
+  const [test, program] = blocks('simulation.md', 'ts');
+
+  it("shows the template's test, which test/package runs", () => {
+    expect(readFileSync(new URL('../../template/tickets.test.ts', import.meta.url), 'utf8')).toContain(
+      test?.text,
+    );
+  });
+
+  it('the history prints its documented output', async () => {
+    const { printed, announced } = await run(program?.text ?? '');
+    expect(printed).toBe(announced);
+    expect(announced).not.toBe('');
+  });
+});
+
 describe.each(['resources.md', 'mailboxes.md'])('docs/%s', (page) => {
   compileSpecs('resources.md');
   const [preamble] = blocks('resources.md', 'ts');
@@ -109,7 +125,7 @@ describe('docs/writing-resources.md', () => {
   it('the resource passes its tests under node:test', async () => {
     const paths = {
       'mpcal-ts/runtime': ['../../../runtime/index.ts'],
-      'mpcal-ts/testing': ['../../../runtime/testing/index.ts'],
+      'mpcal-ts/testing': ['../../../simulation/index.ts'],
     };
     writeFileSync(`${folder}/paths.json`, JSON.stringify({ compilerOptions: { paths } }));
     // Not named *.test.ts, or a concurrent run of vitest would collect it.

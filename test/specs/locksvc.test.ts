@@ -1,84 +1,78 @@
+import { fileURLToPath } from 'node:url';
+import { newHashMap, newOutputChannel, openNode } from 'mpcal-ts/runtime';
+import { simulate } from 'mpcal-ts/testing';
+import type { World } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
 import * as locksvc from '../../generated/locksvc/locksvc.ts';
-import {
-  ensureArchetypeRefParam,
-  ensureArchetypeValueParam,
-  newMPCalContext,
-  withChooser,
-  withScheduler,
-} from '../../runtime/kernel/index.ts';
-import type { MPCalContextConfig } from '../../runtime/kernel/index.ts';
-import { newLocalSharedVariable } from '../../runtime/resources/variables/local-shared-variable.ts';
-import { applyFunction, interval, makeFunction } from '../../runtime/tla/index.ts';
+import { failureOf } from '../simulation/hosts.ts';
 import { edited, loadCompiled, specText } from './compiled-spec.ts';
-import { PairLinks } from './pair-links.ts';
-import { seededRandom } from '../seeded-random.ts';
-import { RandomChooser, RandomScheduler, VirtualClock } from './simulated-kernel.ts';
 
-const numClients = 4;
+const clients = [1, 2, 3, 4];
+const peers = [0, ...clients].map((id) => `node${id}:1`);
 
-/** Runs the lock service and returns the number of times each client held the lock. Rejects if two held it at once. */
-async function run(module: typeof locksvc, seed: number): Promise<number[]> {
-  const random = seededRandom(seed);
-  const environment = { clock: new VirtualClock(), random, defer: () => undefined, print: () => undefined };
-  const scheduler = new RandomScheduler(environment, random);
-  const net = new PairLinks(random, 'msource');
-  const hasLock = newLocalSharedVariable(makeFunction(interval(1, numClients), () => false));
-  const failures: unknown[] = [];
-  const start = (self: number, archetype: typeof locksvc.AServer, ...configs: MPCalContextConfig[]): void => {
-    const context = newMPCalContext(
-      self,
-      archetype,
-      withScheduler(scheduler),
-      withChooser(new RandomChooser(random)),
-      ensureArchetypeRefParam('net', net),
-      ...configs,
-    );
-    context.run().catch((error: unknown) => failures.push(error));
-  };
-  start(0, module.AServer);
-  for (let client = 1; client <= numClients; client += 1) {
-    start(
-      client,
-      module.AClient,
-      ensureArchetypeRefParam('hasLock', hasLock),
-      ensureArchetypeValueParam('server', 0),
-    );
+/** The lock service does not tolerate crashes. */
+const options = {
+  spec: false,
+  faults: ['delay', 'loss', 'partition', 'pause'],
+  faultMilliseconds: 200,
+  progressMilliseconds: 5_000,
+} as const;
+
+/** Each client must get the lock three times, and never together with another. */
+async function takeTurns(world: World, module: typeof locksvc): Promise<void> {
+  const holders = new Set<number>();
+  const turns: number[] = [];
+  world.start('server', async () => {
+    const node = await openNode({ self: 0, listen: peers[0], peers });
+    await node.run(module.newAServer, { params: { net: node.tcpMailboxes() } });
+  });
+  for (const self of clients) {
+    world.start(`client${self}`, async () => {
+      const node = await openNode({ self, listen: peers[self], peers });
+      // With room for one value, the client holds the lock until the consumer has finished with TRUE.
+      const hasLock = newOutputChannel({
+        capacity: 1,
+        consumer: async (isHeld) => {
+          if (isHeld === false) return;
+          if (holders.add(self).size > 1) throw new Error('two clients hold the lock');
+          await node.sleep(5);
+          holders.delete(self);
+          turns.push(self);
+        },
+      });
+      const params = {
+        net: node.tcpMailboxes<locksvc.ToClient>(),
+        hasLock: newHashMap([[self, hasLock]]),
+        server: 0,
+      };
+      await node.run(module.newAClient, { params });
+    });
   }
-  const turns = Array.from({ length: numClients }, () => 0);
-  let holder = -1;
-  for (let step = 0; step < 4_000; step += 1) {
-    scheduler.runOne();
-    const holders = turns.flatMap((_, index) =>
-      applyFunction(hasLock.value, index + 1) === true ? [index] : [],
-    );
-    expect(holders.length, `step ${step}`).toBeLessThanOrEqual(1);
-    const next = holders[0] ?? -1;
-    if (next !== holder && next >= 0) turns[next] = (turns[next] ?? 0) + 1;
-    holder = next;
-  }
-  await new Promise((resolve) => setImmediate(resolve));
-  expect(failures).toEqual([]);
-  return turns;
+  await world.until(() => clients.every((self) => turns.filter((turn) => turn === self).length >= 3));
 }
 
-describe('the compiled lock service under a random schedule', () => {
-  it('grants the lock to one client at a time, and repeatedly to each', async () => {
-    for (let seed = 1; seed <= 20; seed += 1) {
-      const turns = await run(locksvc, seed);
-      expect(Math.min(...turns), `seed ${seed}`).toBeGreaterThan(20);
-    }
+async function failureOfMutant(find: string, replace: string): Promise<string> {
+  const module = (await loadCompiled(
+    'locksvc',
+    edited(specText('locksvc/locksvc.tla'), find, replace),
+  )) as typeof locksvc;
+  return (await failureOf({ ...options, seeds: 1 }, (world) => takeTurns(world, module))).message;
+}
+
+describe('the compiled lock service in a simulation', () => {
+  it('grants the lock to one client at a time, and repeatedly to each', () => {
+    const spec = fileURLToPath(new URL('../../specs/locksvc/locksvc.tla', import.meta.url));
+    const constants = [`NumClients = ${clients.length}`];
+    return simulate({ ...options, spec, constants, seeds: 5 }, (world) => takeTurns(world, locksvc));
   });
 
   it('a mutant that grants every request is caught', async () => {
-    const mutant = edited(specText('locksvc/locksvc.tla'), 'if (waiting = <<>>) {', 'if (TRUE) {');
-    const module = (await loadCompiled('locksvc', mutant)) as typeof locksvc;
-    await expect(run(module, 1)).rejects.toThrow();
+    expect(await failureOfMutant('if (waiting = <<>>) {', 'if (TRUE) {')).toContain(
+      'two clients hold the lock',
+    );
   });
 
   it('a mutant that wakes no waiter is caught', async () => {
-    const mutant = edited(specText('locksvc/locksvc.tla'), 'if (waiting # <<>>) {', 'if (FALSE) {');
-    const module = (await loadCompiled('locksvc', mutant)) as typeof locksvc;
-    expect(Math.min(...(await run(module, 1)))).toBeLessThan(2);
+    expect(await failureOfMutant('if (waiting # <<>>) {', 'if (FALSE) {')).toContain('has not ended');
   });
 });

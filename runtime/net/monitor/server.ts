@@ -5,7 +5,7 @@ import { newCounters } from '../counters.ts';
 import type { DropCause, NetworkCounters } from '../counters.ts';
 import { monitorFrames, watchLimit } from './protocol.ts';
 import { idLimitBytes, readId } from '../wire/protocol.ts';
-import { tcpTransport } from '../tcp-transport.ts';
+import { defaultTransport } from '../tcp-transport.ts';
 import type { Connection, Listener, NetEnvironment, Transport } from '../transport.ts';
 import { handshakeLimitBytes, protocols, Wire } from '../wire/wire.ts';
 import type { NetContext } from '../wire/wire.ts';
@@ -30,7 +30,7 @@ export class MonitorServer {
   private closed = false;
 
   constructor(options: MonitorServerOptions, isAlive: (id: Value) => boolean) {
-    const { environment, transport = tcpTransport } = options;
+    const { environment, transport = defaultTransport() } = options;
     this.context = { environment, transport, counters: newCounters(), frameLimitBytes: handshakeLimitBytes };
     this.connectionLimit = options.connectionLimit ?? 1024;
     this.isAlive = isAlive;

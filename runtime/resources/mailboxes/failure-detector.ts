@@ -1,7 +1,7 @@
 import type { NeedsIndex } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
-import { MonitorClient, NetworkError, newCounters, tcpTransport } from '../../net/index.ts';
+import { MonitorClient, NetworkError, newCounters, defaultTransport } from '../../net/index.ts';
 import type { NetContext, NetEnvironment, NetTimer, NetworkCounters, Transport } from '../../net/index.ts';
 import { ValueMap, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -41,7 +41,7 @@ export class FailureDetector extends Resource {
 
   constructor(monitorAddressOf: (id: Value) => string | undefined, options: FailureDetectorOptions) {
     super();
-    const { environment, transport = tcpTransport } = options;
+    const { environment, transport = defaultTransport() } = options;
     this.monitorAddressOf = monitorAddressOf;
     this.pullIntervalMilliseconds = options.pullIntervalMilliseconds ?? 200;
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 100;

@@ -4,7 +4,7 @@ import type { ChannelOptions, HubOptions } from '../../../runtime/net/hub.ts';
 import type { Inbox, Letter, MessageOrigin, OutgoingChannel } from '../../../runtime/net/mail.ts';
 import type { Transport } from '../../../runtime/net/transport.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { SimulatedNetwork, SimulatedTime } from './simulated-network.ts';
+import { ScriptedNetwork, ScriptedTime } from './scripted-network.ts';
 
 export const channelOptions: ChannelOptions = {
   bufferMessages: 64,
@@ -57,12 +57,12 @@ export class TextInbox implements Inbox {
 
 /** Hubs on a simulated network. */
 export class HubWorld {
-  readonly time: SimulatedTime;
-  readonly network: SimulatedNetwork;
+  readonly time: ScriptedTime;
+  readonly network: ScriptedNetwork;
 
   constructor(seed = 1) {
-    this.time = new SimulatedTime(seed);
-    this.network = new SimulatedNetwork(this.time);
+    this.time = new ScriptedTime(seed);
+    this.network = new ScriptedNetwork(this.time);
   }
 
   async hub(listenAddress: string, options: Partial<HubOptions> = {}): Promise<Hub> {

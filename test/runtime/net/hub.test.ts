@@ -50,7 +50,8 @@ function stranger(world: HubWorld, ...pieces: readonly Uint8Array[]): { closed: 
   const connection = world.network.connect({ host: 'b', port: 1 });
   const state = { closed: false };
   const handler: ConnectionHandler = {
-    onOpen: () => pieces.forEach((piece, index) => world.time.at(index * 50, () => connection.write(piece))),
+    onOpen: () =>
+      pieces.forEach((piece, index) => world.time.setTimer(index * 50, () => connection.write(piece))),
     onData: () => undefined,
     onDrain: () => undefined,
     onClose: () => (state.closed = true),
@@ -341,7 +342,7 @@ describe('a hub', () => {
     sendText(world.reliable(a, 'nobody:1', 2), 'lost');
     const read = (): void => {
       inbox.consume(1);
-      world.time.at(150, read);
+      world.time.setTimer(150, read);
     };
     read();
     await closed(world, a, 5_000);
@@ -426,9 +427,9 @@ describe('a hub', () => {
     const world = new HubWorld();
     const a = await world.hub(A);
     sendText(world.reliable(a, B, 2), 'never');
-    const start = world.time.nowMilliseconds;
+    const start = world.time.nowMilliseconds();
     await closed(world, a);
-    expect(world.time.nowMilliseconds - start).toBeGreaterThanOrEqual(1_000);
+    expect(world.time.nowMilliseconds() - start).toBeGreaterThanOrEqual(1_000);
     const dials = world.network.dials;
     world.time.advance(60_000);
     expect(world.network.dials).toBe(dials);

@@ -8,7 +8,7 @@ import { NetworkError } from '../../../runtime/net/errors.ts';
 import { makeTuple } from '../../../runtime/tla/index.ts';
 import { codeOf } from '../../../runtime/testing/index.ts';
 import { TextInbox } from './hub-world.ts';
-import { SimulatedTime } from './simulated-network.ts';
+import { ScriptedTime } from './scripted-network.ts';
 
 describe('an address', () => {
   it.each([
@@ -76,7 +76,7 @@ describe('a deque', () => {
 
 describe('the directory of a hub', () => {
   it('keeps an id only while it has a mailbox, a sender or an unread message', () => {
-    const directory = new Directory(newCounters(), new SimulatedTime(1).environment);
+    const directory = new Directory(newCounters(), new ScriptedTime(1).environment);
     const deliverer = { inboxChanged: () => undefined };
     const slot = directory.register('a', new TextInbox());
     directory.attach('a', deliverer);
@@ -94,7 +94,7 @@ describe('the directory of a hub', () => {
   });
 
   it('limits the bytes held for closed mailboxes, dropping the oldest first', () => {
-    const directory = new Directory(newCounters(), new SimulatedTime(1).environment, 64_000);
+    const directory = new Directory(newCounters(), new ScriptedTime(1).environment, 64_000);
     const letter = new Uint8Array(1_000);
     let consumed = 0;
     for (const id of [1, 2, 3]) {

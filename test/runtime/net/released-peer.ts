@@ -45,7 +45,7 @@ export class ReleasedPeer {
         frame.integer(1);
         frame.block(encodeValue(2));
       });
-      this.world.time.at(20, () =>
+      this.world.time.setTimer(20, () =>
         this.write(connection, (frame) => {
           frame.integer(frameKinds.data);
           frame.integer(protocol === 1 ? 1 : 0);

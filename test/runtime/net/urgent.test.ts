@@ -26,9 +26,9 @@ describe('urgent messages', () => {
     for (const text of texts(10)) {
       sendText(a.openRelaxed(B, 2, urgentOptions), text);
       const before = there.texts.length;
-      const start = world.time.nowMilliseconds;
+      const start = world.time.nowMilliseconds();
       world.time.run(() => there.texts.length > before);
-      expect(world.time.nowMilliseconds - start).toBeLessThan(1_000);
+      expect(world.time.nowMilliseconds() - start).toBeLessThan(1_000);
     }
     expect(there.texts.slice(2)).toEqual(texts(10));
     world.time.run(() => there.texts.length === 13);

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import { TestCluster } from './cluster.ts';
-import { isLinearizable, randomRequests } from './linearizability.ts';
-import type { Operation } from './linearizability.ts';
+import { keyValueModel, newHistory, randomRequests } from './random-requests.ts';
 
 const clients = 5;
 let cluster: TestCluster;
@@ -20,19 +19,14 @@ afterAll(() => cluster.stop());
 
 describe('a client of three servers', () => {
   it('gets linearizable results for all commands', async () => {
-    const run = (client: number): Promise<Operation[]> =>
-      randomRequests(store, client, (count) => count < 60);
-    const history = await Promise.all(Array.from({ length: clients }, (_, client) => run(client)));
-    expect(history.flat().filter(({ kind, answer }) => kind === 'cas' && answer === true)).not.toHaveLength(
-      0,
-    );
-    expect(isLinearizable(history)).toBe(true);
-    // Changing one result must make the history non-linearizable.
-    const [first = [], ...others] = history;
-    const changed = first.map((operation) =>
-      operation.kind === 'get' ? { ...operation, answer: 'never put' } : operation,
-    );
-    expect(isLinearizable([changed, ...others])).toBe(false);
+    const history = newHistory();
+    const run = (_: unknown, client: number) => randomRequests(store, history, client, (count) => count < 60);
+    const answered = (await Promise.all(Array.from({ length: clients }, run))).flat();
+    expect(answered.filter(({ kind, answer }) => kind === 'cas' && answer === true)).not.toHaveLength(0);
+    history.assertLinearizable(keyValueModel);
+    // One wrong answer must make the history non-linearizable.
+    await history.record({ kind: 'get', key: 'linear/a', value: '' }, () => Promise.resolve('never written'));
+    expect(() => history.assertLinearizable(keyValueModel)).toThrow('never written');
   });
 
   it('deletes a key and reports whether it existed', async () => {

@@ -11,7 +11,7 @@ import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import type { Random } from '../../seeded-random.ts';
 import { Cable } from './cables.ts';
-import { isLinearizable, randomRequests } from './linearizability.ts';
+import { keyValueModel, newHistory, randomRequests } from './random-requests.ts';
 import { programArguments } from './run-program.ts';
 
 // Five server processes suffer every kind of fault once, in an order that the seed gives, while four clients work.
@@ -136,9 +136,10 @@ describe.each(seeds)('under mixed faults with seed %d, a cluster', (seed) => {
     for (const [key, value] of ballast) await store.put(key, value);
 
     let isOver = false;
+    const history = newHistory();
     const continues = (): Promise<boolean> => sleep(10, !isOver);
     const clients = Promise.all(
-      [0, 1, 2, 3].map((index) => randomRequests(store, 10 * seed + index, continues)),
+      [0, 1, 2, 3].map((index) => randomRequests(store, history, 10 * seed + index, continues)),
     );
     const shuffled = faultsOf(wired, store, random).map((fault) => ({ fault, rank: random() }));
     const disturb = async (): Promise<void> => {
@@ -150,10 +151,10 @@ describe.each(seeds)('under mixed faults with seed %d, a cluster', (seed) => {
         await sleep(random() * 1000);
       }
     };
-    const [history] = await Promise.all([clients, disturb().finally(() => (isOver = true))]);
+    const [answers] = await Promise.all([clients, disturb().finally(() => (isOver = true))]);
 
-    expect(history.flat().length).toBeGreaterThan(100);
-    expect(isLinearizable(history)).toBe(true);
+    expect(answers.flat().length).toBeGreaterThan(100);
+    history.assertLinearizable(keyValueModel);
     for (const [key, value] of ballast) expect((await store.get(key)) === value).toBe(true);
     const keys = ballast.length + (await store.list({ prefix: 'linear/' })).length;
     await wired.whole('the same number of keys everywhere', (status) => status.keys === keys);

@@ -73,7 +73,7 @@ describe('a relaxed link', () => {
     let count = 0;
     const keepSending = (): void => {
       sendText(channel, String((count += 1)));
-      world.time.at(100, keepSending);
+      world.time.setTimer(100, keepSending);
     };
     keepSending();
     world.time.run(() => inbox.texts.length >= 5);

@@ -125,7 +125,7 @@ describe('a reliable link', () => {
           });
         });
         for (const inbox of inboxes) inbox.consume(Math.floor(world.time.random() * 4));
-        world.time.at(world.time.random() * 3, work);
+        world.time.setTimer(world.time.random() * 3, work);
       };
       work();
       world.time.run(() => inboxes.every((inbox) => inbox.texts.length >= 3 * perPair));
@@ -216,12 +216,12 @@ describe('back-pressure of a reliable link', () => {
     const channel = world.reliable(a, B, 2, { bufferMessages: 1 });
     sendText(channel, 'opens the link');
     world.time.run(() => channel.hasRoom());
-    const start = world.time.nowMilliseconds;
+    const start = world.time.nowMilliseconds();
     for (const text of texts(20)) {
       sendText(channel, text);
       world.time.run(() => channel.hasRoom());
     }
-    expect(world.time.nowMilliseconds - start).toBeLessThan(20 * 5);
+    expect(world.time.nowMilliseconds() - start).toBeLessThan(20 * 5);
   });
 
   it('carries one-megabyte messages', async () => {
@@ -396,9 +396,9 @@ describe('a large message over a slow link', () => {
       world.network.pieceMilliseconds = 300;
       sendText(channel, 'x'.repeat(500_000));
       sendText(channel, 'last');
-      const start = world.time.nowMilliseconds;
+      const start = world.time.nowMilliseconds();
       world.time.run(() => inbox.texts.length === 3);
-      expect(world.time.nowMilliseconds - start).toBeGreaterThan(10_000);
+      expect(world.time.nowMilliseconds() - start).toBeGreaterThan(10_000);
       expect(a.counters.droppedConnections.stalled).toBe(0);
     },
   );
@@ -479,17 +479,17 @@ describe('a silent peer', () => {
     send();
     world.time.run(() => loose.texts.length === 1 && full.texts.length === 1);
     // Let the peer answer one probe, so that its later silence counts.
-    for (let count = 0; count < 10; count += 1) world.time.at(count * 500, send);
+    for (let count = 0; count < 10; count += 1) world.time.setTimer(count * 500, send);
     world.time.advance(10_000);
     world.network.vanish(B);
     full.consume(1);
-    const start = world.time.nowMilliseconds;
+    const start = world.time.nowMilliseconds();
     world.time.run(() => full.texts.length === 2);
-    expect(world.time.nowMilliseconds - start).toBeLessThan(2_100);
+    expect(world.time.nowMilliseconds() - start).toBeLessThan(2_100);
     const before = loose.texts.length;
-    for (let count = 0; count < 20; count += 1) world.time.at(count * 500, send);
+    for (let count = 0; count < 20; count += 1) world.time.setTimer(count * 500, send);
     world.time.run(() => loose.texts.length > before);
-    expect(world.time.nowMilliseconds - start).toBeLessThan(8_000);
+    expect(world.time.nowMilliseconds() - start).toBeLessThan(8_000);
   });
 
   it('loses its connection, and everything arrives over the next one', async () => {

@@ -8,14 +8,14 @@ import type {
 import { newMonitor } from '../../../../runtime/resources/mailboxes/monitor.ts';
 import type { Monitor } from '../../../../runtime/resources/mailboxes/monitor.ts';
 import type { Value } from '../../../../runtime/tla/index.ts';
-import { SimulatedNetwork, SimulatedTime } from '../../net/simulated-network.ts';
+import { ScriptedNetwork, ScriptedTime } from '../../net/scripted-network.ts';
 import { codeOf, Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
 
 const M = 'm:1';
 
 class World {
-  readonly time = new SimulatedTime(1);
-  readonly network = new SimulatedNetwork(this.time);
+  readonly time = new ScriptedTime(1);
+  readonly network = new ScriptedNetwork(this.time);
   readonly harness = new Harness();
 
   monitor(address = M): Promise<Monitor> {
@@ -39,9 +39,9 @@ class World {
 
   /** The simulated time until the detector returns `expected`. */
   delayUntil(detector: FailureDetector, id: Value, expected: boolean): number {
-    const start = this.time.nowMilliseconds;
+    const start = this.time.nowMilliseconds();
     this.time.run(() => this.read(detector, id) === expected);
-    return this.time.nowMilliseconds - start;
+    return this.time.nowMilliseconds() - start;
   }
 }
 

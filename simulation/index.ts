@@ -1,0 +1,16 @@
+/**
+ * `mpcal-ts/testing`: deterministic simulation of whole systems (docs/simulation.md), and the runtime's tools for testing
+ * one resource (docs/writing-resources.md). All work with any test framework.
+ *
+ * Start reading at simulate.ts, which runs the seeds. A `Run` is one seed: it has machines, and each machine runs one
+ * process at a time. To add a fault, name it in faults.ts, describe it in machine.ts, and ask for it where it acts.
+ */
+export * from '../runtime/testing/index.ts';
+export { simulate } from './simulate.ts';
+export type { SimulatedNode, World } from './api.ts';
+export type { FaultKind } from './faults.ts';
+export type { SimulationOptions } from './options.ts';
+export type { SimulatedRun } from './run.ts';
+export { SimulationError, SimulationFailure } from './errors.ts';
+export { History } from './linearizability.ts';
+export type { SequentialModel } from './linearizability.ts';

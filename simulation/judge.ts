@@ -1,0 +1,54 @@
+import {
+  conformanceText,
+  diagramOfLogs,
+  diagramPage,
+  LogProblem,
+  LogReader,
+  validateRun,
+} from '../checker/index.ts';
+import type { ConformanceReport, Log } from '../checker/index.ts';
+import { loadValidation } from '../checker/internals.ts';
+import type { Problem } from './errors.ts';
+import type { SimulationOptions } from './options.ts';
+import type { SimulatedRun } from './run.ts';
+
+/** Validates and draws runs. This file alone needs the checker, so it loads on demand. */
+export class Judge {
+  private readonly validate: ((logs: readonly Log[]) => ConformanceReport) | undefined;
+
+  constructor({ spec, ...options }: SimulationOptions) {
+    if (spec === false) return;
+    const { texts, options: loaded } = loadValidation({ ...options, spec, strict: true });
+    // Without rules, the validator takes a restart for two runs that were mixed up.
+    this.validate = (logs) => validateRun(texts, logs, { restarts: {}, ...loaded });
+  }
+
+  /** Throws SpecProblem if the spec does not compile. */
+  problemOf(run: SimulatedRun): Problem | undefined {
+    try {
+      const report = this.validate?.(logsOf(run));
+      if (report === undefined || report.result === 'conforms') return undefined;
+      // The page has the notes too. They matter most when there is no verdict.
+      const text = conformanceText(report.result === 'differs' ? { ...report, notes: [] } : report);
+      return { code: 'SPEC_VIOLATED', message: text.trimEnd(), report };
+    } catch (error) {
+      if (!(error instanceof LogProblem)) throw error;
+      return { code: 'SPEC_VIOLATED', message: error.message };
+    }
+  }
+
+  /** The page opens at the event that the spec rejects, if there is one. */
+  pageOf(run: SimulatedRun, problem: Problem, rejection: Problem | undefined): string {
+    const diagram = diagramOfLogs(`Seed ${run.seed}`, logsOf(run), rejection?.report);
+    return diagramPage({
+      ...diagram,
+      verdict: problem.report?.message ?? problem.message.split('\n')[0] ?? '',
+      notes: [...run.schedule.map((line) => line.trim()), ...diagram.notes],
+    });
+  }
+}
+
+function logsOf({ logs }: SimulatedRun): readonly Log[] {
+  const reader = new LogReader();
+  return Object.entries(logs).map(([file, text]) => reader.read(file, text));
+}

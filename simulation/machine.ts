@@ -1,0 +1,239 @@
+import { inspect } from 'node:util';
+import type { MPCalContext } from '../runtime/kernel/index.ts';
+import { numberFault } from '../runtime/number-option.ts';
+import type { CrashOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
+import { SimulatedDisk } from './disk.ts';
+import { refuse, refuseUnknown, SimulationError } from './errors.ts';
+import { drawBetween, timeText } from './faults.ts';
+import type { FaultKind } from './faults.ts';
+import { randomOf } from './plan.ts';
+import { SimulatedProcess } from './process.ts';
+import type { Run } from './run.ts';
+
+type NodeFaultKind = Parameters<SimulatedNode['fault']>[0];
+type Random = () => number;
+
+/** The size that each kind of fault has by default, and its line in the schedule. */
+const nodeFaults: Record<
+  NodeFaultKind,
+  { draw?(random: Random): number; text(name: string, size: number): string }
+> = {
+  delay: {
+    draw: (random) => drawBetween(random, 5, 1000),
+    text: (name, size) => `the packets of ${name} take up to ${timeText(size)}`,
+  },
+  loss: {
+    draw: (random) => drawBetween(random, 5, 80) / 100,
+    text: (name, size) => `the connections of ${name} break at ${Math.round(100 * size)}% of the packets`,
+  },
+  pause: { text: (name) => `${name} pauses` },
+  clockJump: {
+    draw: (random) => (random() < 0.5 ? -1 : 1) * drawBetween(random, 10, 3_600_000),
+    text: (name, size) =>
+      `the clock of ${name} is ${timeText(Math.abs(size))} ${size < 0 ? 'behind' : 'ahead'}`,
+  },
+  slowDisk: {
+    draw: (random) => drawBetween(random, 10, 2000),
+    text: (name, size) => `the disk of ${name} takes up to ${timeText(size)}`,
+  },
+  fullDisk: { text: (name) => `the disk of ${name} is full` },
+  forgetfulDisk: { text: (name) => `${name} will crash and lose what it writes` },
+};
+
+/** A crash that waits for a label. */
+interface Trap {
+  readonly label: string;
+  readonly spring: () => void;
+  /** The context that has reached the label, and waits there for the crash. */
+  caught?: MPCalContext;
+}
+
+/** A machine with a disk. It runs one process at a time, and restarts it as a supervisor would. */
+export class Machine<Result = unknown> implements SimulatedNode<Result> {
+  readonly name: string;
+  readonly disk: SimulatedDisk;
+  /** Each machine has its own, so that a fault elsewhere changes its timing as little as possible. */
+  readonly random: Random;
+  /** The random faults that may hit it. */
+  readonly exposure: readonly FaultKind[];
+  private readonly run: Run;
+  private readonly host: () => Result | PromiseLike<Result>;
+  private process: SimulatedProcess | undefined = undefined;
+  private readonly waiters: (() => void)[] = [];
+  private readonly armed = new Set<Trap>();
+
+  constructor(
+    run: Run,
+    name: string,
+    host: () => Result | PromiseLike<Result>,
+    exposure: readonly FaultKind[],
+  ) {
+    this.name = name;
+    this.random = randomOf(run.seed, `machine ${name}`);
+    this.disk = new SimulatedDisk(this.random);
+    this.exposure = exposure;
+    this.run = run;
+    this.host = host;
+    this.boot();
+  }
+
+  get isRunning(): boolean {
+    return this.process?.hasExited === false;
+  }
+
+  result(): Promise<Result> {
+    return this.retry((result) => result);
+  }
+
+  async call<Answer>(action: (result: Result) => Answer | PromiseLike<Answer>): Promise<Answer> {
+    while (this.process?.started === undefined || this.process.hasDiskFailed)
+      await new Promise<void>((resolve) => this.waiters.push(resolve));
+    const { result } = this.process.started;
+    return this.process.perform(() => action(result as Result));
+  }
+
+  async retry<Answer>(action: (result: Result) => Answer | PromiseLike<Answer>): Promise<Answer> {
+    for (;;) {
+      try {
+        return await this.call(action);
+      } catch (error) {
+        if (!(error instanceof SimulationError && error.code === 'NODE_CRASHED')) throw error;
+      }
+    }
+  }
+
+  /** @param random The source of everything that the options leave open. */
+  crash(options: CrashOptions = {}, random = this.run.scripted): Promise<void> {
+    refuseUnknown('an option of crash', Object.keys(options), ['at', 'milliseconds', 'erase']);
+    const { name, run } = this;
+    const { at, erase = false } = options;
+    const milliseconds = run.durationOf(options, random);
+    // After a loss of power, the peers hear nothing until the machine is back.
+    const isSilent = random() < 0.3 && milliseconds < Infinity;
+    const crash = (): void => {
+      const details = `${at === undefined ? '' : ` at ${at}`}${erase ? ', loses its disk' : ''}`;
+      run.faults.begin({
+        kind: 'crash',
+        text: `${name} ${isSilent ? 'loses power' : 'crashes'}${details} and is down`,
+        machine: name,
+        milliseconds,
+        cuts: (from, to) => isSilent && (from === name || to === name),
+        onEnd: () => this.boot(),
+      });
+      this.kill();
+      if (erase) this.disk.erase();
+    };
+    if (at === undefined) return Promise.resolve(crash());
+    return new Promise((resolve) => {
+      const trap: Trap = {
+        label: at,
+        // The previous section may or may not have had the time to reach the disk and the peers.
+        spring: () =>
+          void run.time.setTimer(random() < 0.3 ? 0 : 10 * random(), () => {
+            this.armed.delete(trap);
+            resolve(crash());
+          }),
+      };
+      this.armed.add(trap);
+      for (const context of this.process?.contexts ?? []) this.traps(context);
+    });
+  }
+
+  restart(): void {
+    const { name } = this;
+    this.run.faults.endAll(`${name} restarts`, ({ kind, machine }) => kind === 'crash' && machine === name);
+  }
+
+  fault(kind: NodeFaultKind, options: NodeFaultOptions = {}, random = this.run.scripted): void {
+    refuseUnknown('a fault of one node', [kind], Object.keys(nodeFaults));
+    const { name, run } = this;
+    const { draw, text } = nodeFaults[kind];
+    refuseUnknown(`an option of ${kind}`, Object.keys(options), ['milliseconds', ...(draw ? ['size'] : [])]);
+    const { size = draw?.(random) ?? 0 } = options;
+    refuse(numberFault('size', size, kind === 'clockJump' ? -Infinity : 0, false));
+    const milliseconds = run.durationOf(options, random);
+    if (kind === 'forgetfulDisk') this.disk.setForgetful(true);
+    run.faults.begin({
+      kind,
+      text: text(name, size),
+      machine: name,
+      milliseconds,
+      size,
+      onEnd: () => this.recover(kind),
+    });
+  }
+
+  /** True if the context has reached the label of a crash, and must go no further. */
+  traps(context: MPCalContext): boolean {
+    for (const trap of this.armed) {
+      const label = context.currentLabel;
+      if (trap.caught === context) return true;
+      if (trap.caught !== undefined || (label !== trap.label && label?.endsWith(`.${trap.label}`) !== true))
+        continue;
+      trap.caught = context;
+      trap.spring();
+      return true;
+    }
+    return false;
+  }
+
+  failed(error: unknown): void {
+    const text = error instanceof Error ? error.message : inspect(error);
+    if (this === this.run.scenario) this.run.fail({ code: 'SCENARIO_FAILED', message: text, cause: error });
+    else this.run.fail({ code: 'NODE_FAILED', message: `${this.name} failed: ${text}`, cause: error });
+  }
+
+  /** Says where its archetypes stand, for a run that makes no progress. */
+  describe(): string[] {
+    const { name, process } = this;
+    const lines = [...this.armed].map(
+      ({ label }) => `${name} has not reached the label ${label}, where it is to crash`,
+    );
+    if (process === undefined) return [...lines, `${name} is down`];
+    if (process.started === undefined && this !== this.run.scenario && this.waiters.length > 0)
+      lines.push(`the scenario waits for the host function of ${name} to resolve`);
+    for (const { status, label, place, waitsFor } of [...process.contexts].map((context) =>
+      context.inspect(),
+    )) {
+      const what = waitsFor.length === 0 ? '' : ` for ${waitsFor.join(', ')}`;
+      if (status !== 'ended')
+        lines.push(`${name} is ${status}${what} at ${label}${place === undefined ? '' : ` (${place})`}`);
+    }
+    return lines;
+  }
+
+  /** Silences the program at the end of a run. */
+  halt(): void {
+    if (this.process !== undefined) this.process.isAlive = false;
+  }
+
+  private recover(kind: NodeFaultKind): void {
+    const { process } = this;
+    if (this.run.faults.has(kind, this.name)) return;
+    if (kind === 'pause') process?.resume();
+    const mustRestart =
+      kind === 'forgetfulDisk' ? this.isRunning : kind === 'fullDisk' && process?.hasDiskFailed === true;
+    if (mustRestart) this.kill();
+    if (kind === 'forgetfulDisk') this.disk.setForgetful(false);
+    if (mustRestart) this.boot();
+  }
+
+  private kill(): void {
+    this.process?.kill();
+    this.process = undefined;
+    this.disk.crash();
+  }
+
+  private boot(): void {
+    if (this.process !== undefined || this.run.faults.has('crash', this.name)) return;
+    const process = new SimulatedProcess(this as Machine, this.run);
+    this.process = process;
+    process.perform(this.host).then(
+      (result) => {
+        process.started = { result };
+        for (const wake of this.waiters.splice(0)) wake();
+      },
+      (error: unknown) => process.died(error),
+    );
+  }
+}

@@ -1,0 +1,73 @@
+import type { ValidateTraceOptions } from '../checker/index.ts';
+import { numberFault } from '../runtime/number-option.ts';
+import { refuse, refuseUnknown } from './errors.ts';
+import { allFaults, usualFaults } from './faults.ts';
+import type { FaultKind } from './faults.ts';
+import type { SimulatedRun } from './run.ts';
+
+/** These go to the validator. */
+const validationNames = ['config', 'constants', 'assumptions', 'ids', 'maxAttempts'] as const;
+
+export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof validationNames)[number]> {
+  /** The path of the spec. It must explain every run, and its invariants must hold. `false` validates nothing. */
+  readonly spec: string | false;
+  /** Runs the seeds from 1 to this number, or the listed ones. `MPCAL_SEED` overrides it. Default: 100. */
+  readonly seeds?: number | readonly number[];
+  /** The kinds of random faults. Default: all but `clockJump` and `forgetfulDisk`. */
+  readonly faults?: readonly FaultKind[] | 'all';
+  /** The most random faults in one run. Default: 8. */
+  readonly maxFaults?: number;
+  /** The longest time that a fault lasts, unless the scenario says otherwise. Default: 5,000. */
+  readonly faultMilliseconds?: number;
+  /** The scenario must end this long after the last fault. Default: 60,000. */
+  readonly progressMilliseconds?: number;
+  /** The most events of timers, disks and sockets in one run. Default: 500,000. */
+  readonly maxSteps?: number;
+  /** A failure gets a new folder in here, with its page and its logs. Default: the system's temporary folder. */
+  readonly directory?: string;
+  /** Receives each run that has passed. */
+  readonly onRun?: (run: SimulatedRun) => void;
+}
+
+const limits = { maxFaults: 8, faultMilliseconds: 5_000, progressMilliseconds: 60_000, maxSteps: 500_000 };
+
+export type Settings = typeof limits &
+  Omit<SimulationOptions, 'seeds' | 'faults'> & {
+    readonly seeds: readonly number[];
+    readonly faults: readonly FaultKind[];
+  };
+
+/** Throws SIMULATION_BAD_OPTION. */
+export function settingsOf(options: SimulationOptions): Settings {
+  const names = ['spec', ...validationNames, 'seeds', 'faults', ...Object.keys(limits), 'directory', 'onRun'];
+  refuseUnknown('an option of simulate', Object.keys(options), names);
+  const { spec, seeds = 100, faults = usualFaults } = options;
+  refuse(
+    spec !== false &&
+      typeof spec !== 'string' &&
+      'simulate needs the option spec: the path of a .tla file, or false to validate nothing',
+  );
+  const kinds = faults === 'all' ? allFaults : faults;
+  refuse(!Array.isArray(kinds) && "faults must be 'all', or a list such as ['crash', 'partition']");
+  refuseUnknown('a fault', kinds, allFaults);
+  const settings = { ...limits, ...options, faults: kinds, seeds: seedsOf(seeds) };
+  for (const name of Object.keys(limits) as (keyof typeof limits)[])
+    refuse(
+      numberFault(name, settings[name], 1, true) ?? (settings[name] === Infinity && `${name} must be finite`),
+    );
+  return settings;
+}
+
+function seedsOf(seeds: number | readonly number[]): readonly number[] {
+  const forced = process.env['MPCAL_SEED'] ?? '';
+  const isSeed = (seed: unknown): boolean => typeof seed === 'number' && seed >>> 0 === seed;
+  if (forced !== '') {
+    refuse(!isSeed(Number(forced)) && `MPCAL_SEED is "${forced}", but must be a whole number below 2^32`);
+    return [Number(forced)];
+  }
+  const isRight = Array.isArray(seeds)
+    ? seeds.length > 0 && seeds.every(isSeed)
+    : isSeed(seeds) && seeds !== 0;
+  refuse(!isRight && 'seeds must be a count from 1, or a list of whole numbers below 2^32');
+  return typeof seeds === 'number' ? Array.from({ length: seeds }, (_, index) => index + 1) : seeds;
+}

@@ -1,0 +1,76 @@
+import { seededRandom } from '../runtime/testing/seeded-random.ts';
+import type { FaultKind } from './faults.ts';
+import type { Machine } from './machine.ts';
+import type { Run } from './run.ts';
+
+/** A random fault. Each has its own seed, so leaving one out changes the others as little as possible. */
+export interface PlannedFault {
+  /** Faults follow the count of sections rather than the time, so they strike while the system is busy. */
+  readonly afterSections: number;
+  readonly kind: FaultKind;
+  readonly seed: number;
+  /** When it struck, and the nodes that it chose from. A shortened run keeps both, whatever the other faults did. */
+  readonly struck?: { readonly milliseconds: number; readonly candidates: readonly string[] };
+}
+
+/** These reveal the most defects. */
+const weights: Partial<Record<FaultKind, number>> = { crash: 3, partition: 2 };
+
+export interface PlanOptions {
+  readonly faults: readonly FaultKind[];
+  readonly maxFaults: number;
+}
+
+/** One of several independent sources of random numbers for a seed. */
+export function randomOf(seed: number, purpose: string): () => number {
+  let state = seed;
+  for (const letter of purpose) state = seededRandom(state + letter.charCodeAt(0))() * 2 ** 32;
+  return seededRandom(state);
+}
+
+export function pick<T>(random: () => number, choices: readonly T[]): T | undefined {
+  return choices[Math.floor(random() * choices.length)];
+}
+
+/**
+ * Draws the faults of a seed. Each seed uses only some of the kinds, because one fault often hides another.
+ * @param sections The length of a run without faults. Faults make it longer.
+ */
+export function planOf(seed: number, sections: number, { faults, maxFaults }: PlanOptions): PlannedFault[] {
+  if (seed === 0 || faults.length === 0) return [];
+  const random = randomOf(seed, 'plan');
+  const weighted = (kind: FaultKind): FaultKind[] => Array<FaultKind>(weights[kind] ?? 1).fill(kind);
+  const some = faults.filter(() => random() < 0.7).flatMap(weighted);
+  const count = Math.ceil(random() * maxFaults);
+  return Array.from({ length: count }, (_, index) => ({
+    afterSections: 1 + Math.floor(random() * (sections + Math.max(1, sections / maxFaults) * index)),
+    kind: pick(random, some.length === 0 ? faults : some) as FaultKind,
+    seed: Math.floor(random() * 2 ** 32),
+  }));
+}
+
+/** True if a random fault of this kind would have an effect on the machine now. */
+export function isExposed(machine: Machine, kind: FaultKind): boolean {
+  return (
+    machine.isRunning && machine.exposure.includes(kind) && (machine.disk.isUsed || !kind.endsWith('Disk'))
+  );
+}
+
+/** Chooses the victims of a planned fault, and starts it. */
+export function strike(run: Run, { kind, seed }: PlannedFault, running: readonly Machine[]): void {
+  const random = seededRandom(seed);
+  const victim = pick(random, running);
+  if (victim === undefined || !isExposed(victim, kind)) return;
+  if (kind === 'crash') void victim.crash({}, random);
+  else if (kind !== 'partition') victim.fault(kind, {}, random);
+  else {
+    const others = running.filter((machine) => machine !== victim);
+    const opponent = pick(random, others);
+    const sides: [Machine[], Machine[]] = [[victim], []];
+    // A node on neither side still reaches both.
+    for (const machine of others)
+      sides[machine === opponent ? 1 : (pick(random, [0, 1, 1, 1, 2]) ?? 1)]?.push(machine);
+    if (random() < 0.5) sides.reverse();
+    if (opponent !== undefined) run.partition(...sides, { oneWay: random() < 0.4 }, random);
+  }
+}

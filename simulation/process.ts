@@ -1,0 +1,161 @@
+import { Deque } from '../runtime/deque.ts';
+import { Scheduler } from '../runtime/kernel/index.ts';
+import type { Environment, MPCalContext, Timer } from '../runtime/kernel/index.ts';
+import type { Transport } from '../runtime/net/index.ts';
+import type { DiskUser } from './disk.ts';
+import { SimulationError } from './errors.ts';
+import type { Machine } from './machine.ts';
+import type { Host } from './network.ts';
+import { epochMilliseconds } from './recordings.ts';
+import type { Run } from './run.ts';
+import { runAs } from './sandbox.ts';
+import type { Tenant } from './sandbox.ts';
+
+/** The chance that a section waits a moment. This varies the order of sections, and lets time pass in a busy loop. */
+const hesitationChance = 0.25;
+
+/** One life of a machine's program, from its start to its crash. All its events pass through `dispatch`. */
+export class SimulatedProcess implements Host, Tenant, DiskUser {
+  readonly name: string;
+  readonly environment: Environment;
+  readonly transport: Transport;
+  readonly contexts = new Set<MPCalContext>();
+  isAlive = true;
+  /** A write has failed. The program is expected to fail, and is restarted once the disk has room. */
+  hasDiskFailed = false;
+  /** Set when the host function has resolved. */
+  started: { readonly result: unknown } | undefined = undefined;
+  private readonly machine: Machine;
+  private readonly run: Run;
+  /** The events that came during a pause. */
+  private readonly held = new Deque<() => void>();
+  private readonly callers = new Set<(error: Error) => void>();
+
+  constructor(machine: Machine, run: Run) {
+    const { name } = machine;
+    const { time, recordings } = run;
+    let scheduler: Scheduler | undefined;
+    this.name = name;
+    this.machine = machine;
+    this.run = run;
+    this.transport = run.network.transportOf(this);
+    const simulation = {
+      originMilliseconds: epochMilliseconds,
+      nowMicroseconds: recordings.nowMicroseconds,
+      newLifeId: recordings.newLifeId,
+      newSink: recordings.newSink.bind(recordings, this),
+      openStorage: machine.disk.openStorage.bind(machine.disk, this),
+      delayBefore: (context: MPCalContext) => this.delayBefore(context),
+      died: (error: unknown) => this.died(error),
+      get scheduler(): Scheduler {
+        return (scheduler ??= new Scheduler(environment));
+      },
+    };
+    const environment: Environment = {
+      clock: {
+        nowMilliseconds: () => time.nowMilliseconds(),
+        unixMilliseconds: () =>
+          Math.floor(epochMilliseconds + time.nowMilliseconds() + run.faults.sizeOf('clockJump', name)),
+        setTimer: (delayMilliseconds, action) => this.after(delayMilliseconds, action),
+      },
+      random: machine.random,
+      defer: (action) => void this.after(0, action),
+      print: (line) => run.note(`${name} prints ${line}`),
+      warn: ({ message }) => run.note(`${name} warns: ${message}`),
+      simulation,
+    };
+    this.environment = environment;
+  }
+
+  /** True if a real process would have exited, because its work is done. */
+  get hasExited(): boolean {
+    if (this.started === undefined || this.hasDiskFailed || this.run.network.isUsedBy(this)) return false;
+    return [...this.contexts].every(({ currentLabel }) => currentLabel === undefined);
+  }
+
+  after(delayMilliseconds: number, action: () => void): Timer {
+    let isCancelled = false;
+    const timer = this.run.time.setTimer(delayMilliseconds, () =>
+      this.dispatch(() => isCancelled || action()),
+    );
+    return {
+      cancel: () => {
+        isCancelled = true;
+        timer.cancel();
+      },
+    };
+  }
+
+  dispatch(action: () => void): void {
+    if (!this.isAlive) return;
+    if (this.held.length > 0 || this.run.faults.has('pause', this.name)) this.held.push(action);
+    else this.execute(action);
+  }
+
+  /** Catches up after a pause. Each event gets its own step, so that its promises settle before the next. */
+  resume(): void {
+    this.run.time.setTimer(0, () => {
+      if (!this.isAlive || this.held.length === 0 || this.run.faults.has('pause', this.name)) return;
+      this.execute(this.held.shift() as () => void);
+      this.resume();
+    });
+  }
+
+  /** Runs code of the scenario in this process. Rejects with NODE_CRASHED if the process dies first. */
+  perform<Result>(action: () => Result | PromiseLike<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      this.callers.add(reject);
+      this.after(0, () => {
+        void new Promise<Result>((settle) => settle(action()))
+          .then(resolve, (error: unknown) => reject(this.hasDiskFailed ? this.crashError(error) : error))
+          .then(() => this.callers.delete(reject));
+      });
+    });
+  }
+
+  kill(): void {
+    this.isAlive = false;
+    this.run.network.disconnect(this);
+    for (const reject of this.callers) reject(this.crashError());
+  }
+
+  died(error: unknown): void {
+    if (this.isAlive && !this.hasDiskFailed) this.machine.failed(error);
+  }
+
+  escaped(what: string, evidence: Error): void {
+    const frames = evidence.stack?.split('\n').slice(2) ?? [];
+    const place = frames.find((frame) => /:\d+\)?$/u.test(frame) && !/[( ]node:/u.test(frame))?.trim();
+    const advice = 'Use node.sleep, world.sleep and the resources of the node, or pass the host a stand-in.';
+    const message = `${this.name} ${what}, which a simulation cannot control.\n  ${place ?? ''}\n${advice}`;
+    this.run.fail({ code: 'REAL_WORLD', message, cause: evidence });
+  }
+
+  afterAccess(action: () => void): void {
+    this.after(0.1 + this.machine.random() * (2 + this.run.faults.sizeOf('slowDisk', this.name)), action);
+  }
+
+  refusesWrite(): boolean {
+    return (this.hasDiskFailed ||= this.run.faults.has('fullDisk', this.name));
+  }
+
+  private execute(action: () => void): void {
+    try {
+      runAs(this, action);
+    } catch (error) {
+      this.died(error);
+    }
+  }
+
+  private delayBefore(context: MPCalContext): number {
+    const { random } = this.machine;
+    this.contexts.add(context);
+    if (!this.isAlive || this.machine.traps(context)) return Infinity;
+    return random() < hesitationChance ? random() : 0;
+  }
+
+  private crashError(cause?: unknown): SimulationError {
+    const message = `${this.name} crashed during a call, which may have taken effect. Use retry to repeat such calls.`;
+    return new SimulationError('NODE_CRASHED', message, cause === undefined ? undefined : { cause });
+  }
+}

@@ -1,0 +1,217 @@
+import { setImmediate } from 'node:timers/promises';
+import { numberFault } from '../runtime/number-option.ts';
+import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
+import { refuse, refuseUnknown } from './errors.ts';
+import type { Problem } from './errors.ts';
+import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
+import { Machine } from './machine.ts';
+import { SimulatedNetwork } from './network.ts';
+import type { Settings } from './options.ts';
+import { isExposed, randomOf, strike } from './plan.ts';
+import type { PlannedFault } from './plan.ts';
+import { Recordings } from './recordings.ts';
+import { asyncActivity } from './sandbox.ts';
+import { VirtualTime } from './virtual-time.ts';
+
+/** The record of one seed. The same seed gives the same record, byte for byte. */
+export interface SimulatedRun {
+  readonly seed: number;
+  /** The faults, one per line. */
+  readonly schedule: readonly string[];
+  /** What the nodes printed, and their warnings. */
+  readonly output: readonly string[];
+  /** The recording of each archetype, by file name. */
+  readonly logs: Readonly<Record<string, string>>;
+  readonly sections: number;
+  readonly milliseconds: number;
+}
+
+export interface Outcome extends SimulatedRun {
+  readonly problem: Problem | undefined;
+  /** The planned faults that struck before the run ended. */
+  readonly plan: readonly PlannedFault[];
+}
+
+export type Scenario = (world: World) => unknown;
+
+const pollMilliseconds = 20;
+/** The real event loop gets a turn at least this often, so that the timeout of a test runner works. */
+const stepsPerTurn = 4096;
+
+/** One run of a scenario. It takes one event at a time, and lets all promises settle before the next. */
+export class Run {
+  readonly time = new VirtualTime();
+  readonly seed: number;
+  /** Fills in the faults of the scenario. */
+  readonly scripted: () => number;
+  readonly network: SimulatedNetwork;
+  readonly faults = new Faults(this.time, () => this.network.resume());
+  readonly recordings = new Recordings(this.time, () => this.strikeIfDue());
+  /** The scenario is a process too, which no fault hits. */
+  readonly scenario: Machine;
+  private readonly settings: Settings;
+  /** The faults that wait for their count of sections. */
+  private readonly plan: PlannedFault[];
+  private readonly machines: Machine[] = [];
+  private readonly output: string[] = [];
+  private readonly struck: PlannedFault[] = [];
+  private isHealed = false;
+  private isDone = false;
+  private problem: Problem | undefined = undefined;
+
+  constructor(scenario: Scenario, settings: Settings, seed: number, plan: readonly PlannedFault[]) {
+    this.seed = seed;
+    this.settings = settings;
+    this.plan = plan
+      .filter(({ struck }) => struck === undefined)
+      .sort((a, b) => a.afterSections - b.afterSections);
+    const random = randomOf(seed, 'network');
+    this.scripted = randomOf(seed, 'scripted');
+    this.network = new SimulatedNetwork(this.time, random, (from, to) =>
+      this.faults.routeOf(from, to, random),
+    );
+    for (const fault of plan)
+      if (fault.struck !== undefined) this.time.at(fault.struck.milliseconds, () => this.strike(fault));
+    const main = async (): Promise<void> => {
+      await scenario(this.newWorld());
+      this.isDone = true;
+    };
+    this.scenario = new Machine<unknown>(this, 'the scenario', main, []);
+  }
+
+  /** Runs until the scenario ends or fails. Must be called inside `inSandbox`. */
+  async execute(): Promise<Outcome> {
+    const { time, faults, recordings, seed } = this;
+    const { progressMilliseconds, maxSteps } = this.settings;
+    for (let steps = 1; !this.isDone && this.problem === undefined; steps += 1) {
+      const activity = asyncActivity.count;
+      if (steps > maxSteps)
+        this.stall(
+          `The scenario has not ended after ${maxSteps} steps. Look for a busy loop, or raise maxSteps.`,
+        );
+      else if (!time.step(faults.quietMilliseconds + progressMilliseconds))
+        this.stall(`The scenario has not ended ${timeText(progressMilliseconds)} after the last fault.`);
+      if (asyncActivity.count !== activity || steps % stepsPerTurn === 0) await setImmediate();
+    }
+    for (const machine of [this.scenario, ...this.machines]) machine.halt();
+    return {
+      seed,
+      schedule: faults.schedule,
+      output: this.output,
+      logs: recordings.texts(),
+      sections: recordings.sections,
+      milliseconds: time.nowMilliseconds(),
+      problem: this.problem,
+      plan: this.struck,
+    };
+  }
+
+  fail(problem: Problem): void {
+    this.problem ??= problem;
+  }
+
+  note(text: string): void {
+    this.output.push(timedLine(this.time.nowMilliseconds(), text));
+  }
+
+  durationOf(options: FaultOptions, random: () => number): number {
+    const longest = this.settings.faultMilliseconds;
+    const { milliseconds = drawBetween(random, Math.min(10, longest), longest) } = options;
+    refuse(numberFault('milliseconds', milliseconds, 0, false));
+    return milliseconds;
+  }
+
+  partition(
+    from: readonly SimulatedNode[],
+    to: readonly SimulatedNode[],
+    options: PartitionOptions = {},
+    random = this.scripted,
+  ): void {
+    refuseUnknown('an option of partition', Object.keys(options), ['milliseconds', 'oneWay']);
+    const isGroup = (nodes: unknown): boolean =>
+      Array.isArray(nodes) &&
+      nodes.length > 0 &&
+      nodes.every((node) => this.machines.includes(node as Machine));
+    refuse(
+      !(isGroup(from) && isGroup(to)) && 'partition takes two arrays of the nodes that world.start returned',
+    );
+    const [near, far] = [from.map(({ name }) => name), to.map(({ name }) => name)];
+    const { oneWay = false } = options;
+    const cuts = (a: string, b: string): boolean => near.includes(a) && far.includes(b);
+    this.faults.begin({
+      kind: 'partition',
+      text: `nothing passes ${oneWay ? 'from' : 'between'} ${near.join('+')} ${oneWay ? 'to' : 'and'} ${far.join('+')}`,
+      milliseconds: this.durationOf(options, random),
+      cuts: (a, b) => cuts(a, b) || (!oneWay && cuts(b, a)),
+    });
+  }
+
+  private start<Result>(
+    name: string,
+    host: () => Result | PromiseLike<Result>,
+    options: StartOptions = {},
+  ): Machine<Result> {
+    const { faults = allFaults } = options;
+    refuse(
+      (typeof name !== 'string' || typeof host !== 'function') &&
+        "world.start takes a name and a function: world.start('a', () => main())",
+    );
+    refuse(this.machines.some((other) => other.name === name) && `two nodes have the name ${name}`);
+    refuseUnknown('an option of world.start', Object.keys(options), ['faults']);
+    refuseUnknown('a fault', faults, allFaults);
+    const machine = new Machine(this, name, host, faults);
+    this.machines.push(machine as Machine);
+    return machine;
+  }
+
+  private newWorld(): World {
+    const { time } = this;
+    const sleep = (milliseconds: number): Promise<void> => {
+      refuse(numberFault('the time to sleep', milliseconds, 0, false));
+      return new Promise((resolve) => time.setTimer(milliseconds, resolve));
+    };
+    return {
+      seed: this.seed,
+      get nowMilliseconds() {
+        return time.nowMilliseconds();
+      },
+      random: randomOf(this.seed, 'scenario'),
+      start: (name, host, options) => this.start(name, host, options),
+      partition: (from, to, options) => this.partition(from, to, options),
+      heal: () => {
+        this.isHealed = true;
+        this.faults.endAll('all faults end', () => true);
+      },
+      sleep,
+      until: async (condition) => {
+        while (!(await condition())) await sleep(pollMilliseconds);
+      },
+    };
+  }
+
+  private strikeIfDue(): void {
+    while ((this.plan[0]?.afterSections ?? Infinity) <= this.recordings.sections) {
+      const fault = this.plan.shift() as PlannedFault;
+      // A few milliseconds later, the section may be on the disk, on the network, or at its receiver.
+      this.time.setTimer(5 * randomOf(fault.seed, 'delay')() ** 2, () => this.strike(fault));
+    }
+  }
+
+  private strike(fault: PlannedFault): void {
+    if (this.isHealed) return;
+    const running = this.machines.filter(
+      (machine) => fault.struck?.candidates.includes(machine.name) ?? isExposed(machine, fault.kind),
+    );
+    const candidates = running.map(({ name }) => name);
+    this.struck.push({ ...fault, struck: { milliseconds: this.time.nowMilliseconds(), candidates } });
+    strike(this, fault, running);
+  }
+
+  private stall(message: string): void {
+    const lines = [
+      ...[...this.faults.active].map(({ text }) => `this fault has not ended: ${text}`),
+      ...[this.scenario, ...this.machines].flatMap((machine) => machine.describe()),
+    ];
+    this.fail({ code: 'NO_PROGRESS', message: [message, ...lines].join('\n  ') });
+  }
+}

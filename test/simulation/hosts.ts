@@ -1,0 +1,73 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { openNode } from 'mpcal-ts/runtime';
+import { simulate, SimulationFailure } from 'mpcal-ts/testing';
+import type { SimulatedNode, SimulationOptions, World } from 'mpcal-ts/testing';
+import { expect, onTestFinished } from 'vitest';
+import {
+  Job,
+  newABroker,
+  newAWorker,
+  Output,
+  Request,
+  Status,
+  ToBroker,
+} from '../../generated/jobqueue/jobqueue.ts';
+// `simulate` loads the checker on demand. From the sources, that would use up much of a test's time limit.
+import '../../simulation/judge.ts';
+
+export const jobQueue = {
+  spec: fileURLToPath(new URL('../../specs/jobqueue/jobqueue.tla', import.meta.url)),
+  constants: ['LeaseTime = 300'],
+} satisfies SimulationOptions;
+
+export async function openBroker(durable = true) {
+  const node = await openNode({ self: 'broker', listen: '0.0.0.0:7500', directory: 'data' });
+  const api = node.endpoint(Request, Status);
+  const params = { api, net: node.relaxedMailboxes(ToBroker), clock: node.clock, leaseTime: 300 };
+  void node.run(newABroker, { durable, params });
+  return {
+    node,
+    submit: (id: string) => api.call({ op: 'submit', id, payload: id }),
+    status: (id: string) => api.call({ op: 'status', id }),
+  };
+}
+
+export type Broker = SimulatedNode<Awaited<ReturnType<typeof openBroker>>>;
+
+export async function runWorker(
+  self: string,
+  outputOf = (payload: string) => payload.toUpperCase(),
+): Promise<void> {
+  const node = await openNode({ self, peers: { broker: 'broker:7500' } });
+  const shout = ({ payload }: Job): Promise<string> => node.sleep(30).then(() => outputOf(payload));
+  const work = node.task(shout, { input: Job, output: Output });
+  await node.run(newAWorker, { params: { net: node.relaxedMailboxes(Job), work, timeout: node.timer(200) } });
+}
+
+export function isDone(broker: Broker, id: string): () => Promise<boolean> {
+  return async () => (await broker.retry(({ status }) => status(id))).state === 'done';
+}
+
+/** A broker and a worker finish two jobs. */
+export async function twoJobs(world: World, worker = () => runWorker('w1'), durable = true): Promise<void> {
+  const broker = world.start('broker', () => openBroker(durable));
+  world.start('w1', worker);
+  for (const id of ['a', 'b']) await broker.retry(({ submit }) => submit(id));
+  for (const id of ['a', 'b']) await world.until(isDone(broker, id));
+}
+
+/** Runs a simulation that must fail. Its files are removed after the test. */
+export async function failureOf(
+  options: SimulationOptions,
+  scenario: (world: World) => unknown,
+): Promise<SimulationFailure> {
+  const directory = mkdtempSync(join(tmpdir(), 'mpcal-ts-simulation-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const failure = await simulate({ directory, ...options }, scenario).catch((error: unknown) => error);
+  if (failure !== undefined && !(failure instanceof SimulationFailure)) throw failure;
+  expect(failure).toBeDefined();
+  return failure as SimulationFailure;
+}

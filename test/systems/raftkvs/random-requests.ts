@@ -1,0 +1,67 @@
+import { History } from '../../../simulation/linearizability.ts';
+import type { SequentialModel } from '../../../simulation/linearizability.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
+import { seededRandom } from '../../seeded-random.ts';
+import type { Random } from '../../seeded-random.ts';
+
+export interface Request {
+  readonly kind: 'get' | 'put' | 'delete' | 'cas' | 'list';
+  /** The prefix, for a list. */
+  readonly key: string;
+  readonly value: string;
+  readonly expected?: string | undefined;
+}
+
+export const newHistory = (): History<Request, unknown> => new History();
+
+export function ask(store: KeyValueStore, { kind, key, value, expected }: Request): Promise<unknown> {
+  if (kind === 'get') return store.get(key);
+  if (kind === 'put') return store.put(key, value);
+  if (kind === 'delete') return store.delete(key);
+  if (kind === 'cas') return store.compareAndSet(key, expected, value);
+  return store.list({ prefix: key });
+}
+
+/** @param serial A value that no other request writes. */
+export function randomRequest(random: Random, serial: string): Request {
+  const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
+  const key = `linear/${pick(['a', 'b'])}`;
+  const kind = pick(['get', 'put', 'delete', 'cas', 'cas', 'list'] as const);
+  if (kind === 'list') return { kind, key: 'linear/', value: '' };
+  // Few values, so that a comparison may succeed.
+  return { kind, key, value: pick(['1', '2', serial]), expected: pick([undefined, '1', '2']) };
+}
+
+/** Sends random requests one after another, as long as `continues` holds for the number of those answered. */
+export async function randomRequests(
+  store: KeyValueStore,
+  history: History<Request, unknown>,
+  seed: number,
+  continues: (count: number) => boolean | Promise<boolean>,
+): Promise<(Request & { readonly answer: unknown })[]> {
+  const random = seededRandom(seed);
+  const answered = [];
+  while (await continues(answered.length)) {
+    const request = randomRequest(random, `${seed}.${answered.length}`);
+    answered.push({ ...request, answer: await history.record(request, () => ask(store, request)) });
+  }
+  return answered;
+}
+
+/** Keys with their values, in order. */
+type Data = readonly (readonly [key: string, value: string])[];
+
+/** A store that starts empty. */
+export const keyValueModel: SequentialModel<Data, Request, unknown> = {
+  initial: [],
+  step(data, { kind, key, value, expected }) {
+    const present = data.find(([name]) => name === key)?.[1];
+    const others = data.filter(([name]) => name !== key);
+    const changed = (): Data => [...others, [key, value] as const].sort(([a], [b]) => (a < b ? -1 : 1));
+    if (kind === 'get') return [present, data];
+    if (kind === 'put') return [undefined, changed()];
+    if (kind === 'delete') return [present !== undefined, others];
+    if (kind === 'cas') return present === expected ? [true, changed()] : [false, data];
+    return [data.filter(([name]) => name.startsWith(key)), data];
+  },
+};
