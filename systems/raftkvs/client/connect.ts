@@ -178,7 +178,7 @@ function clientsOf(
     throw new RaftkvsError('RAFTKVS_CANNOT_START', 'clientIds must not contain duplicates');
   }
   const ids = new NodeIds(config.numServers);
-  const start = configuredStart(environment.random());
+  const start = configuredStart(environment);
   const identities = clientIds.map((id) => ({ node: ids.client(id), start }));
   return { address, owner: `client ${clientIds[0]}`, identities };
 }

@@ -1,3 +1,5 @@
+import type { Environment } from 'mpcal-ts/runtime';
+
 /** Identifies one run of a client across restarts. */
 export interface Start {
   /** Random. The cluster opens one session for it. */
@@ -6,15 +8,21 @@ export interface Start {
   readonly session: number;
 }
 
-let lastSession = 0;
+/** A real process has one clock, and so has each simulated one. */
+const lastSessions = new WeakMap<Environment['clock'], number>();
 
 /**
  * Identifies a run of a configured client. First-version servers need increasing session numbers, so these come from
  * the clock.
  */
-export function configuredStart(random: number): Start {
-  lastSession = Math.max(lastSession + 1, Date.now());
-  return { nonce: 1 + Math.floor(random * 2 ** 52), session: lastSession };
+export function configuredStart(environment: Environment): Start {
+  const { clock } = environment;
+  const session = Math.max(
+    (lastSessions.get(clock) ?? 0) + 1,
+    Math.floor(clock.unixMilliseconds?.() ?? Date.now()),
+  );
+  lastSessions.set(clock, session);
+  return { nonce: 1 + Math.floor(environment.random() * 2 ** 52), session };
 }
 
 /** A guest has a new node id at every start. */

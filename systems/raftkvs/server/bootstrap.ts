@@ -12,6 +12,7 @@ import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
 import { memoryBudget } from './memory.ts';
+import type { NoteFiles } from './note-files.ts';
 import { Server } from './running-server.ts';
 import type { RunningServer } from './running-server.ts';
 import { openServerStorage } from './storage.ts';
@@ -24,6 +25,8 @@ export interface ServerOptions {
   readonly environment?: Environment;
   /** Wraps each resource, for tests. */
   readonly interpose?: Interpose;
+  /** Replaces the small files beside the data directory, for a simulation. */
+  readonly noteFiles?: NoteFiles;
   /**
    * Lets the data directory with this incarnation vote before the cluster accepts it. If no other server with data
    * answers, it continues alone. May lose acknowledged writes.
@@ -54,7 +57,7 @@ export async function startServer(
   const scheduler = new Scheduler(environment, scheduling);
   const opened: (() => Promise<void>)[] = [];
   try {
-    const storage = await openServerStorage(config, id, scheduler);
+    const storage = await openServerStorage(config, id, scheduler, options.noteFiles);
     opened.push(() => storage.store.close());
     const isVouchedFor = trustData !== undefined;
     if (isVouchedFor && trustData !== storage.incarnation) {

@@ -1,26 +1,23 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { codeOf } from '../../shared/text.ts';
 import type { ServerAddresses } from '../config/config.ts';
 import { readServerAddresses, serverAddressesText } from '../config/server-addresses.ts';
+import { notePath } from './note-files.ts';
+import type { NoteFiles } from './note-files.ts';
 
 /**
  * Lists the added servers in a file beside a data directory. A server whose directory is lost or outdated then knows
  * whom to ask, even if its configuration file names only the founders.
  */
 export class MemberNote {
+  private readonly files: NoteFiles;
   private readonly path: string;
   /** The servers in the file at start-up. Undefined if the file was missing or damaged. */
   readonly remembered: ReadonlyMap<number, ServerAddresses> | undefined;
   private text: string | undefined;
 
-  constructor(directory: string) {
-    this.path = join(dirname(directory), `.${basename(directory)}.members`);
-    try {
-      this.text = readFileSync(this.path, 'utf8');
-    } catch (error) {
-      if (codeOf(error) !== 'ENOENT') throw error;
-    }
+  constructor(files: NoteFiles, directory: string) {
+    this.files = files;
+    this.path = notePath(directory, 'members');
+    this.text = files.read(this.path);
     this.remembered = this.text === undefined ? undefined : parse(this.text);
   }
 
@@ -28,8 +25,7 @@ export class MemberNote {
   write(servers: ReadonlyMap<number, ServerAddresses>): void {
     const text = [...servers].map(([id, addresses]) => `${id} ${serverAddressesText(addresses)}\n`).join('');
     if (text === this.text) return;
-    writeFileSync(`${this.path}.new`, text, { flush: true });
-    renameSync(`${this.path}.new`, this.path);
+    this.files.write(this.path, text);
     this.text = text;
   }
 }

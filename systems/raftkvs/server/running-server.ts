@@ -1,5 +1,5 @@
 import { asSet, ensureMPCalContextConfigs, fieldOf, withDurability, withScheduler } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Value } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
@@ -67,7 +67,7 @@ export class Server implements RunningServer {
   private readonly quota: Quota;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
-  private readonly reports: readonly NodeJS.Timeout[];
+  private readonly reports: readonly Timer[];
   private stopping: Promise<void> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, id: number, parts: ServerParts) {
@@ -112,9 +112,9 @@ export class Server implements RunningServer {
     // Callers need not await `failed`.
     this.failed.catch(() => undefined);
     this.reports = [
-      setInterval(() => this.reportDrops(), dropReportInterval).unref(),
-      setInterval(() => this.reportUsage(), usageReportInterval).unref(),
-      setInterval(() => this.review(), 1_000).unref(),
+      repeat(environment, dropReportInterval, () => this.reportDrops()),
+      repeat(environment, usageReportInterval, () => this.reportUsage()),
+      repeat(environment, 1_000, () => this.review()),
     ];
     monitor.register(id);
   }
@@ -270,7 +270,7 @@ export class Server implements RunningServer {
 
   private async shutDown(): Promise<void> {
     const { storage, hub, monitor, logger } = this.parts;
-    for (const report of this.reports) clearInterval(report);
+    for (const report of this.reports) report.cancel();
     this.reportDrops();
     await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
     // Committed messages are sent once the disk has synced. After a storage failure, none are sent.
@@ -281,4 +281,13 @@ export class Server implements RunningServer {
     else await storage.store.storage.close();
     logger.info({ event: 'stopped' }, `server ${this.id} stopped`);
   }
+}
+
+function repeat({ clock }: Environment, intervalMilliseconds: number, action: () => void): Timer {
+  const tick = (): void => {
+    timer = clock.setTimer(intervalMilliseconds, tick);
+    action();
+  };
+  let timer = clock.setTimer(intervalMilliseconds, tick);
+  return { cancel: () => timer.cancel() };
 }

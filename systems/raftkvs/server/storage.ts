@@ -26,6 +26,8 @@ import { nil } from '../protocol/server-variables.ts';
 import { startFailure } from '../start-failure.ts';
 import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
+import { realNoteFiles } from './note-files.ts';
+import type { NoteFiles } from './note-files.ts';
 
 /** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
@@ -59,13 +61,18 @@ export async function openServerStorage(
   config: RaftkvsConfig,
   server: number,
   scheduler: Scheduler,
+  notes: NoteFiles = realNoteFiles,
 ): Promise<ServerStorage> {
   const directory = config.persist ? join(config.dataDir, `server-${server}`) : undefined;
   try {
-    const storage = await openStorage(directory, `raftkvs server ${server} of ${config.numServers}`);
+    const storage = await openStorage(
+      directory,
+      `raftkvs server ${server} of ${config.numServers}`,
+      scheduler,
+    );
     try {
-      const exchanges = directory === undefined ? 0 : await countExchanges(directory, storage.incarnation);
-      const memberNote = directory === undefined ? undefined : new MemberNote(directory);
+      const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, storage.incarnation);
+      const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
       return { directory, memberNote, ...(await recover(storage, exchanges, scheduler, config.numServers)) };
     } catch (error) {
       await storage.close();
@@ -82,10 +89,14 @@ export async function openServerStorage(
 
 type OpenStorage = IdentifiedStorage & { readonly interrupted?: string | undefined };
 
-function openStorage(directory: string | undefined, identity: string): Promise<OpenStorage> {
+function openStorage(
+  directory: string | undefined,
+  identity: string,
+  { environment }: Scheduler,
+): Promise<OpenStorage> {
   return directory === undefined
     ? Promise.resolve(newMemoryStorage())
-    : openLevelStorage(directory, { identity });
+    : (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory, { identity }));
 }
 
 async function recover(

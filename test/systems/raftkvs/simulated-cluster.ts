@@ -1,0 +1,173 @@
+import { fileURLToPath } from 'node:url';
+import { pino } from 'pino';
+import { SimulationError } from 'mpcal-ts/testing';
+import type { SimulatedNode, SimulationOptions, World } from 'mpcal-ts/testing';
+import { connect, parseConfig, startServer } from '../../../systems/raftkvs/index.ts';
+import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
+
+import { ask, keyValueModel, newHistory, randomRequest } from './random-requests.ts';
+
+const specFile = (name: string): string =>
+  fileURLToPath(new URL(`../../../specs/raftkvs/${name}`, import.meta.url));
+
+/** All kinds but the forgetful disk: Raft assumes that a confirmed write stays. */
+const faults = ['delay', 'loss', 'partition', 'crash', 'pause', 'clockJump', 'slowDisk', 'fullDisk'] as const;
+
+const logger = pino({ level: 'silent' });
+
+const addressesOf = (id: number) => ({ mailboxAddr: `server${id}:1`, monitorAddr: `server${id}:2` });
+
+/** The real servers and clients of raftkvs in a simulated world. */
+class Site {
+  readonly history = newHistory();
+  /** The configuration file, which the operator keeps up to date. */
+  config: RaftkvsConfig;
+  private readonly world: World;
+  private readonly founders: readonly number[];
+  private readonly servers = new Map<number, SimulatedNode<RunningServer>>();
+  private readonly notes = new Map<number, Map<string, string>>();
+  private requests = 0;
+
+  constructor(world: World, founders: readonly number[]) {
+    this.world = world;
+    this.founders = founders;
+    this.config = this.configWith([]);
+    for (const id of founders) this.startServer(id);
+  }
+
+  server(id: number): SimulatedNode<RunningServer> {
+    return this.servers.get(id) as SimulatedNode<RunningServer>;
+  }
+
+  /** Without an id, the client is a guest. */
+  startClient(name: string, id?: number): SimulatedNode<RaftkvsClient> {
+    return this.world.start(name, () => connect(this.config, { clientIds: id === undefined ? [] : [id] }));
+  }
+
+  /** Makes random requests until `count` of them have been answered. */
+  async work(client: SimulatedNode<RaftkvsClient>, count: number): Promise<void> {
+    for (let answered = 0; answered < count;) {
+      const request = randomRequest(this.world.random, `value${(this.requests += 1)}`);
+      try {
+        await client.call((store) => this.history.record(request, () => ask(store, request)));
+        answered += 1;
+      } catch (error) {
+        if (!(error instanceof SimulationError)) throw error;
+      }
+      await this.world.sleep(100 * this.world.random());
+    }
+  }
+
+  /** The steps of "Adding and removing servers" in docs/raftkvs-operations.md. */
+  async add(id: number, operator: SimulatedNode<RaftkvsClient>): Promise<void> {
+    this.config = this.configWith([...this.servers.keys(), id].filter((one) => !this.founders.includes(one)));
+    this.startServer(id);
+    await operator.retry((store) => store.addServer(id, addressesOf(id)));
+    await this.allVote();
+  }
+
+  async allVote(): Promise<void> {
+    for (const server of this.servers.values()) {
+      await this.world.until(async () => {
+        const { isLearner, voters } = await server.retry((running) => running.status());
+        return !isLearner && voters.length === this.servers.size;
+      });
+    }
+  }
+
+  async requireOneCluster(): Promise<void> {
+    const statuses = await Promise.all(
+      [...this.servers.values()].map((one) => one.retry((running) => running.status())),
+    );
+    const names = new Set(statuses.flatMap(({ cluster }) => cluster ?? []));
+    if (names.size > 1) throw new Error(`the servers form the clusters ${[...names].join(' and ')}`);
+  }
+
+  /** Empties the data directory, and perhaps the rest of the disk too. */
+  async loseData(id: number, isWholeDisk: boolean): Promise<void> {
+    await this.server(id).crash({ erase: true, milliseconds: Infinity });
+    if (isWholeDisk) this.notes.get(id)?.clear();
+  }
+
+  private startServer(id: number): void {
+    const notes = new Map<string, string>();
+    const noteFiles = { read: notes.get.bind(notes), write: notes.set.bind(notes) };
+    const host = async (): Promise<RunningServer> => {
+      const server = await startServer(this.config, id, { logger, noteFiles });
+      void server.failed.catch(() => server.stop());
+      return server;
+    };
+    this.notes.set(id, notes);
+    this.servers.set(id, this.world.start(`server${id}`, host));
+  }
+
+  private configWith(added: readonly number[]): RaftkvsConfig {
+    const listed = (ids: readonly number[]): object =>
+      Object.fromEntries(ids.map((id) => [id, addressesOf(id)]));
+    const settings = {
+      numServers: this.founders.length,
+      numClients: 2,
+      persist: true,
+      dataDir: 'data',
+      snapshotEntries: 10,
+      leaderElection: { timeout: '400ms', timeoutOffset: '400ms' },
+      appendEntriesSendInterval: '150ms',
+      servers: listed(this.founders),
+      ...(added.length > 0 && { addedServers: listed(added) }),
+      clients: { 1: { mailboxAddr: 'client1:1' }, 2: { mailboxAddr: 'client2:1' } },
+    };
+    return parseConfig(JSON.stringify(settings), 'simulated.yaml');
+  }
+}
+
+type Trial = readonly [options: SimulationOptions, scenario: (world: World) => Promise<void>];
+
+/** Three servers and two clients. The spec must explain every event. */
+export const steadyCluster: Trial = [
+  { spec: specFile('recorded.tla'), assumptions: specFile('recorded.json'), faults },
+  async (world) => {
+    const site = new Site(world, [1, 2, 3]);
+    await Promise.all([1, 2].map((id) => site.work(site.startClient(`client${id}`, id), 10)));
+    site.history.assertLinearizable(keyValueModel);
+  },
+];
+
+/**
+ * One server grows to three. After a blackout, one of them has lost its data, and they return in any order. In the end,
+ * one stays down. No single model explains such a run, because the constant `AddedServers` changes with the file.
+ */
+export const growingCluster: Trial = [
+  { spec: false, faults },
+  async (world) => {
+    const site = new Site(world, [1]);
+    const anyOrder = (): number[] =>
+      [1, 2, 3]
+        .map((id) => ({ id, rank: world.random() }))
+        .sort((a, b) => a.rank - b.rank)
+        .map(({ id }) => id);
+    const [veteran, operator] = [site.startClient('veteran'), site.startClient('operator')];
+    const grow = async (): Promise<void> => {
+      for (const id of [2, 3]) await site.add(id, operator);
+    };
+    await Promise.all([site.work(veteran, 8), grow()]);
+
+    for (const id of [1, 2, 3]) await site.server(id).crash({ milliseconds: Infinity });
+    await site.loseData(anyOrder()[0] as number, world.random() < 0.5);
+    const comeBack = async (): Promise<void> => {
+      for (const id of anyOrder()) {
+        site.server(id).restart();
+        await world.sleep(5_000 * world.random());
+      }
+    };
+    await Promise.all([
+      site.work(site.startClient('newcomer'), 6),
+      comeBack().then(() => site.requireOneCluster()),
+    ]);
+    site.history.assertLinearizable(keyValueModel);
+
+    await site.allVote();
+    await site.server(anyOrder()[0] as number).crash({ milliseconds: Infinity });
+    await site.work(veteran, 3);
+    site.history.assertLinearizable(keyValueModel);
+  },
+];

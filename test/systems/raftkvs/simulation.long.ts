@@ -1,0 +1,62 @@
+import { simulate } from 'mpcal-ts/testing';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { KnownServers } from '../../../systems/raftkvs/client/known-servers.ts';
+import type * as contacts from '../../../systems/raftkvs/server/contacts.ts';
+import { failureOf } from '../../simulation/hosts.ts';
+import { growingCluster, steadyCluster } from './simulated-cluster.ts';
+
+const firstSeed = Number(process.env['SEED'] ?? 1);
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 4) }, (_, index) => firstSeed + index);
+
+const defects = vi.hoisted(() => ({ knowsOnlyFounders: false }));
+
+vi.mock('../../../systems/raftkvs/server/contacts.ts', async (original) => {
+  const { Contacts } = await original<typeof contacts>();
+  class DefectiveContacts extends Contacts {
+    constructor(...[config, storage]: ConstructorParameters<typeof Contacts>) {
+      const servers = new Map([...config.servers].filter(([id]) => id <= config.numServers));
+      if (defects.knowsOnlyFounders)
+        super({ ...config, servers }, { ...storage, memberNote: undefined, exchanges: 0 });
+      else super(config, storage);
+    }
+  }
+  return { Contacts: DefectiveContacts };
+});
+
+describe(
+  'the real servers and clients of raftkvs answer linearizably under faults',
+  { timeout: 60_000 + 10_000 * seeds.length },
+  () => {
+    it.each([
+      ['in a cluster of three, which the spec explains', steadyCluster],
+      ['in a cluster that grows and loses a disk', growingCluster],
+    ])('%s', (_, [options, scenario]) => simulate({ ...options, seeds }, scenario));
+  },
+);
+
+describe('the simulation finds', () => {
+  const [options, scenario] = growingCluster;
+
+  it('a founder with an empty disk that starts a second cluster', async () => {
+    defects.knowsOnlyFounders = true;
+    onTestFinished(() => void (defects.knowsOnlyFounders = false));
+    const failure = await failureOf(options, scenario);
+    expect(failure.message).toMatch(/form the clusters|not linearizable|belongs to cluster/u);
+  });
+
+  it('a client that does not follow the members', async () => {
+    const prototype = KnownServers.prototype as unknown as {
+      follow(witnesses: [], best: Map<never, never>): void;
+    };
+    const { follow } = prototype;
+    const spy = vi.spyOn(prototype, 'follow').mockImplementation(function (this: unknown) {
+      follow.call(this, [], new Map<never, never>());
+    });
+    onTestFinished(() => spy.mockRestore());
+    const failure = await failureOf({ ...options, progressMilliseconds: 30_000 }, scenario);
+    expect(failure).toMatchObject({
+      code: 'NO_PROGRESS',
+      message: expect.stringMatching(/veteran is waiting for .*servers/u),
+    });
+  });
+});
