@@ -14,7 +14,7 @@ import { assemble } from './assembly.ts';
 import type { AssemblyNames } from './assembly-context.ts';
 import { withoutModular, withTranslation } from './markers.ts';
 import { extendedBy, extendedModules, neededModules } from './needed-modules.ts';
-import { extendsResources, uncopiedResources, withResourcesCopied } from './resources.ts';
+import { extendsResources, helperWarnings, withResourcesCopied } from './resources.ts';
 import type { NeededModule } from './needed-modules.ts';
 
 /** The PlusCal form of a spec. */
@@ -108,7 +108,7 @@ export function pluscalOf(
     diagnostics: inSourceOrder([
       ...diagnostics,
       ...warnings,
-      ...uncopiedResources(parsed.value, options.findModule),
+      ...helperWarnings(parsed.value, options.findModule),
     ]),
   };
 }

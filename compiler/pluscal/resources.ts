@@ -84,7 +84,7 @@ function neededDefinitions(module: Module, findModule: FindModule): readonly str
 }
 
 /** Warns of extended modules that TLC cannot read yet. */
-export function uncopiedResources(module: Module, findModule: FindModule): readonly Diagnostic[] {
+export function helperWarnings(module: Module, findModule: FindModule): readonly Diagnostic[] {
   return helpersOf(module, findModule).flatMap((helper) =>
     helper.extends.filter(isWrittenLibrary).map(({ span }) =>
       warningAt('MP905', span, `TLC does not have the module ${library}.`, {

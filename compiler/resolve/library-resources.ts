@@ -99,10 +99,11 @@ LOCAL Becomes(before, after, crash) ==
 \* The messages first..last of a queue, as a set of at most one queue.
 LOCAL Part(queue, first, last) ==
   IF first > last THEN {} ELSE {[queue EXCEPT !.messages = SubSeq(@, first, last)]}
+LOCAL IsFromCrashed(queue, crash) == \E id \in crash.ids : Same(id, queue.from)
 \* A receiver loses the messages that have arrived, and a sender those that have not left.
 LOCAL Remnants(queue, crash) ==
   LET count == Len(queue.messages)
-      isFromCrashed == \E id \in crash.ids : Same(id, queue.from)
+      isFromCrashed == IsFromCrashed(queue, crash)
   IN  IF isFromCrashed /\ IsCrashed(crash) THEN {{}}
       ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash) THEN {1} ELSE 1..(count + 1)),
                                        last \in (IF isFromCrashed THEN 0..count ELSE {count})}
@@ -122,8 +123,11 @@ LOCAL MailboxLength_Fair(mailbox, access) == IF access.value > 0 THEN {"count a 
 LOCAL RelaxedMailbox_Fair(mailbox, access) ==
   IF access.kind = "read" \/ access.after = mailbox THEN TcpMailbox_Fair(mailbox, access)
   ELSE {"receive " \o ToString(access.value) \o " from " \o ToString(access.self)}
-LOCAL RelaxedMailbox_Restart(mailbox, crash) == TcpMailbox_Restart(mailbox, crash)
-\* A log shows a loss only when a later message is read. Guessing it at the write would double the search each time.
+\* A log shows a loss only when a later message is read, so validation sets "lossless" and skips messages then.
+\* Guessing at each write or crash would multiply the search.
+LOCAL RelaxedMailbox_Restart(mailbox, crash) ==
+  IF "lossless" \notin DOMAIN mailbox THEN TcpMailbox_Restart(mailbox, crash)
+  ELSE {[mailbox EXCEPT !.unread = {queue \in @ : ~(IsCrashed(crash) /\ IsFromCrashed(queue, crash))}]}
 LOCAL RelaxedMailbox_Validate(mailbox, access) ==
   LET First(places) == IF places = {} THEN {} ELSE {CHOOSE i \in places : \A j \in places : i <= j}
       Places(messages) == IF "value" \notin DOMAIN access THEN DOMAIN messages
@@ -147,7 +151,8 @@ LOCAL Endpoint_Validate(endpoint, access) ==
 
 LOCAL Task_Commit(task) == IF task.status = "starting" THEN [task EXCEPT !.status = "running"] ELSE task
 LOCAL Task_Restart(task, crash) ==
-  LET after == IF crash.durable /\ ~IsIdle(task) THEN [task EXCEPT !.status = "interrupted"] ELSE NewTask(task.results)
+  LET after == IF crash.durable /\ ~IsIdle(task) THEN [task EXCEPT !.status = "interrupted"]
+               ELSE NewTask(task.results)
   IN  Becomes(task, after, crash)
 LOCAL Task_Validate(task, access) ==
   LET result == IF access.value.ok THEN Ok(access.value.value) ELSE Failed(access.value.error)
@@ -169,7 +174,8 @@ LOCAL ElectionTimer_Commit(timer) == [expired |-> FALSE]
 LOCAL Channel_Restart(channel, crash) == Becomes(channel, [channel EXCEPT !.values = <<>>], crash)
 LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(channel.values) + 1]}
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
-LOCAL IntervalChannel_Fair(channel, access) == IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
+LOCAL IntervalChannel_Fair(channel, access) ==
+  IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
 LOCAL InputChannel_Restart(channel, crash) == {channel}
 LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
 LOCAL OutputChannel_Restart(outputs, crash) == {outputs}

@@ -240,6 +240,7 @@ class Binder {
           isInput,
           known,
           isMessage,
+          isModelled,
           isOutput: isOutput && kind === 'write',
         };
       },

@@ -13,6 +13,8 @@ export interface SharedAccess {
   /** The part of the state that it uses; see `Parts`. */
   readonly part: number;
   readonly isInput: boolean;
+  /** A read, not of a message, whose value the operator `M_Validate` takes from the log. */
+  readonly isModelled?: boolean;
   /** A write that the world outside the spec sees. */
   readonly isOutput: boolean;
   /** See `LoggedAccess.isMessage`. */

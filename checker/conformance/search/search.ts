@@ -289,9 +289,16 @@ export class Search {
       urgency: this.order.urgency(event),
       time: event.logged.time,
     }));
+    // Processes that share a clock or an endpoint must have read it in the order of real time.
+    const isTimed = events.some((event) =>
+      event.shared.some(
+        ({ isModelled, part }) => isModelled === true && this.order.rivals(event, new Set([part])).length > 0,
+      ),
+    );
     ranked.sort(
       (a, b) =>
         Number(a.isAssumed) - Number(b.isAssumed) ||
+        (isTimed ? compare(a.time, b.time) : 0) ||
         Number(a.isWriter) - Number(b.isWriter) ||
         compare(a.urgency, b.urgency) ||
         compare(a.time, b.time),
