@@ -174,7 +174,9 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     const { phase, sections } = this;
     const stack = new Routines(this.archetype).stackOf(this.frame, this.label).toReversed();
     const [top, ...callers] = stack as [Activation, ...Activation[]];
-    const isWaiting = phase === 'parked';
+    // A section that was woken, for example by the clock, waits until it has committed.
+    const isWaiting =
+      phase === 'parked' || (phase === 'ready' && !Number.isNaN(this.blockedSinceMilliseconds));
     const now = this.scheduler.environment.clock.nowMilliseconds();
     return {
       self: fromValue(this.self),

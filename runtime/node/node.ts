@@ -11,6 +11,7 @@ import type { Resource, Scheduler } from '../kernel/index.ts';
 import { OwnedResources } from '../kernel/owned-resources.ts';
 import type { Hub } from '../net/index.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
+import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
 import type { Schema } from '../schema/index.ts';
@@ -52,6 +53,7 @@ export class SystemNode<Self = Plain> {
   private readonly parts: Parts;
   private readonly owned: OwnedResources;
   private readonly contexts = new Set<MPCalContext>();
+  private readonly endpoints: { close(cause: unknown): Promise<void> }[] = [];
   /** The reads from the storage that have not finished. */
   private readonly opening = new Set<Promise<unknown>>();
   private closing: Promise<void> | undefined = undefined;
@@ -89,7 +91,11 @@ export class SystemNode<Self = Plain> {
     options?: NodeMailboxesOptions,
   ): resources.Mailboxes<Message> {
     return this.own(
-      resources.newRelaxedMailboxes({ replyRoutes: true, ...this.mailboxesOptions(schema, options) }),
+      resources.newRelaxedMailboxes({
+        replyRoutes: true,
+        dropsUnaddressed: true,
+        ...this.mailboxesOptions(schema, options),
+      }),
     );
   }
 
@@ -99,7 +105,9 @@ export class SystemNode<Self = Plain> {
     replies?: Schema<Reply>,
     options?: resources.EndpointOptions,
   ): resources.Endpoint<Request, Reply> {
-    return this.own(resources.newEndpoint(requests, replies, { environment: this.environment, ...options }));
+    const endpoint = resources.newEndpoint(requests, replies, { environment: this.environment, ...options });
+    this.endpoints.push(endpoint);
+    return this.own(endpoint);
   }
 
   /** Lets the spec call the host. */
@@ -134,9 +142,13 @@ export class SystemNode<Self = Plain> {
   }
 
   /** A variable that survives restarts, and that the node's archetypes can share. */
-  async persistent(name: string, initial: Plain): Promise<resources.PersistentStructure> {
+  async persistent<T = Plain>(
+    name: string,
+    initial: NoInfer<T>,
+    options: resources.PersistentVariableOptions<T> = {},
+  ): Promise<PersistentVariable<T>> {
     const store = this.storeFor(`the persistent variable ${name}`);
-    return this.own(await this.opened(resources.newPersistentStructure(name, store, initial)));
+    return this.own(await this.opened(PersistentVariable.open(name, store, initial, options)));
   }
 
   /**
@@ -158,6 +170,7 @@ export class SystemNode<Self = Plain> {
     } catch (error) {
       this.failure ??= { error };
       void this.close().catch(() => undefined);
+      for (const endpoint of this.endpoints) void endpoint.close(this.failure.error);
     }
     // The failure comes first, since it explains whatever was lost on closing.
     await this.closing?.catch(() => undefined);

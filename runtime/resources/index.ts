@@ -40,6 +40,7 @@ export { TimerResource, newElectionTimer, newTimerResource } from './channels/ti
 // ---- durable state
 export { PersistentValue, newPersistentValue } from './durable/persistent-value.ts';
 export { PersistentStructure, newPersistentStructure } from './durable/persistent-structure.ts';
+export type { PersistentVariable, PersistentVariableOptions } from './durable/persistent-variable.ts';
 export { PersistentLog, newPersistentLog } from './durable/persistent-log.ts';
 export { withDurableState } from './durable/durable-state.ts';
 export type { LogCommands } from './durable/log-commands.ts';

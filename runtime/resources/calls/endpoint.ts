@@ -9,7 +9,7 @@ import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { isRecord, recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import { requireNumber, ResourceError } from '../errors.ts';
 
 export interface EndpointOptions {
   /** The most calls that may await their answer. A further one is rejected with RESOURCE_FULL. Default: 16,384. */
@@ -66,7 +66,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   private readonly signals = new Map<AbortSignal, Set<Call<Reply>>>();
   private taken = 0;
   private answers: Answer<Reply>[] = [];
-  private closed = false;
+  private closure: ResourceError | undefined = undefined;
 
   constructor(requests: Schema<Request>, replies: Schema<Reply>, options: EndpointOptions) {
     super();
@@ -90,7 +90,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     return new Promise((resolve, reject) => {
       const signal = options?.signal;
       signal?.throwIfAborted();
-      if (this.closed) throw closedError('endpoint');
+      if (this.closure !== undefined) throw this.closure;
       const value = this.requests.toValue(request, 'the request');
       if (this.unsettled >= this.capacity || this.unread.length >= 2 * this.capacity) {
         const message = `${this.capacity} calls are waiting for the spec. Try again later, or raise the capacity.`;
@@ -133,10 +133,10 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     if (this.answers.length > 0) this.answers = [];
   }
 
-  /** Rejects the calls without an answer. Answers that wait for the disk still arrive. */
-  override close(): Promise<void> {
-    this.closed = true;
-    const error = new ResourceError('RESOURCE_CLOSED', 'the endpoint closed before the spec answered');
+  /** Rejects the calls without an answer, and names `cause` as the reason. Answers that wait for the disk still arrive. */
+  override close(cause?: unknown): Promise<void> {
+    const message = `the endpoint has closed${cause === undefined ? '' : `, because ${reasonOf(cause)}`}`;
+    const error = (this.closure ??= new ResourceError('RESOURCE_CLOSED', message, { cause }));
     const unread = Array.from(
       { length: this.unread.length },
       (_, position) => this.unread.at(position) as Call<Reply>,
@@ -148,7 +148,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   }
 
   protected override readValue(): Value | undefined {
-    if (this.closed) throw closedError('endpoint');
+    if (this.closure !== undefined) throw this.closure;
     for (let call = this.unread.at(this.taken); call !== undefined; call = this.unread.at(this.taken)) {
       this.taken += 1;
       if (!call.isSettled) return call.message;
@@ -157,7 +157,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   }
 
   protected override writeValue(answer: Value): boolean {
-    if (this.closed) throw closedError('endpoint');
+    if (this.closure !== undefined) throw this.closure;
     const id = isRecord(answer) && answer.size === 2 ? answer.get('id') : undefined;
     const value = isRecord(answer) ? answer.get('reply') : undefined;
     if (typeof id !== 'number' || value === undefined) {

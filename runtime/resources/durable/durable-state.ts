@@ -4,7 +4,7 @@ import type { DurableStore } from '../../kernel/durable-store.ts';
 import { ContextConfigError } from '../../kernel/errors.ts';
 import type { StateHome } from '../../kernel/durable-state/keeper.ts';
 import { requireNumber } from '../errors.ts';
-import { openStructure } from './persistent-structure.ts';
+import { openStructure, PersistentStructure } from './persistent-structure.ts';
 import { SpreadVariables } from './spread-variables.ts';
 
 export async function openStateHome(
@@ -15,7 +15,12 @@ export async function openStateHome(
   requireNumber('the version of a durable archetype', options.version ?? 1, 0, true);
   return {
     ...options,
-    variable: await openStructure(`archetype ${name}`, store, false, new SpreadVariables()),
+    variable: await openStructure(
+      `archetype ${name}`,
+      store,
+      false,
+      (...parts) => new PersistentStructure(...parts, new SpreadVariables()),
+    ),
   };
 }
 

@@ -74,20 +74,21 @@ export function newPersistentStructure(
   domain: DurableDomain,
   initial: Plain,
 ): Promise<PersistentStructure> {
-  return openStructure(name, domain, initial, unchanged);
+  return openStructure(name, domain, initial, (...parts) => new PersistentStructure(...parts));
 }
 
-export async function openStructure(
+/** Reads the stored value, and passes `create` the arguments of the constructor. */
+export async function openStructure<Structure>(
   name: string,
   domain: DurableDomain,
   initial: Plain,
-  form: DiskForm,
-): Promise<PersistentStructure> {
+  create: (...parts: [StructureRecords, Plain, Value | undefined, DurableDomain, () => void]) => Structure,
+): Promise<Structure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
     const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));
-    return new PersistentStructure(records, initial, value, domain, releaseKey, form);
+    return create(records, initial, value, domain, releaseKey);
   } catch (error) {
     releaseKey();
     throw error;

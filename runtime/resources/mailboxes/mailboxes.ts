@@ -39,7 +39,8 @@ export interface MailboxesOptions<T = Plain> {
   readonly replyRoutes?: boolean;
   /**
    * Treats an id without an address as a process that is down for ever: messages to it are dropped, with a warning. A peer
-   * that gives a wrong id for its answer then cannot end the archetype.
+   * that gives a wrong id for its answer then cannot end the archetype. With `replyRoutes`, it only adds the warning,
+   * for an id that does not connect within five seconds.
    */
   readonly dropsUnaddressed?: boolean;
   /**
@@ -99,6 +100,7 @@ export interface MailboxesOptions<T = Plain> {
 
 /** Peers can make up any number of ids. */
 const mostUnaddressedWarnings = 10;
+const connectionWaitMilliseconds = 5_000;
 
 const relaxedOptions = ['replyRoutes', 'isUrgent', 'blockWhenUnreachable'] as const;
 
@@ -118,6 +120,7 @@ export class Mailboxes<T = Plain> extends Resource {
   /** Ends the subscription that wakes blocked writers when the hub closes. */
   private readonly unsubscribe: () => void;
   private unaddressedWarnings = 0;
+  private patience: { cancel(): void } | undefined = undefined;
   private closed = false;
 
   constructor(options: MailboxesOptions<T>, isRelaxed: boolean) {
@@ -233,6 +236,7 @@ export class Mailboxes<T = Plain> extends Resource {
   override async close(): Promise<void> {
     this.closed = true;
     this.unsubscribe();
+    this.patience?.cancel();
     const mailboxes = [...this.locals.values(), ...this.others()];
     await Promise.all(mailboxes.map((mailbox) => mailbox.close()));
   }
@@ -246,8 +250,23 @@ export class Mailboxes<T = Plain> extends Resource {
     if (this.closed) throw closedError('mailbox set');
     const { addressOf, replyRoutes = false } = this.options;
     const address = addressOf(id);
-    if (address === undefined && !replyRoutes) this.reportUnaddressed(id);
+    if (address === undefined && replyRoutes) this.expectConnection(id);
+    else if (address === undefined) this.reportUnaddressed(id);
     return group.add(id, address);
+  }
+
+  /** A client may be reconnecting, so it gets some time before the warning. */
+  private expectConnection(id: Value): void {
+    if (
+      this.options.dropsUnaddressed !== true ||
+      this.patience !== undefined ||
+      this.featuresOf(id) !== undefined
+    )
+      return;
+    this.patience = this.options.hub.environment.clock.setTimer(connectionWaitMilliseconds, () => {
+      this.patience = undefined;
+      if (this.featuresOf(id) === undefined) this.reportUnaddressed(id);
+    });
   }
 
   private reportUnaddressed(id: Value): void {

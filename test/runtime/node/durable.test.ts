@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { schema } from '../../../runtime/generated.ts';
 import * as rt from '../../../runtime/index.ts';
 import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
 import { outputTo, settle, spec, specText, testNode } from './fixtures.ts';
@@ -222,5 +223,39 @@ describe('the state that another spec stored', async () => {
     });
     await nested(await testNode({ storage: await stored() }), changed.newANested, 4, { version: 2, migrate });
     expect(printed).toEqual([101, 1011]);
+  });
+});
+
+describe('a persistent variable with a schema', () => {
+  const pay = async (node: rt.SystemNode, a: rt.Resource): Promise<void> =>
+    node.run(spec.newAPay, { params: { a, b: await node.persistent('b', 0), gate: gateFor(2) } });
+
+  it('fails a section that breaks its type, and stores nothing of it', async () => {
+    const storage = rt.newMemoryStorage();
+    const node = await testNode({ storage });
+    await expect(node.persistent('a', -1, { schema: schema.natural })).rejects.toThrow(
+      'the initial value of a',
+    );
+    await expect(pay(node, await node.persistent('a', 0, { schema: schema.natural }))).rejects.toThrow(
+      'a write to a: the value is -1',
+    );
+    expect(storage.syncedBatches).toBe(0);
+  });
+
+  it('refuses a stored value of another type, unless it is migrated', async () => {
+    const storage = await life(rt.newMemoryStorage(), async (node) =>
+      pay(node, await node.persistent('a', 0)),
+    );
+    const node = await testNode({ storage });
+    const open = (options: rt.PersistentVariableOptions<number>): Promise<rt.PersistentVariable<number>> =>
+      node.persistent('a', 0, { schema: schema.natural, ...options });
+    await expect(open({})).rejects.toMatchObject({
+      differences: [expect.stringContaining('the value is -1')],
+    });
+    await expect(open({ migrate: Number })).rejects.toThrow('migrate failed');
+    const migrated = await open({ migrate: (stored) => 5 * -Number(stored) });
+    await pay(node, migrated);
+    expect(migrated.data).toBe(4);
+    expect((await (await testNode({ storage: storage.crash() })).persistent('a', 0)).data).toBe(4);
   });
 });

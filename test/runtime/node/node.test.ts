@@ -67,6 +67,20 @@ describe('a node', () => {
     expect(receiver.warnings).toMatchObject([{ code: 'MESSAGE_REFUSED' }]);
   });
 
+  it('warns once about an id that is no peer and does not connect', async () => {
+    const clock = new ManualClock();
+    const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
+    const net = node.relaxedMailboxes();
+    const counts: number[] = [];
+    for (let sent = 0; sent < 4; sent += 1) {
+      await node.run(spec.newASender, { params: { net, to: 'east', message: sent } });
+      clock.advance(3000);
+      counts.push(node.warnings.length);
+    }
+    expect(counts).toEqual([0, 1, 1, 1]);
+    expect(node.warnings[0]?.message).toMatch(/"east".*add it to the peers/);
+  });
+
   it('answers what was committed, rejects the other calls, and frees its directory and its port', async () => {
     const directory = temporaryFolder();
     const first = await testNode({ self: 1, listen, directory });
@@ -103,7 +117,11 @@ describe('a node', () => {
     const failing = node.run(spec.newAFailing, { params: { gate: rt.newImmutableResource(true) } });
     const outcomes = await Promise.allSettled([other, failing, api.call('hello')]);
     const failure = { reason: { label: 'AFailing.check' } };
-    expect(outcomes).toMatchObject([failure, failure, { reason: { code: 'RESOURCE_CLOSED' } }]);
+    expect(outcomes).toMatchObject([
+      failure,
+      failure,
+      { reason: { code: 'RESOURCE_CLOSED', message: expect.stringContaining('because AFailing.check') } },
+    ]);
   });
 
   it('leaves its directory free if it cannot listen', async () => {
@@ -151,7 +169,7 @@ describe('inspect', () => {
     ]);
     clock.advance(30);
     // The section could pass now, but only the context may take the step.
-    node.inspect();
+    expect(node.inspect()).toMatchObject([{ status: 'waiting', waitsFor: ['clock', 'net[1]'] }]);
     expect(values).toEqual([]);
     await running;
     expect(values).toEqual(['late']);

@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
-import { openStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
+import {
+  openStructure,
+  PersistentStructure,
+} from '../../../../runtime/resources/durable/persistent-structure.ts';
 import { SpreadVariables } from '../../../../runtime/resources/durable/spread-variables.ts';
 import { StructureChanges } from '../../../../runtime/resources/durable/structure-changes.ts';
 import { makeRecordFromObject } from '../../../../runtime/tla/index.ts';
@@ -32,7 +35,12 @@ it.each([1, 2, 3])('random changes of a collection survive restarts (seed %i)', 
   let expected: rt.Value = false;
   for (let life = 0; life < 12; life += 1) {
     const store = new rt.DurableStore(storage, scheduler);
-    const variable = await openStructure('state', store, false, new SpreadVariables());
+    const variable = await openStructure(
+      'state',
+      store,
+      false,
+      (...parts) => new PersistentStructure(...parts, new SpreadVariables()),
+    );
     expect(rt.toTlaString(variable.value)).toBe(rt.toTlaString(expected));
     for (let step = 0; step < 8; step += 1) {
       const added = Array.from({ length: below(40) }, () => 1 + below(400));
