@@ -54,6 +54,14 @@ const arrows = {
   'checker/simulate': ['checker/search', 'checker/model', 'runtime'],
   'checker/trace': ['checker/search', 'checker/liveness', 'checker/model', 'compiler', 'runtime'],
   'checker/conformance': ['checker/trace', 'checker/model', 'checker/config', 'compiler', 'runtime'],
+  'checker/driver': [
+    'checker/conformance',
+    'checker/trace',
+    'checker/model',
+    'checker/config',
+    'compiler',
+    'runtime',
+  ],
   'checker/diagram': ['checker/conformance', 'checker/trace', 'runtime'],
   'checker/parallel': [
     'checker/simulate',

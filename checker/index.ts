@@ -59,4 +59,10 @@ export type {
   Reason,
 } from './conformance/index.ts';
 
+// Tests that the model drives.
+export { testAgainstModel } from './test-against-model.ts';
+export type { ModelTestOptions } from './test-against-model.ts';
+export { ModelMismatch } from './driver/index.ts';
+export type { ModelTestReport } from './driver/index.ts';
+
 export * from './deprecated.ts';

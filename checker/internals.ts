@@ -4,6 +4,7 @@ export { traceExpressions } from './check.ts';
 export { hasOwnConfig, withConstants } from './config/index.ts';
 export { accessName, counted, historiesOf, loggedText } from './conformance/index.ts';
 export { pageMark } from './diagram/index.ts';
+export { generatePaths, itfFiles, stepLogFiles } from './driver/index.ts';
 export { NotSaveable } from './explore.ts';
 export { logSourcesIn, megabytesOfKeptSteps, readSources } from './log-files.ts';
 export { StepFailure } from './model/index.ts';
@@ -23,6 +24,7 @@ export {
 } from './search/index.ts';
 export type { BlockStore, Spill, StateGraph } from './search/index.ts';
 export { firstWalk } from './simulate-model.ts';
+export { transitionGraphOf } from './test-against-model.ts';
 export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
 export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';

@@ -12,7 +12,7 @@ export { SpecCompiler, compileSpec } from './logged-spec.ts';
 export type { LoggedSpec } from './logged-spec.ts';
 export { historiesOf } from './logs/histories.ts';
 export { LogProblem, accessName, loggedText, placeText, splitName, stepsOf } from './logs/log.ts';
-export type { Log, LoggedAccess, LoggedStep } from './logs/log.ts';
+export type { Log, LogPlace, LoggedAccess, LoggedStep } from './logs/log.ts';
 export { assertConforms, conformanceMatchers } from './report/matchers.ts';
 export { fileNotes } from './report/notes.ts';
 export type { ValidationOptions } from './options.ts';
@@ -29,6 +29,7 @@ export type {
   LabelEvents,
   Reason,
 } from './report/report.ts';
+export { elementAt, entriesOf, entryFor, keyText, matchesJson, pathOf } from './steps/json-values.ts';
 export { validateSteps } from './steps/validate-steps.ts';
 export { timelineOf } from './logs/timeline.ts';
 export type { TimelineEvent } from './logs/timeline.ts';

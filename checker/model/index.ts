@@ -1,5 +1,5 @@
 /** A spec with a configuration as something to explore: states, steps, predicates and formulas. */
-export { StepFailure, ownStepCount, unlessStepFails } from './model.ts';
+export { NOBODY, StepFailure, ownStepCount, unlessStepFails } from './model.ts';
 export type {
   ActionPredicate,
   Alternative,

@@ -9,14 +9,14 @@ import { OwnSteps } from './machine/own-steps.ts';
 import type { Stepping } from './machine/section-runner.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { ChoiceTaken, Model, SlotValues } from './model.ts';
-import { unlessStepFails } from './model.ts';
+import { NOBODY, unlessStepFails } from './model.ts';
 import { callChoice, notesCall } from './plan/noted-calls.ts';
 
 /** One way to take a step. */
 export interface Branch {
   readonly state: SlotValues;
   readonly choices: readonly ChoiceTaken[];
-  /** The noted actions that it passes through. See `SpecSettings.notedActions`. */
+  /** The noted actions that it passes through. See `SpecSettings.notedActions`. Inner calls come first. */
   readonly calls: readonly { readonly name: string; readonly args: readonly Value[] }[];
 }
 
@@ -71,6 +71,29 @@ export class ValueModel {
       }
       visit({ state: next.slice(), choices, calls });
     });
+  }
+
+  /**
+   * The arguments of a label: `self`, the variable of each `with`, and the branch of each `either`, from 1. A name that
+   * occurs again becomes `x_2`.
+   */
+  labelArguments(step: number, choices: readonly ChoiceTaken[]): ReadonlyMap<string, Value> {
+    const self = this.model.processes[this.model.steps[step]?.process ?? NOBODY]?.self;
+    const args = new Map<string, Value>(self === undefined ? [] : [['self', self]]);
+    for (const { kind, name = kind, value } of choices) {
+      let free = name;
+      for (let count = 2; args.has(free); count += 1) free = `${name}_${count}`;
+      args.set(free, kind === 'either' && typeof value === 'number' ? value + 1 : value);
+    }
+    return args;
+  }
+
+  /** The names that `labelArguments` may give, without suffixes. */
+  labelParameters(): readonly string[] {
+    const names = this.recorder.choices.map(({ kind, name = kind }) => name);
+    return this.engine.instances === undefined
+      ? ['self', ...names.filter((name) => name !== callChoice)]
+      : [];
   }
 
   /** The steps with a branch that passes through a noted action. */

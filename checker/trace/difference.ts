@@ -73,7 +73,8 @@ function collectArguments(path: string, f: TlaFunctionLike, g: TlaFunctionLike, 
 
 const fieldName = /^(?=.*[A-Za-z])[A-Za-z0-9_]+$/;
 
-function argument(key: Value, isRecord: boolean): string {
+/** One step of a path: `.term` or `[1]`. */
+export function argument(key: Value, isRecord: boolean): string {
   return isRecord && typeof key === 'string' && fieldName.test(key) ? `.${key}` : `[${argumentText(key)}]`;
 }
 

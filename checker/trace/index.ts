@@ -4,7 +4,7 @@
  * trace.ts turns a search's `Path` into a `Trace`. Each output format is one file that converts a `Trace` (text.ts,
  * json.ts, itf.ts, module.ts). To make a format replayable, also add its reader to read.ts.
  */
-export { wrapped } from './fold.ts';
+export { folded, wrapped } from './fold.ts';
 export type {
   Path,
   PathEnd,
@@ -18,13 +18,14 @@ export type {
   WritableTrace,
 } from './trace.ts';
 export { placeOf, placeText, traceOf } from './trace.ts';
-export { isListable, differences } from './difference.ts';
+export { argument, isListable, differences } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
 export { faultDetails, renderTrace, stepName } from './text.ts';
 export type { JsonTrace } from './json.ts';
 export { traceToJson } from './json.ts';
 export { traceToItf } from './itf.ts';
+export { toItf } from './itf-values.ts';
 export type { TraceModule } from './module.ts';
 export { traceToModule, writtenBy } from './module.ts';
 export type { RecordedTrace } from './recorded.ts';

@@ -93,6 +93,7 @@ describe('the flags in the manual', async () => {
     'configuration',
     'deviations',
     'from-tlc',
+    'model-based-tests',
     'plain-tla',
     'recording',
     'restarts',
@@ -152,6 +153,25 @@ describe('docs/from-pgo.md', () => {
     expect(names.length).toBeGreaterThanOrEqual(least);
     expect(names.filter((name) => !(name in owner))).toEqual([]);
   });
+});
+
+it('the test in docs/model-based-tests.md fails as documented under node:test, and passes once repaired', () => {
+  const page = 'docs/model-based-tests.md';
+  const folder = projectFor(page);
+  const runTest = (): string => {
+    shell(folder, 'node_modules/mpcal-ts/node_modules/.bin/esbuild *.ts --outdir=. --log-level=error');
+    return shell(folder, 'FORCE_COLOR=0 node --test-reporter=spec cache.test.js || true').replace(
+      /\s+/gu,
+      ' ',
+    );
+  };
+  const [failure, summary] = blocksOf(read(page))
+    .filter(({ language }) => language === 'text')
+    .map(({ text }) => text.replace(/\s+/gu, ' '));
+  expect(runTest()).toContain(failure);
+  const repaired = savedFiles(page)['cache.ts']?.replace('if (', 'if (!this.entries.has(key) && ');
+  writeFileSync(join(folder, 'cache.ts'), repaired ?? '');
+  expect(runTest()).toContain(summary);
 });
 
 describe('docs/validating.md', () => {

@@ -100,7 +100,7 @@ export class StepBinder {
     return [...steps.map(({ label }) => label), ...actions.map(({ symbol }) => symbol.name)];
   }
 
-  /** The arguments of each call of the line's action in a branch. For a label, they are `self` and the names of `with`. */
+  /** The arguments of each call of the line's action in a branch. For a label, they are `self` and its choices. */
   argumentsIn(
     { logged, kind }: BoundStep,
     step: number,
@@ -111,10 +111,7 @@ export class StepBinder {
       return branch.calls
         .filter(({ name }) => name === logged.label)
         .map(({ args }) => new Map(args.map((value, position) => [parameters[position] as string, value])));
-    const self = this.model.processes[this.model.steps[step]?.process ?? -1]?.self;
-    const chosen = Array.isArray(logged.args) ? [] : branch.choices.filter(({ kind }) => kind === 'with');
-    const named = chosen.map(({ name = '', value }) => [name, value] as const);
-    return [new Map(self === undefined ? named : [['self', self], ...named])];
+    return [this.values.labelArguments(step, Array.isArray(logged.args) ? [] : branch.choices)];
   }
 
   /** True if a branch of a step is the action of a line, with its arguments. */

@@ -1,6 +1,8 @@
-import type { Value } from '../../../runtime/tla/index.ts';
+import { isPlainMap, isPlainSet } from '../../../runtime/tla/host/plain.ts';
+import type { TlaFunctionLike, Value } from '../../../runtime/tla/index.ts';
 import {
   ModelValue,
+  TlaObject,
   TlaSet,
   TlaTuple,
   defaultInitValue,
@@ -12,7 +14,10 @@ import {
 import { isFields, valueIn } from '../logs/formats/fields.ts';
 import type { LogPlace } from '../logs/log.ts';
 
-/** Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Throws LogProblem. */
+/**
+ * Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Data from a
+ * program in this process may also hold Sets, Maps and values. Throws LogProblem.
+ */
 export function matchesJson(value: Value, json: unknown, place: LogPlace): boolean {
   if (json === null) return value === defaultInitValue;
   if (Array.isArray(json)) {
@@ -32,6 +37,18 @@ export function matchesJson(value: Value, json: unknown, place: LogPlace): boole
     );
   }
   if (!isFields(json)) return value instanceof ModelValue ? toTlaString(value) === json : value === json;
+  if (json instanceof TlaObject) return sameValue(value, json);
+  if (isPlainSet(json))
+    return value instanceof TlaSet && value.size === json.size && matchesJson(value, [...json], place);
+  if (isPlainMap(json))
+    return (
+      isFunctionLike(value) &&
+      value.size === json.size &&
+      entriesOf(value).every(([key, part]) => {
+        const entry = entryFor(key, json, place);
+        return entry !== undefined && matchesJson(part, entry[1], place);
+      })
+    );
   if ('#tla' in json) return sameValue(value, valueIn(json['#tla'], '#tla', place));
   if (!isFunctionLike(value) || value.size !== Object.keys(json).length) return false;
   for (let index = 0; index < value.size; index += 1) {
@@ -39,6 +56,19 @@ export function matchesJson(value: Value, json: unknown, place: LogPlace): boole
     if (!Object.hasOwn(json, key) || !matchesJson(value.valueAt(index), json[key], place)) return false;
   }
   return true;
+}
+
+export function entriesOf(f: TlaFunctionLike): readonly (readonly [Value, Value])[] {
+  return Array.from({ length: f.size }, (_, index) => [f.keyAt(index), f.valueAt(index)]);
+}
+
+/** The entry of a Map whose key matches a value. */
+export function entryFor(
+  key: Value,
+  map: ReadonlyMap<unknown, unknown>,
+  place: LogPlace,
+): readonly [unknown, unknown] | undefined {
+  return map.has(key) ? [key, map.get(key)] : [...map].find(([own]) => matchesJson(key, own, place));
 }
 
 /** A value as the key of a JSON object: a string as it is, anything else in TLA+ notation. */

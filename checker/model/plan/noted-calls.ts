@@ -11,14 +11,14 @@ export type NotedActions = ReadonlyMap<string, boolean>;
 /** The name of the choices that stand for calls. */
 export const callChoice = 'call$';
 
-/** The notes come last, because the action may guard its own arguments, as in `A(Head(queue))`. */
+/** The notes come last, because the action may guard its own arguments, as in `A(Head(queue))`. Inner calls come first. */
 export function withCallsNoted(
   calls: readonly CoreApply[],
   action: Core,
   noted: NotedActions,
   levels: Levels,
 ): Core {
-  const notes = calls.flatMap(({ operator: { name }, args, span }): Core[] => {
+  const notes = calls.toReversed().flatMap(({ operator: { name }, args, span }): Core[] => {
     if (!noted.has(name)) return [];
     const values = (noted.get(name) === true ? args : []).map((argument): Core =>
       isExpression(argument) && levels.of(argument) <= levelOf.state

@@ -1,5 +1,5 @@
 import type { ArgumentsCamelCase } from 'yargs';
-import { LogProblem, SpecProblem } from '../../../checker/index.ts';
+import { CheckerError, SpecProblem } from '../../../checker/index.ts';
 import { countOf, seedOf } from '../../checking/amounts.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
@@ -9,34 +9,35 @@ import { exitCode } from '../../terminal.ts';
 import type { ExitCode, Terminal } from '../../terminal.ts';
 import { optionsOfAction, withTraceOptions } from './options.ts';
 import type { TraceArguments } from './options.ts';
+import { runGenerate } from './run-generate.ts';
 import { runHarvest } from './run-harvest.ts';
 import { runShow } from './run-show.ts';
 import { runValidate } from './run-validate.ts';
 
 type Arguments = ArgumentsCamelCase<TraceArguments>;
 
-/** `mpcal-ts trace validate | show | harvest` */
+/** `mpcal-ts trace validate | show | harvest | generate` */
 export const traceCommand: Command<TraceArguments> = {
   usage: 'trace [action] [files..]',
-  summary: 'Validate, draw or collect recorded runs',
+  summary: 'Validate, draw, collect or generate runs',
   options: withTraceOptions,
   run,
 };
 
 async function run(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   const { action } = args;
-  if (action !== 'validate' && action !== 'show' && action !== 'harvest')
+  if (action !== 'validate' && action !== 'show' && action !== 'harvest' && action !== 'generate')
     throw new UsageError(
-      `trace needs validate, show or harvest${action === undefined ? '' : `, not ${action}`}.`,
+      `trace needs validate, show, harvest or generate${action === undefined ? '' : `, not ${action}`}.`,
     );
   for (const option of Object.values(optionsOfAction).flat())
     if ([args[option] ?? []].flat().length > 0 && !optionsOfAction[action].includes(option))
       throw new UsageError(`--${option} is not an option of trace ${action}.`);
   try {
-    return await { validate, show, harvest }[action](args, terminal);
+    return await { validate, show, harvest, generate }[action](args, terminal);
   } catch (error) {
-    if (error instanceof LogProblem) throw new InputProblem(error.message, { cause: error });
-    if (!(error instanceof SpecProblem)) throw error;
+    if (!(error instanceof CheckerError) || !error.isForeseen) throw error;
+    if (!(error instanceof SpecProblem)) throw new InputProblem(error.message, { cause: error });
     printDiagnostics(error.diagnostics, terminal);
     return exitCode.inputProblem;
   }
@@ -83,4 +84,24 @@ async function harvest(
     },
     terminal,
   );
+}
+
+function generate(args: Arguments, terminal: Terminal): ExitCode {
+  const {
+    files: [spec, ...others],
+    format = 'steps',
+    output = 'paths',
+  } = args;
+  if (spec === undefined || others.length > 0)
+    throw new UsageError('generate needs one spec: mpcal-ts trace generate Cache.tla -o paths');
+  if (format !== 'steps' && format !== 'itf')
+    throw new UsageError(`--format: expected steps or itf, not ${format}`);
+  if (args.seed !== undefined && args.walks === undefined) throw new UsageError('--seed needs --walks N');
+  const limits = {
+    walks: countOf('--walks', args.walks),
+    seed: seedOf(args.seed),
+    maxSteps: countOf('--max-steps', args.maxSteps),
+    maxTransitions: countOf('--max-transitions', args.maxTransitions),
+  };
+  return runGenerate({ ...args, ...limits, spec, format, output, actions: args.step }, terminal);
 }

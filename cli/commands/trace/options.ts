@@ -9,9 +9,12 @@ import {
 } from '../../options.ts';
 import type { ModulePathArgument } from '../../options.ts';
 
-const validateOptions = {
+const specOptions = {
   config: configOption,
   const: { ...severalValues, describe: "Set a constant: 'N=3' or 'N<-Definition'; can be repeated" },
+} as const;
+
+const validateOptions = {
   ids: {
     ...severalValues,
     describe: 'Take the value of this constant from the ids in the logs; can be repeated',
@@ -47,21 +50,45 @@ const readingOptions = {
 } as const;
 
 const writingOptions = {
-  output: { ...textOption('The page (trace.html) or the folder for runs (harvest)'), alias: 'o' },
+  output: { ...textOption('The page (trace.html) or the folder (harvest, paths)'), alias: 'o' },
 } as const;
 
 const harvestOptions = {
   runs: numberOption('Number of runs; 10 by default'),
-  seed: numberOption('Seed of the first run; 1 by default'),
   timeout: numberOption('Stop each run after this many seconds; 60 by default'),
 } as const;
 
-const allOptions = { ...validateOptions, ...readingOptions, ...writingOptions, ...harvestOptions };
+const seedOptions = { seed: numberOption('Seed of the first run, or of the walks; 1 by default') } as const;
+
+const generateOptions = {
+  format: textOption('steps for step logs (the default), or itf'),
+  walks: numberOption('Take this many random walks, instead of covering every transition'),
+  'max-steps': numberOption('Length of a path, unless a transition lies deeper; 50 by default'),
+  'max-transitions': numberOption('Refuse to cover a larger model; 100000 by default'),
+  step: {
+    ...severalValues,
+    describe: 'Report steps under the name of this inner or outer action; can be repeated',
+  },
+} as const;
+
+const allOptions = {
+  ...specOptions,
+  ...validateOptions,
+  ...readingOptions,
+  ...writingOptions,
+  ...seedOptions,
+  ...harvestOptions,
+  ...generateOptions,
+};
 
 export const optionsOfAction = {
-  validate: [...Object.keys({ ...validateOptions, ...readingOptions }), 'module-path'],
+  validate: [...Object.keys({ ...specOptions, ...validateOptions, ...readingOptions }), 'module-path'],
   show: Object.keys({ ...readingOptions, ...writingOptions }),
-  harvest: Object.keys({ ...writingOptions, ...harvestOptions }),
+  harvest: Object.keys({ ...writingOptions, ...seedOptions, ...harvestOptions }),
+  generate: [
+    ...Object.keys({ ...specOptions, ...writingOptions, ...seedOptions, ...generateOptions }),
+    'module-path',
+  ],
 };
 
 export interface TraceArguments extends ModulePathArgument, InferredOptionTypes<typeof allOptions> {
@@ -74,7 +101,7 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
     withModulePath(yargs)
       .positional('action', {
         type: 'string',
-        describe: 'validate SPEC LOGS..., show LOGS..., or harvest -- COMMAND',
+        describe: 'validate SPEC LOGS..., show LOGS..., harvest -- COMMAND, or generate SPEC',
       })
       .positional('files', {
         type: 'string',
@@ -83,10 +110,13 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
         describe: 'LOGS are the files of one run, their folders, or - for standard input',
       })
       .options(allOptions)
-      .group([...Object.keys(validateOptions), 'module-path'], 'For validate:')
+      .group([...Object.keys(specOptions), 'module-path'], 'For validate and generate:')
+      .group(Object.keys(validateOptions), 'For validate:')
       .group(Object.keys(readingOptions), 'For validate and show:')
-      .group(Object.keys(writingOptions), 'For show and harvest:')
+      .group(Object.keys(writingOptions), 'For show, harvest and generate:')
+      .group(Object.keys(seedOptions), 'For harvest and generate:')
       .group(Object.keys(harvestOptions), 'For harvest:')
+      .group(Object.keys(generateOptions), 'For generate:')
       .epilogue(
         'To record a program, run it with MPCAL_TRACE_DIR=logs.\n' +
           'Exit codes of validate: 0 the logs conform, 12 they do not, 1 no verdict.',
@@ -95,6 +125,7 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
       ['$0 trace validate locksvc.tla logs/ --strict', 'Find a behaviour of the spec that explains all logs'],
       ['$0 trace show logs/ -o run.html', 'Draw the run'],
       ['$0 trace harvest --runs 20 -- node main.js', 'Record distinct runs under seeded delays'],
+      ['$0 trace generate Cache.tla --format itf', 'Write paths that cover every transition'],
     ],
   );
 }

@@ -71,7 +71,8 @@ export async function runHarvest(
   return failed > 0 ? exitCode.inputProblem : exitCode.ok;
 }
 
-function prepareFolder(name: string, terminal: Terminal): void {
+/** Creates a folder for output. Throws InputProblem if it has files already. */
+export function prepareFolder(name: string, terminal: Terminal): void {
   const path = pathOf(name, terminal);
   try {
     mkdirSync(path, { recursive: true });

@@ -1,0 +1,131 @@
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import {
+  accountsSpec,
+  linkSpec,
+  messagesSpec,
+  moduleOf,
+  poolSpec,
+  queueSpec,
+} from '../checker/driver/specs.ts';
+import { folderWith } from './check-spec.ts';
+import { runIn } from './harness.ts';
+
+interface Line {
+  readonly action: string;
+  readonly args?: object;
+  readonly outcomes?: number;
+  readonly vars: object;
+}
+
+async function generate(body: string, ...flags: string[]) {
+  const folder = folderWith({ 'M.tla': moduleOf(body) });
+  const { code, out, error } = await runIn(folder, 'trace', 'generate', 'M.tla', ...flags);
+  const names = existsSync(join(folder, 'paths')) ? readdirSync(join(folder, 'paths')) : [];
+  const texts = names.map((name) => readFileSync(join(folder, 'paths', name), 'utf8'));
+  const paths = texts.map((text) =>
+    text
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as Line),
+  );
+  return { folder, code, out, error, names, texts, paths };
+}
+
+const workers = ['--const', 'Workers={a,b}'];
+const oddValues = String.raw`VARIABLES x, outcomes
+Init == x = <<<<>>, (0 :> Nat), ("#tla" :> 1), (<<1, "a">> :> {{}, {2}})>> /\ outcomes = 0
+Next == outcomes' \in 0..1 /\ UNCHANGED x`;
+
+describe('trace generate', () => {
+  it.each([
+    ['plain TLA+', messagesSpec, []],
+    ['model values', poolSpec, workers],
+    ['odd values', oddValues, []],
+    ['PlusCal', accountsSpec.replace('leave: skip;', '').replace('1..2', '{2}'), []],
+    ['MPCal', linkSpec, []],
+  ])('trace validate accepts each step log for %s', async (_, body, flags) => {
+    const { folder, names } = await generate(body, ...flags);
+    expect(names).not.toEqual([]);
+    for (const name of names) {
+      const validated = await runIn(
+        folder,
+        'trace',
+        'validate',
+        'M.tla',
+        `paths/${name}`,
+        '--strict',
+        ...flags,
+      );
+      expect(validated.code, validated.out + validated.error).toBe(0);
+    }
+  });
+
+  it('the paths have every outcome of every transition, and mark the open ones', async () => {
+    const { paths, out } = await generate(poolSpec, ...workers, '--max-steps', '4');
+    const steps = paths.flatMap((path) =>
+      path.slice(1).map((line, at) => JSON.stringify([path[at]?.vars, line])),
+    );
+    expect(new Set(steps).size).toBe(8);
+    expect(Math.max(...paths.map(({ length }) => length - 1))).toBe(4);
+    expect(paths[0]?.[1]).toMatchObject({ action: 'Assign', outcomes: 2 });
+    expect(out).toMatch(/^Covered all 8 transitions of M[^]*may choose another outcome/);
+  });
+
+  it('--step names steps after inner actions', async () => {
+    const actions = async (...flags: string[]): Promise<Set<string>> =>
+      new Set((await generate(messagesSpec, ...flags)).paths.flat().map(({ action }) => action));
+    expect(await actions()).toEqual(new Set(['Init', 'Receive', 'Refill']));
+    expect(await actions('--step', 'Add', '--step', 'Drop')).toEqual(
+      new Set(['Init', 'Add', 'Drop', 'Refill']),
+    );
+  });
+
+  it('the same seed gives the same walks', async () => {
+    const walks = async (seed: string) => (await generate(queueSpec, '--walks', '3', '--seed', seed)).texts;
+    const first = await walks('4');
+    expect(first).toHaveLength(3);
+    expect(await walks('4')).toEqual(first);
+    expect(await walks('5')).not.toEqual(first);
+  });
+
+  it('ITF names actions and arguments as Quint does', async () => {
+    const { names, texts } = await generate(poolSpec, '--const', 'Workers={a}', '--format', 'itf');
+    const none = { worker: { tag: 'None', value: { '#tup': [] } } };
+    const state = (index: number, busy: string[], action: string, picks: object): object => ({
+      '#meta': { index },
+      busy: { '#set': busy },
+      'mbt::actionTaken': action,
+      'mbt::nondetPicks': picks,
+    });
+    expect(names).toEqual(['path-1.itf.json']);
+    expect(JSON.parse(texts.join())).toMatchObject({
+      vars: ['busy', 'mbt::actionTaken', 'mbt::nondetPicks'],
+      states: [
+        state(0, [], 'init', none),
+        state(1, ['a'], 'Assign', none),
+        state(2, [], 'Release', { worker: { tag: 'Some', value: 'a' } }),
+      ],
+    });
+  });
+
+  it('a folder with files is left alone', async () => {
+    const folder = folderWith({ 'M.tla': moduleOf(queueSpec) });
+    const { code, error } = await runIn(folder, 'trace', 'generate', 'M.tla', '-o', '.');
+    expect([code, readdirSync(folder)]).toEqual([1, ['M.tla']]);
+    expect(error).toContain('. is not empty.');
+  });
+
+  it.each([
+    [['--format', 'json'], '--format: expected steps or itf, not json'],
+    [['--seed', '2'], '--seed needs --walks N'],
+    [['--step', 'Psuh'], '--step: M has no action or label Psuh. Did you mean Push?'],
+    [['--max-transitions', '27'], 'M has more than 27 transitions.'],
+    [['--strict'], '--strict is not an option of trace generate.'],
+  ])('%j writes nothing, and says why', async (flags, message) => {
+    const { code, error, names } = await generate(queueSpec, ...flags);
+    expect([code === 0, names]).toEqual([false, []]);
+    expect(error).toContain(message);
+  });
+});
