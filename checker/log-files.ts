@@ -22,6 +22,7 @@ const leastLineCost = 300;
 export const megabytesOfKeptSteps = 32;
 /** The number of lines that decide whether a file with an unusual name is a log. */
 const probedLines = 1000;
+const probedDepth = 3;
 /** The specs, pages and program output that belong in the folder of a run. */
 const neverLogs = /\.(?:tla|cfg|html|md|[cm]?[jt]s)$|^output\.txt$/i;
 
@@ -62,14 +63,25 @@ function isLogFile(path: string): boolean {
   return isLogName(basename(path)) && !statSync(path).isDirectory();
 }
 
-/** The file at this path if it has events, or a log file directly inside it. Paths in `named` are read anyway. */
-function logAt(path: string, named: ReadonlySet<string>, options: ReadLogsOptions): string | undefined {
+/** The first file with events at or below a path. The paths in `named` are read anyway. */
+function logAt(
+  path: string,
+  named: ReadonlySet<string>,
+  options: ReadLogsOptions,
+  depth = 0,
+): string | undefined {
   const status = statSync(path, { throwIfNoEntry: false });
   const name = basename(path);
-  if (status === undefined || named.has(resolve(path)) || name.startsWith('.')) return undefined;
-  if (status.isDirectory())
-    return entriesOf(path).find((entry) => isLogFile(entry) && !named.has(resolve(entry)));
-  if (!status.isFile() || neverLogs.test(name)) return undefined;
+  if (status === undefined || named.has(resolve(path))) return undefined;
+  if (status.isDirectory()) {
+    const isSearched = depth < probedDepth && name !== 'node_modules' && !name.startsWith('.');
+    for (const entry of isSearched ? entriesOf(path) : []) {
+      const found = logAt(entry, named, options, depth + 1);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+  if (!status.isFile() || neverLogs.test(name) || (depth > 0 && !isLogName(name))) return undefined;
   if (/\.(?:log|jsonl|ndjson)\b.*\.(?:zst|bz2|xz|zip|lz4)$/i.test(name)) return path;
   // A JSON document, such as a file of assumptions, may have a line that looks like a step.
   return hasEvents(path, name.endsWith('.json') ? 1 : probedLines, options) ? path : undefined;

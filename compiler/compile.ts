@@ -6,6 +6,7 @@ import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
 // Bypass emit/index.ts, so that compiling does not load the emitters of models and single expressions.
 import { emitTypeScript } from './emit/emit.ts';
 import { readyToEmit } from './emit/on-demand.ts';
+import { specDigest } from './emit/spec-digest.ts';
 import type { EmitOptions, EmittedModule } from './emit/index.ts';
 import { lower } from './lower/index.ts';
 import { resolveSpec } from './resolve/index.ts';
@@ -85,8 +86,8 @@ export function compile(source: Source, options: CompileOptions): PhaseResult<Em
 function compiled(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   const checked = withoutUnneededFormulas(parseModule(source), (parsed) => checkParsed(parsed, options));
   if (checked.value === undefined) return failed(checked.diagnostics);
-  const lowered = readyToEmit(lower(checked.value)).spec;
-  const emitted = emitTypeScript(lowered, source, options);
+  const lowered = lower(checked.value);
+  const emitted = emitTypeScript(readyToEmit(lowered).spec, source, options, specDigest(lowered));
   return {
     value: emitted.value,
     diagnostics: inSourceOrder([...checked.diagnostics, ...emitted.diagnostics]),

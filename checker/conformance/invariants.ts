@@ -11,14 +11,21 @@ import type { Violation, Warnings } from './report/warnings.ts';
 /** Compiles a state function. Throws ExpressionProblem. */
 type Compile = (text: string) => (state: SlotValues) => Value;
 
+/** Invariants that scan a growing state can take far longer than the search. A mere warning is not worth that. */
+const lenientSeconds = 5;
+
 /** The invariants of a configuration, for the states of a behaviour that explains a run. */
 export class Invariants {
   private readonly names: readonly string[];
   private readonly spec: CompiledSpec;
   /** Gives the index of the first false invariant, or "none". */
   private readonly evaluate: (state: SlotValues) => Value;
+  private readonly warnings: Warnings;
+  private millisecondsLeft: number;
 
-  private constructor(names: readonly string[], spec: CompiledSpec, compile: Compile) {
+  private constructor(names: readonly string[], spec: CompiledSpec, compile: Compile, warnings: Warnings) {
+    this.warnings = warnings;
+    this.millisecondsLeft = warnings.isStrict ? Infinity : 1000 * lenientSeconds;
     this.names = names;
     this.spec = spec;
     // Each expression costs a compilation of the spec, so there is only one.
@@ -35,7 +42,7 @@ export class Invariants {
   ): Invariants | undefined {
     const names = config.invariants.map(({ text }) => text);
     try {
-      return names.length === 0 ? undefined : new Invariants(names, spec, compile);
+      return names.length === 0 ? undefined : new Invariants(names, spec, compile, warnings);
     } catch (error) {
       if (!(error instanceof ExpressionProblem)) throw error;
       const causes = error.diagnostics.map(({ message }) => message).join(' ');
@@ -45,7 +52,16 @@ export class Invariants {
   }
 
   hold(state: SlotValues): boolean {
-    return this.outcome(state) === 'none';
+    if (this.millisecondsLeft <= 0) return true;
+    const begin = performance.now();
+    if (this.outcome(state) !== 'none') return false;
+    this.millisecondsLeft -= performance.now() - begin;
+    if (this.millisecondsLeft <= 0)
+      this.warnings.add(
+        this.names.join(', '),
+        `The invariants were checked only for ${lenientSeconds} seconds. --strict checks them on the whole run.`,
+      );
+    return true;
   }
 
   /** Explains a state in which the invariants do not hold. */

@@ -15,6 +15,7 @@ import {
   constantNotes,
   fileNotes,
   limitNote,
+  parameterNotes,
   partialNote,
   scopeNotes,
   staleCodeNote,
@@ -165,9 +166,12 @@ export function validateLogs(
     warnings: warnings.texts,
     notes: [
       ...constantNotes(logs, spec),
+      ...parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
       ...fileNotes(logs),
       ...scopeNotes(bound, options.restarts),
-      ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0 ? unreadNotes(bound) : []),
+      ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0
+        ? unreadNotes(bound, runner)
+        : []),
       ...assumed.map(
         ({ event: { logged } }) =>
           `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,

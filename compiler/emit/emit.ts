@@ -9,6 +9,7 @@ import { withoutProceduresOfProcesses } from './program/called-procedures.ts';
 import { bodyExpressions, stepsWithin } from './definitions.ts';
 import { render } from '../layout/index.ts';
 import { moduleDocument } from './program/module.ts';
+import { specDigest } from './spec-digest.ts';
 import { MarkingWriter, assertSyntax } from './text/morph.ts';
 import { fileNameOf } from './program/site-table.ts';
 import { SourceMapBuilder } from './text/source-map.ts';
@@ -41,6 +42,7 @@ export function emitTypeScript(
   whole: LoweredSpec,
   main: Source,
   options: EmitOptions,
+  digest = specDigest(whole),
 ): PhaseResult<EmittedModule | undefined> {
   const unavailable = unavailableOperators(whole.operators);
   const spec = compiledPart(whole, unavailable);
@@ -48,7 +50,7 @@ export function emitTypeScript(
   const diagnostics = [...unsupportedConstructs(spec, unavailable), ...types.diagnostics];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   const writer = new MarkingWriter();
-  render(moduleDocument(spec, types, main), writer);
+  render(moduleDocument(spec, types, main, digest), writer);
   const { fileName, pathFromMap } = options;
   const map = new SourceMapBuilder(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
   for (const { line, column, span } of writer.marks) map.add(line, column, span);

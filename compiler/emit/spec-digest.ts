@@ -7,7 +7,7 @@ import { reachableOperators } from './reachable-operators.ts';
 /**
  * A checksum of the text that programs are compiled from: archetypes, procedures, and the macros and definitions that
  * they use. Comments, layout, mapping macros and properties do not count. Logs carry it, so that validation can report
- * stale code.
+ * stale code. Pass the spec as `lower` returns it.
  */
 export function specDigest({ algorithm, operators }: LoweredSpec): string {
   const bodies = [...withCalled(algorithm?.archetypes ?? [], algorithm?.procedures ?? [])];

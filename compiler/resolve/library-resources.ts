@@ -104,9 +104,14 @@ LOCAL IsFromCrashed(queue, crash) == \E id \in crash.ids : Same(id, queue.from)
 LOCAL Remnants(queue, crash) ==
   LET count == Len(queue.messages)
       isFromCrashed == IsFromCrashed(queue, crash)
+      \* Validation knows messages that must survive, and others that may as well be lost.
+      Is(fate, i) == i \in 1..count /\ fate \in DOMAIN crash /\ ToString(queue.messages[i]) \in crash[fate]
+      needed == {i \in 1..count : Is("needed", i)}
+      firsts == {first \in 1..(count + 1) : ~Is("unneeded", first) /\ \A i \in needed : first <= i}
+      lasts == {last \in 0..count : ~Is("unneeded", last) /\ \A i \in needed : last >= i}
   IN  IF isFromCrashed /\ IsCrashed(crash) THEN {{}}
-      ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash) THEN {1} ELSE 1..(count + 1)),
-                                       last \in (IF isFromCrashed THEN 0..count ELSE {count})}
+      ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash) THEN {1} ELSE firsts),
+                                       last \in (IF isFromCrashed THEN lasts ELSE {count})}
 LOCAL TcpMailbox_Restart(mailbox, crash) ==
   LET RECURSIVE Combined(_)
       Combined(queues) ==
@@ -126,8 +131,11 @@ LOCAL RelaxedMailbox_Fair(mailbox, access) ==
 \* A log shows a loss only when a later message is read, so validation sets "lossless" and skips messages then.
 \* Guessing at each write or crash would multiply the search.
 LOCAL RelaxedMailbox_Restart(mailbox, crash) ==
-  IF "lossless" \notin DOMAIN mailbox THEN TcpMailbox_Restart(mailbox, crash)
-  ELSE {[mailbox EXCEPT !.unread = {queue \in @ : ~(IsCrashed(crash) /\ IsFromCrashed(queue, crash))}]}
+  LET Kept(queue) == IF IsCrashed(crash) /\ IsFromCrashed(queue, crash) THEN <<>>
+                     ELSE SelectSeq(queue.messages, LAMBDA message : ToString(message) \notin crash.unneeded)
+      queues == {[queue EXCEPT !.messages = Kept(queue)] : queue \in mailbox.unread}
+  IN  IF "unneeded" \notin DOMAIN crash THEN TcpMailbox_Restart(mailbox, crash)
+      ELSE {[mailbox EXCEPT !.unread = {queue \in queues : queue.messages # <<>>}]}
 LOCAL RelaxedMailbox_Validate(mailbox, access) ==
   LET First(places) == IF places = {} THEN {} ELSE {CHOOSE i \in places : \A j \in places : i <= j}
       Places(messages) == IF "value" \notin DOMAIN access THEN DOMAIN messages

@@ -21,7 +21,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'd316af58',
+  digest: '7dfb5120',
   constantNames: [
     'NumServers',
     'NumClients',

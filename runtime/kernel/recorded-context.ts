@@ -15,6 +15,7 @@ import type { Resource } from './resource.ts';
 /** A context that records its attempts. Recording lives in a subclass so that ordinary contexts do not pay for it. */
 export class RecordedContext extends MPCalContext implements Listener, Witness {
   private readonly recorder: Recorder;
+  private readonly isDurable: boolean;
   private readonly names = new WeakMap<Resource, NamedResource>();
   private readonly disruption: Disruption | undefined;
   /** The clock of the committing section, for its messages. */
@@ -36,6 +37,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     const chooser = settings.chooser ?? (disruption && new FairChooser(() => disruption.random()));
     super(self, archetype, { ...settings, chooser });
     this.disruption = disruption;
+    this.isDurable = settings.durableState !== undefined;
     this.recorder = new Recorder(
       {
         archetype: archetype.name,
@@ -46,8 +48,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
             boundValue(archetype, `the constant ${name}`, given),
           ]),
         ),
+        params: this.valuesOf(archetype.requiredValParams.map((name) => name.slice(name.indexOf('.') + 1))),
         spec: archetype.module,
-        isDurable: settings.durableState !== undefined,
+        isDurable: this.isDurable,
         stored: [...settings.refParams]
           .filter(([, resource]) => durableResources(resource).next().done !== true)
           .map(([name]) => `${archetype.name}.${name}`),
@@ -62,8 +65,18 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override run(): Promise<void> {
     const ended = super.run();
-    if (this.currentLabel !== undefined) this.recorder.start();
+    if (this.currentLabel !== undefined)
+      this.recorder.start(this.valuesOf(this.isDurable ? this.archetype.locals : []));
     return ended;
+  }
+
+  /** The values of parameters or variables of the archetype, by their names in the log. */
+  private valuesOf(names: readonly string[]): ReadonlyMap<string, Value> {
+    const { name: owner, fieldNames } = this.archetype;
+    let { frame } = this;
+    while (frame.caller !== undefined) frame = frame.caller;
+    const fields = frame as unknown as Record<string, Value>;
+    return new Map(names.map((name) => [`${owner}.${name}`, fields[fieldNames?.[name] ?? name] as Value]));
   }
 
   override runSection(): void {

@@ -15,6 +15,11 @@ export function digestOf(value: Value): string {
   return `#${(sum >>> 16).toString(16)}${(sum & 0xffff).toString(16).padStart(4, '0')}`;
 }
 
+/** Like `digestOf`, but over all elements: `##1a2b3c4d`. */
+export function fullDigestOf(value: Value): string {
+  return `##${(hashOf(value) >>> 0).toString(16)}`;
+}
+
 function checksum(given: Value): number {
   if (typeof given !== 'object') return hashOf(given);
   const value = given instanceof TlaFunctionLike ? given.evaluated() : given;

@@ -3,7 +3,7 @@
  * and rotates the files, and options.ts holds the options. The kernel calls them from recorded-context.ts.
  */
 export type { Clock } from './clock.ts';
-export { digestOf } from './digest.ts';
+export { digestOf, fullDigestOf } from './digest.ts';
 export { Disruption } from './disruption.ts';
 export { tracingFault, tracingOfEnvironment } from './options.ts';
 export type { TracingOptions } from './options.ts';

@@ -1,14 +1,16 @@
 import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Clock } from './clock.ts';
+import { fullDigestOf } from './digest.ts';
 import { lifeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
 import { fileTarget } from './target.ts';
 import type { RecordingTarget, TraceSink } from './target.ts';
 import type { TraceHost } from './trace-files.ts';
 import { RecentAborts } from './recent-aborts.ts';
-import { flattened } from './value-text.ts';
+import { fitsIn, flattened } from './value-text.ts';
 import type { Access, VariableText } from './variable-text.ts';
+import { mostCharacters } from './variable-text.ts';
 
 /** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
@@ -48,11 +50,17 @@ export interface RecordedProcess {
   readonly archetype: string;
   readonly self: Value;
   readonly constants: ReadonlyMap<string, Value>;
+  /** The value parameters, by names such as `ADesk.seats`. */
+  readonly params?: ReadonlyMap<string, Value>;
   readonly spec?: { readonly name: string; readonly digest?: string };
   /** The parameters whose resources are on disk. */
   readonly stored?: readonly string[];
   /** The context resumes with its label and variables after a restart. */
   readonly isDurable?: boolean;
+}
+
+function textsOf(values: ReadonlyMap<string, Value>): Record<string, string> {
+  return Object.fromEntries([...values].map(([name, value]) => [name, toTlaString(value)]));
 }
 
 /** Writes one JSON line for each attempt of a context. docs/recording.md describes the format. */
@@ -78,7 +86,7 @@ export class Recorder {
   private readonly aborts = new RecentAborts();
 
   constructor(
-    { archetype, self, constants, spec, stored = [], isDurable }: RecordedProcess,
+    { archetype, self, constants, params = new Map(), spec, stored = [], isDurable }: RecordedProcess,
     options: TracingOptions,
     host: TraceHost,
   ) {
@@ -97,15 +105,23 @@ export class Recorder {
       ...(stored.length > 0 && { stored }),
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
-      constants: Object.fromEntries([...constants].map(([name, value]) => [name, toTlaString(value)])),
+      constants: textsOf(constants),
+      ...(params.size > 0 && { params: textsOf(params) }),
     });
     const name = `${archetype}-${selfText}`.replace(/[^\w-]+/g, '_').slice(0, 80);
     this.files = this.target.newSink(`trace-${name}-${this.life}`, header);
   }
 
-  /** Creates the file, so that a context without events still leaves a log. */
-  start(): void {
+  /** Creates the file, so that a context without events still leaves a log. A durable archetype passes its variables. */
+  start(locals: ReadonlyMap<string, Value> = new Map()): void {
     this.files.open();
+    if (locals.size === 0 || !this.files.isRecording()) return;
+    // No event shows which steps the last crash has lost.
+    const texts = [...locals].map(([name, value]) => [
+      name,
+      fitsIn(value, mostCharacters) ? toTlaString(value) : fullDigestOf(value),
+    ]);
+    this.files.add(`${JSON.stringify({ locals: Object.fromEntries(texts) as object })}\n`);
   }
 
   beginAttempt(label: string): void {

@@ -3,7 +3,7 @@ import { digestOf } from './digest.ts';
 import { fitsIn, flattened, textOf } from './value-text.ts';
 
 /** Longer values are logged as digests, because validation can compute them from the spec. */
-const mostCharacters = 1000;
+export const mostCharacters = 1000;
 /** Validation cannot compute inputs, so they get more room. */
 const mostInputCharacters = 1 << 22;
 

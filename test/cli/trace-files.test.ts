@@ -57,7 +57,7 @@ describe('trace validate', () => {
     ],
     [
       'beside a folder of logs',
-      { 'app.log': build, 'node2/app.log': merge },
+      { 'app.log': build, 'old/node2/app.log': merge },
       1,
       'node2/app.log: This looks like a log',
     ],

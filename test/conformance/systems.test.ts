@@ -21,6 +21,8 @@ describe('a recorded run', { timeout: 120_000 }, () => {
 
   it('a run of simulated raftkvs servers with crashes conforms', async () => {
     const recording = await recordSimulation(raftkvs, 'turmoil', 1, 1000);
-    expect(conformanceText(recording(wholeSpec('raftkvs')))).toMatch(/restarts[^]*explains all/);
+    const text = conformanceText(recording(wholeSpec('raftkvs')));
+    expect(text).toMatch(/restarts[^]*explains all/);
+    expect(text).not.toContain('stale');
   });
 });

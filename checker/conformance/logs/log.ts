@@ -1,6 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
-import { digestOf } from '../../../runtime/tracing/index.ts';
+import { digestOf, fullDigestOf } from '../../../runtime/tracing/index.ts';
 import type { LogPlace } from '../../config/json-fields.ts';
 
 export { LogProblem, placeText } from '../../config/json-fields.ts';
@@ -19,7 +19,8 @@ export type LoggedValue = Value | Digest;
 
 /** True if a value of the spec matches the logged one. */
 export function isLogged(value: Value, logged: LoggedValue): boolean {
-  return logged instanceof Digest ? digestOf(value) === logged.text : sameValue(value, logged);
+  if (!(logged instanceof Digest)) return sameValue(value, logged);
+  return (logged.text.startsWith('##') ? fullDigestOf(value) : digestOf(value)) === logged.text;
 }
 
 export function loggedText(value: LoggedValue): string {
@@ -77,6 +78,8 @@ export interface LoggedEvent {
   readonly isAborted: boolean;
   /** A condition of the section aborted the attempt, so the spec must be blocked too. */
   readonly isWaiting?: boolean;
+  /** For the first event of a durable archetype: the values of its variables, as reads. */
+  readonly locals?: readonly LoggedAccess[] | undefined;
   /** Its messages and outputs wait for a disk. See `LoggedStart.released`. */
   readonly isHeld?: boolean;
   readonly accesses: readonly LoggedAccess[];
@@ -94,6 +97,8 @@ export interface LoggedStart {
   readonly place: LogPlace;
   readonly time: number;
   readonly constants: ReadonlyMap<string, string>;
+  /** The value parameters, by names such as `ADesk.seats`. Older programs do not log them. */
+  readonly params?: ReadonlyMap<string, string>;
   /** The spec that the code was compiled from. Older programs do not name it. */
   readonly spec?: { readonly name: string; readonly digest: string } | undefined;
   /** The context stores its label, its local variables and its stack. */

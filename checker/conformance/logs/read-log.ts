@@ -121,6 +121,7 @@ export class LineParser {
       log.starts.push(this.recorded.start);
     } else if (recorded !== undefined) {
       if ('stopped' in fields) log.stops.push(recorded.stop(fields, place));
+      else if ('locals' in fields) recorded.begin(fields, place);
       else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));
     } else if ('csElements' in fields || 'archetypeName' in fields) {

@@ -1,9 +1,14 @@
-import { toTlaString } from '../../../runtime/tla/index.ts';
+import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import type { RestartRules } from '../../config/assumptions.ts';
+import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
+import { isConsumed } from '../search/bind-logs.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { Log } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
+import type { StepRunner } from '../search/step-runner.ts';
+import { nameIn } from '../run-time-ids.ts';
+import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
 
 const mostMailboxes = 5;
@@ -58,25 +63,33 @@ export function scopeNotes(
 }
 
 /** A finite run cannot prove that a message was lost, but many unread ones suggest it. */
-export function unreadNotes({ timeline, parts, consumed }: BoundLogs): readonly string[] {
-  const accesses = timeline.flatMap(({ logged, shared }) => (logged.isAborted ? [] : shared));
-  const noMailboxes = new Set(
-    accesses
-      .filter(({ kind, isMessage }) => kind === 'read' && isMessage === false)
-      .map(({ part }) => parts.slotOf(part)),
-  );
-  const boxes = new Map<number, { name: string; unread: number }>();
-  for (const access of accesses) {
-    const { kind, part, isOutput } = access;
-    if (isOutput || !consumed.has(parts.slotOf(part)) || noMailboxes.has(parts.slotOf(part))) continue;
-    const box = boxes.get(part) ?? {
-      name: accessName({ ...access, variable: splitName(access.variable)[1] }),
-      unread: 0,
-    };
-    box.unread += kind === 'write' ? 1 : -1;
-    boxes.set(part, box);
-  }
-  const full = [...boxes.values()].filter(({ unread }) => unread > 0).sort((a, b) => b.unread - a.unread);
+export function unreadNotes({ timeline, parts }: BoundLogs, { variables }: StepRunner): readonly string[] {
+  const taken = variables.map((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot));
+  const boxes = new Map<number, { name: string; unread: number; isSentTo: boolean }>();
+  const noMailboxes = new Set<number>();
+  for (const { logged, shared, process } of timeline)
+    for (const access of logged.isAborted ? [] : shared) {
+      const { kind, part, indices, isMessage, isOutput } = access;
+      const slot = parts.slotOf(part);
+      if (isOutput || (kind === 'read' && isMessage === false)) noMailboxes.add(slot);
+      const box = boxes.get(part) ?? {
+        name: accessName({ indices, variable: splitName(access.variable)[1] }),
+        unread: 0,
+        isSentTo: false,
+      };
+      boxes.set(part, box);
+      box.unread += kind === 'write' ? 1 : -1;
+      // A process also writes its own timer.
+      box.isSentTo ||=
+        kind === 'write' &&
+        !indices.some((index) => sameValue(index, logged.context.self)) &&
+        taken.some((slots, reader) => reader !== process && slots.includes(slot));
+    }
+  const full = [...boxes]
+    .flatMap(([part, box]) =>
+      box.isSentTo && box.unread > 0 && !noMailboxes.has(parts.slotOf(part)) ? [box] : [],
+    )
+    .sort((a, b) => b.unread - a.unread);
   const total = full.reduce((sum, { unread }) => sum + unread, 0);
   const list = full.slice(0, mostMailboxes).map(({ name, unread }) => `${unread} to ${name}`);
   if (full.length > mostMailboxes) list.push('…');
@@ -104,6 +117,33 @@ export function constantNotes(logs: readonly Log[], { constantsByName }: LoggedS
         notes.add(
           `The program ran with ${name} = ${recorded}, but the configuration has ${toTlaString(value)}.`,
         );
+    }
+  return [...notes];
+}
+
+/** Lists the value parameters that the program and the instances of the spec disagree on. */
+export function parameterNotes(
+  { lives }: BoundLogs,
+  { variables }: StepRunner,
+  { layout, population }: LoggedSpec,
+  initial: SlotValues,
+): readonly string[] {
+  const notes = new Set<string>();
+  for (const [process, histories] of lives)
+    for (const [name, recorded] of histories.flatMap(({ start }) => [...(start?.params ?? [])])) {
+      const value = initial[variables[process]?.get(name)?.slot ?? -1];
+      if (value === undefined || toTlaString(value) === recorded) continue;
+      const { body, instance } = layout.declarations[population.places[process]?.declaration ?? -1] ?? {};
+      const argument =
+        instance?.args[body?.params.findIndex((each) => each.name === splitName(name)[1]) ?? -1];
+      const constant = nameIn(argument?.kind === 'value' ? argument.value : undefined);
+      const remedy =
+        constant === undefined
+          ? 'set the constants of the run'
+          : `pass --const '${constant}=${shortened(recorded)}'`;
+      notes.add(
+        `The program ran with ${name} = ${shortened(recorded)}, but the spec passes ${shortened(toTlaString(value))}. If the program is right, ${remedy}.`,
+      );
     }
   return [...notes];
 }

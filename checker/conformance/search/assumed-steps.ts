@@ -31,6 +31,7 @@ export function assumedSteps(
         restarted: undefined,
         step: undefined,
         next: undefined,
+        locals: [],
         privates: [],
         shared: [],
         touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),

@@ -27,8 +27,6 @@ export interface BoundLogs {
   /** The parts that missing or unjudged events may have changed by reading, as when they took a message. */
   readonly unjudgedReads: readonly { readonly reader: string; readonly part: number }[];
   readonly parts: Parts;
-  /** The slots that some process changes by reading, as a mailbox. */
-  readonly consumed: ReadonlySet<number>;
   /** All histories, including their unjudged events. */
   readonly histories: readonly History[];
   /** The judged lives of each process, oldest first. */
@@ -55,7 +53,7 @@ export function bindLogs(
   return new Binder(spec, runner, assumptions).bind(logs);
 }
 
-function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
+export function isConsumed(variable: ProcessVariable | undefined): variable is SharedVariable {
   return variable?.kind === 'shared' && variable.isChangedByReads;
 }
 
@@ -101,9 +99,6 @@ class Binder {
       unjudged,
       unjudgedReads: this.unjudgedReads(histories, unjudged),
       parts: this.parts,
-      consumed: new Set(
-        this.runner.variables.flatMap((own) => [...own.values()].filter(isConsumed).map(({ slot }) => slot)),
-      ),
       histories,
       lives,
       absent: this.runner.names.filter((_, process) => !present.has(process)),
@@ -257,6 +252,10 @@ class Binder {
       step: sections.steps[step ?? -1]?.owner === owner ? step : undefined,
       label,
       next: logged.next === undefined ? undefined : splitName(logged.next)[1],
+      locals: (logged.locals ?? []).flatMap((access) => {
+        const slot = this.runner.variables[process]?.get(access.variable)?.slot;
+        return slot === undefined ? [] : [{ ...access, slot }];
+      }),
       privates: draft.privates,
       shared,
       touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),

@@ -37,6 +37,8 @@ export interface BoundEvent extends TimelineEvent {
   readonly label: string;
   /** The label after the step; undefined for an aborted attempt. */
   readonly next: string | undefined;
+  /** See `LoggedEvent.locals`. */
+  readonly locals: readonly PrivateAccess[];
   readonly privates: readonly PrivateAccess[];
   readonly shared: readonly SharedAccess[];
   touched: Touched;

@@ -1,6 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { exceptPath, isFunctionLike, sameValue } from '../../../runtime/tla/index.ts';
-import type { PrivateAccess } from './bound-event.ts';
+import { isLogged } from '../logs/log.ts';
+import type { BoundEvent, PrivateAccess } from './bound-event.ts';
 import type { Mismatch } from './mismatch.ts';
 
 /** `whole[i][j]`; undefined if there is no such element. */
@@ -9,6 +10,12 @@ function elementOf(whole: Value, indices: readonly Value[]): Value | undefined {
   for (const index of indices)
     value = value !== undefined && isFunctionLike(value) ? value.get(index) : undefined;
   return value;
+}
+
+/** Compares the variables with which a durable archetype began. */
+export function resumedMismatch({ locals }: BoundEvent, state: readonly Value[]): Mismatch | undefined {
+  const access = locals.find(({ slot, value }) => !isLogged(state[slot] as Value, value));
+  return access && { kind: 'private', when: 'before', access, found: state[access.slot] };
 }
 
 /** Replays the logged accesses to local variables on `before`, and compares the result with `after` if that is given. */

@@ -17,13 +17,20 @@ export class Parts {
   }
 
   numberOf(slot: number, indices: readonly Value[]): number {
-    const [index] = indices;
-    const key = index === undefined || this.whole.has(slot) ? `${slot}` : `${slot} ${toTlaString(index)}`;
-    const known = this.numbers.get(key);
+    const known = this.find(slot, indices);
     if (known !== undefined) return known;
-    const number = this.places.push({ slot, index: this.whole.has(slot) ? undefined : index }) - 1;
-    this.numbers.set(key, number);
+    const number = this.places.push({ slot, index: this.whole.has(slot) ? undefined : indices[0] }) - 1;
+    this.numbers.set(this.keyOf(slot, indices), number);
     return number;
+  }
+
+  /** Undefined if no event uses the element. */
+  find(slot: number, indices: readonly Value[]): number | undefined {
+    return this.numbers.get(this.keyOf(slot, indices));
+  }
+
+  private keyOf(slot: number, [index]: readonly Value[]): string {
+    return index === undefined || this.whole.has(slot) ? `${slot}` : `${slot} ${toTlaString(index)}`;
   }
 
   /** The parts of a variable that events use. */

@@ -10,6 +10,8 @@ import type { History } from '../logs/histories.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent } from './bound-event.ts';
+import { resumedMismatch } from './locals.ts';
+import { MessageFates } from './message-fates.ts';
 import { unseenWrites } from './seen-events.ts';
 import type { StepRunner } from './step-runner.ts';
 
@@ -21,8 +23,8 @@ interface Plan {
   readonly volatile: readonly number[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
-  /** The durable archetypes, each with the label of its next event. */
-  readonly resumed: ReadonlyMap<number, string | undefined>;
+  /** The durable archetypes, each with the first event of its new life. */
+  readonly resumed: ReadonlyMap<number, BoundEvent | undefined>;
   /** The durable steps that the crash may have lost, newest first. */
   readonly losable: readonly BoundEvent[];
 }
@@ -33,6 +35,7 @@ export class Restarts {
   private readonly bound: BoundLogs;
   private readonly runner: StepRunner;
   private readonly recovery: ((state: SlotValues) => Value) | undefined;
+  private readonly fates: MessageFates;
   private readonly plans = new Map<BoundEvent, Plan>();
   /** The state before each losable event, on the current path of the search. */
   private readonly before = new Map<BoundEvent, SlotValues>();
@@ -43,6 +46,7 @@ export class Restarts {
     this.spec = spec;
     this.bound = bound;
     this.runner = runner;
+    this.fates = new MessageFates(bound);
     const listed = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
     this.recovery = rules?.recovery === undefined ? undefined : this.compiled(rules.recovery);
     const users: Set<number>[] = [];
@@ -69,27 +73,31 @@ export class Restarts {
 
   /** `stored` has the slots that are on disk, according to the user or to the logs. */
   private planOf(
-    { logged, restarted: node = [] }: BoundEvent,
+    restart: BoundEvent,
     users: readonly ReadonlySet<number>[],
     listed: readonly number[],
     hasRules: boolean,
   ): Omit<Plan, 'losable'> & { readonly stored: ReadonlySet<number> } {
+    const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
     const { parts, lives } = this.bound;
-    const resumed = new Map<number, string | undefined>();
+    const resumed = new Map<number, BoundEvent | undefined>();
     const stored = new Set(listed);
     for (const process of node) {
       const own = lives.get(process) ?? [];
       const index = own.findIndex(({ context }) => context.life === logged.context.life);
       const { start, events } = own[index] as History;
       if (start?.isDurable === true && own[index - 1]?.start?.isDurable === true)
-        resumed.set(process, events[0]?.label);
+        resumed.set(
+          process,
+          this.bound.events[process]?.find((event) => event.logged === events[0]),
+        );
       for (const name of start?.stored ?? [])
         stored.add(this.runner.variables[process]?.get(name)?.slot ?? -1);
     }
     const crashes = modelledCrashes({ layout, program, places: population.places }, node, [
       ...resumed.keys(),
-    ]);
+    ]).map((crash) => this.fates.inform(crash, restart));
     if (!hasRules && resumed.size + crashes.length === 0)
       throw new LogProblem(
         logged.place,
@@ -132,8 +140,11 @@ export class Restarts {
       disks.push(state);
     }
     const fitting = disks.filter((state) =>
-      [...resumed].every(
-        ([process, label]) => label?.endsWith(`.${this.runner.labelOf(process, state)}`) ?? true,
+      [...resumed.values()].every(
+        (next) =>
+          next === undefined ||
+          (next.label === this.runner.labelOf(next.process, state) &&
+            resumedMismatch(next, state) === undefined),
       ),
     );
     // If none fits, the next event shows the difference.

@@ -6,7 +6,7 @@ import type { BoundEvent, Change } from './bound-event.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
 import type { ProcessVariable } from './process-variables.ts';
 import { variablesOf } from './process-variables.ts';
-import { localMismatch } from './locals.ts';
+import { localMismatch, resumedMismatch } from './locals.ts';
 import type { Mismatch } from './mismatch.ts';
 import type { Restarts } from './restarts.ts';
 import { Script } from './script.ts';
@@ -131,7 +131,7 @@ export class StepRunner {
     const early: Mismatch | undefined =
       step === undefined || (step !== event.step && !event.isAssumed)
         ? { kind: 'label', when: 'before', found: label }
-        : localMismatch(event.privates, state);
+        : (resumedMismatch(event, state) ?? localMismatch(event.privates, state));
     if (early !== undefined) {
       report?.(early);
       return [];

@@ -55,7 +55,7 @@ export interface StepSearchSettings {
 }
 
 /** The search can go back at least this many lines. Older ones are forgotten. */
-export const windowLines = 20_000;
+export const windowLines = 1000;
 
 /** Counts the events up to a point, and lets go of the points before it. */
 export function settled(point: Point): Tally {

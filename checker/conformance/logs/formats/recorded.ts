@@ -9,9 +9,21 @@ export class RecordedLines {
   readonly start: LoggedStart;
   private readonly origin: number;
   private readonly interner: Interner;
+  private locals: readonly LoggedAccess[] | undefined = undefined;
 
   constructor(header: Fields, place: LogPlace, interner: Interner) {
-    const { version, context, origin, start, constants, spec, digest, durable, stored = [] } = header;
+    const {
+      version,
+      context,
+      origin,
+      start,
+      constants,
+      params = {},
+      spec,
+      digest,
+      durable,
+      stored = [],
+    } = header;
     if (typeof version !== 'number') throw badField('version', 'a number', place);
     if (version !== traceFormat.version)
       throw new LogProblem(
@@ -19,14 +31,14 @@ export class RecordedLines {
         `The log has format version ${version}, but this mpcal-ts reads version ${traceFormat.version}. Use the mpcal-ts that recorded it.`,
       );
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
-    if (!isFields(constants)) throw badField('constants', 'an object', place);
     this.origin = origin;
     this.interner = interner;
     this.start = {
       context: interner.namedContext(textIn(context, 'context', place), place),
       place,
       time: this.time(start, 'start', place),
-      constants: new Map(Object.entries(constants).map(([name, text]) => [name, textIn(text, name, place)])),
+      constants: textsIn(constants, 'constants', place),
+      params: textsIn(params, 'params', place),
       spec:
         digest === undefined
           ? undefined
@@ -37,8 +49,9 @@ export class RecordedLines {
   }
 
   event({ label, choices, accesses, next, waits, held, clock, end }: Fields, place: LogPlace): LoggedEvent {
-    const { interner } = this;
+    const { interner, locals } = this;
     const { context } = this.start;
+    this.locals = undefined;
     if (!Array.isArray(choices) || !choices.every(isCount))
       throw badField('choices', 'a list of numbers', place);
     if (!isFields(clock)) throw badField('clock', 'an object of counts', place);
@@ -59,11 +72,19 @@ export class RecordedLines {
       isAborted: next === null,
       isWaiting: waits === true,
       isHeld: held === true,
+      locals,
       accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
       clock: entries,
       choices,
       time: this.time(end, 'end', place),
     };
+  }
+
+  /** Reads the variables with which a durable archetype begins. */
+  begin({ locals }: Fields, place: LogPlace): void {
+    this.locals = [...textsIn(locals, 'locals', place)].map(([name, text]) =>
+      this.access(['read', name, [], text], place),
+    );
   }
 
   release({ released }: Fields, place: LogPlace): void {
@@ -105,4 +126,9 @@ export class RecordedLines {
     if (typeof microseconds !== 'number') throw badField(field, 'a number', place);
     return this.origin + microseconds / 1000;
   }
+}
+
+function textsIn(fields: unknown, field: string, place: LogPlace): ReadonlyMap<string, string> {
+  if (!isFields(fields)) throw badField(field, 'an object', place);
+  return new Map(Object.entries(fields).map(([name, text]) => [name, textIn(text, name, place)]));
 }

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { conformanceText, validateRun } from '../../../../checker/index.ts';
-import type { Log, ValidationOptions } from '../../../../checker/index.ts';
+import type { ConformanceReport, Log, ValidationOptions } from '../../../../checker/index.ts';
 import * as rt from '../../../../runtime/index.ts';
 import { recorded } from '../../../conformance/recording.ts';
 import type { Factory } from '../../../runtime/node/fixtures.ts';
@@ -82,6 +82,12 @@ describe('a run of library models with a crash', () => {
     expect(report.result, conformanceText(report)).toBe(result);
   });
 
+  it('shows the variables that a restart restored wrongly', async () => {
+    expect(validateRun(spec, await recordRun({ forgets: true })).differences[0]?.reasons[0]?.message).toBe(
+      'ACounter.calls is 2 in the spec; the log has 1',
+    );
+  });
+
   it('is reported if it was not durable, although the assumptions say so', async () => {
     const options = { restarts: { durable: ['ACounter'] } };
     expect(validateRun(spec, await recordRun({}), options).result).toBe('conforms');
@@ -126,5 +132,50 @@ EXTENDS Naturals
       { of: 'ADesk(0)@b', lines: [one] },
     ]);
     expect(validateRun(numbers, logs, options).result).toBe(result);
+  });
+});
+
+describe('a receiver that crashes with unread messages from many senders', () => {
+  const senders = Array.from({ length: 12 }, (_, index) => index + 1);
+  const fanIn = specOf(
+    'fanIn',
+    `---- MODULE fanIn ----
+EXTENDS Naturals, Resources
+(* --mpcal fanIn {
+  archetype ASender(ref net[_], step) variables n = 0; { send: while (TRUE) { n := n + step; net[0] := <<self, n>>; } }
+  archetype AReceiver(ref net[_]) variables m; { take: while (TRUE) { m := net[self]; } }
+  variables network = NewMailboxes({0});
+  process (S \\in 1..12) == instance ASender(ref network[_], 1) mapping network[_] via TcpMailbox;
+  process (R = 0) == instance AReceiver(ref network[_]) mapping network[_] via TcpMailbox;
+} *)
+====`,
+  );
+  /** Each sender sends three messages. The restarted receiver takes those in `taken` from each. */
+  const run = (taken: readonly number[], step = '1'): ConformanceReport => {
+    const sent = senders.map((id) => ({
+      of: `ASender(${id})@s${id}`,
+      header: { params: { 'ASender.step': step } },
+      lines: [1, 2, 3].map((n) => `send -> send: write net[0] = <<${id}, ${n}>>`),
+    }));
+    const lines = senders.flatMap((id) =>
+      taken.map((n) => `take -> take: receive net[0] = <<${id}, ${n}>> | ASender(${id})@s${id}:${n}`),
+    );
+    const lives = [
+      { of: 'AReceiver(0)@a', lines: [] },
+      { of: 'AReceiver(0)@b', lines: [...lines, end] },
+    ];
+    return validateRun(fanIn, recordings([...sent, ...lives]), { maxAttempts: 2000 });
+  };
+
+  it('may lose the first messages of each, without trying every combination', () => {
+    expect(run([2, 3]).result).toBe('conforms');
+  });
+
+  it('must not lose a message between two that arrive', () => {
+    expect(run([1, 3]).result).not.toBe('conforms');
+  });
+
+  it('has a note on a value parameter that differs from the spec', () => {
+    expect(run([1], '2').notes[0]).toContain('ran with ASender.step = 2, but the spec passes 1');
   });
 });

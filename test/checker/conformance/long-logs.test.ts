@@ -20,7 +20,7 @@ function endingIn(secret: number): ConformanceReport {
   return validateRun(spec, parsed([['run.log', jsonLines(ticks)]]));
 }
 
-describe('a log that is longer than the search can go back', { timeout: 60_000 }, () => {
+describe('a log that is longer than the search can go back', () => {
   it('conforms if its last line needs another choice in its first', () => {
     expect(endingIn(3)).toMatchObject({ result: 'conforms', events: length, coverage: [{ events: length }] });
   });

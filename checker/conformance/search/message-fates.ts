@@ -1,0 +1,87 @@
+import type { Value } from '../../../runtime/tla/index.ts';
+import { makeSet, toTlaString } from '../../../runtime/tla/index.ts';
+import type { ModelledCrash } from '../../model/internals.ts';
+import { Digest } from '../logs/log.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import type { BoundEvent, SharedAccess } from './bound-event.ts';
+
+/** The events that use equal messages of one mailbox. */
+interface Uses {
+  writes: number;
+  isTaken: boolean;
+  /** For each process, the position of its last read. */
+  readonly lastReads: Map<number, number>;
+}
+
+/** The messages of each part, as `ToString` writes them. */
+type Messages = ReadonlyMap<number, ReadonlyMap<string, Uses>>;
+
+/**
+ * Tells the restart operators of mailboxes what the logs say about each message. Otherwise they would list every
+ * combination of losses, whose number is exponential in the number of senders and receivers.
+ */
+export class MessageFates {
+  private readonly bound: BoundLogs;
+  private readonly bySlot = new Map<number, Messages>();
+
+  constructor(bound: BoundLogs) {
+    this.bound = bound;
+  }
+
+  /**
+   * Adds two sets to the record that a restart operator receives. `needed` has the messages that are sent once and are
+   * received, and `unneeded` those that are not read after the restart.
+   */
+  inform(modelled: ModelledCrash, { needs }: BoundEvent): ModelledCrash {
+    const { slot } = modelled;
+    const byPart = this.bySlot.get(slot) ?? this.messagesIn(slot);
+    this.bySlot.set(slot, byPart);
+    const isPast = ([process, position]: readonly [number, number]): boolean =>
+      position < (needs[process] as number);
+    return {
+      ...modelled,
+      after: (machine, value, indices, crash) => {
+        const messages = [...(byPart.get(this.bound.parts.find(slot, indices) ?? -1) ?? [])];
+        const those = (test: (uses: Uses) => boolean): Value =>
+          makeSet(messages.filter(([, uses]) => test(uses)).map(([text]) => text));
+        const fates = {
+          needed: those(({ writes, isTaken }) => writes === 1 && isTaken),
+          unneeded: those(({ lastReads }) => [...lastReads].every(isPast)),
+        };
+        return modelled.after(machine, value, indices, { ...crash, ...fates });
+      },
+    };
+  }
+
+  private messagesIn(slot: number): Messages {
+    const { timeline, parts } = this.bound;
+    const byPart = new Map<number, Map<string, Uses>>();
+    const opaque = new Set<number>();
+    for (const { shared, logged, process, position } of timeline)
+      for (const access of shared) {
+        const { part, kind, value } = access;
+        if (parts.slotOf(part) !== slot) continue;
+        if (isOpaque(access)) opaque.add(part);
+        if (opaque.has(part)) continue;
+        const messages = byPart.get(part) ?? new Map<string, Uses>();
+        const text = toTlaString(value as Value);
+        const uses = messages.get(text) ?? {
+          writes: 0,
+          isTaken: false,
+          lastReads: new Map<number, number>(),
+        };
+        byPart.set(part, messages.set(text, uses));
+        if (kind === 'read') uses.lastReads.set(process, position);
+        if (logged.isAborted) continue;
+        if (kind === 'read') uses.isTaken = true;
+        else uses.writes += 1;
+      }
+    for (const part of opaque) byPart.delete(part);
+    return byPart;
+  }
+}
+
+/** A digest hides its message, and a read of a mailbox's length may count messages that nobody reads. */
+function isOpaque({ kind, isMessage, value }: SharedAccess): boolean {
+  return value instanceof Digest || (kind === 'read' && isMessage === false);
+}
