@@ -9,7 +9,7 @@ import {
   ensureArchetypeRefParam,
   ensureArchetypeValueParam,
   newMPCalContext,
-  withChooser,
+  Scheduler,
   withScheduler,
   withTracing,
 } from '../../../runtime/kernel/index.ts';
@@ -21,10 +21,9 @@ import {
   newOutputChannel,
 } from '../../../runtime/resources/index.ts';
 import { interval, makeFunction } from '../../../runtime/tla/index.ts';
-import { seededRandom } from '../../seeded-random.ts';
 import { edited, loadCompiled, specText } from '../../specs/compiled-spec.ts';
-import { PairLinks } from '../../specs/pair-links.ts';
-import { RandomChooser, RandomScheduler, VirtualClock } from '../../specs/simulated-kernel.ts';
+import { ScriptedTime } from '../net/scripted-network.ts';
+import { PairLinks } from './pair-links.ts';
 
 const numClients = 3;
 
@@ -41,23 +40,18 @@ async function record(
   directory: string,
   { module = locksvc, seed = 1, steps = 400, maxFileBytes = 1 << 26, maxBytes = 1 << 30 } = {},
 ): Promise<readonly Error[]> {
-  const random = seededRandom(seed);
+  const time = new ScriptedTime(seed);
   const warnings: Error[] = [];
-  const scheduler = new RandomScheduler(
-    {
-      clock: new VirtualClock(),
-      random,
-      defer: () => undefined,
-      print: () => undefined,
-      warn: (problem) => warnings.push(problem),
-    },
-    random,
-  );
+  const environment = {
+    ...time.environment,
+    print: () => undefined,
+    warn: (problem: Error) => warnings.push(problem),
+  };
+  const scheduler = new Scheduler(environment, { sliceMilliseconds: 0 });
   const shared = [
     withTracing({ directory, maxFileBytes, maxBytes }),
     withScheduler(scheduler),
-    withChooser(new RandomChooser(random)),
-    ensureArchetypeRefParam('net', new PairLinks(random, 'msource')),
+    ensureArchetypeRefParam('net', new PairLinks(time.random, 'msource')),
   ];
   const hasLock = newLocalSharedVariable(makeFunction(interval(1, numClients), () => false));
   const start = (self: number, archetype: typeof locksvc.AServer, ...configs: MPCalContextConfig[]): void => {
@@ -74,7 +68,8 @@ async function record(
       ensureArchetypeRefParam('hasLock', hasLock),
       ensureArchetypeValueParam('server', 0),
     );
-  for (let step = 0; step < steps; step += 1) scheduler.runOne();
+  // Each event is a slice of eight sections.
+  for (let step = 0; step < steps; step += 8) time.step(0);
   await new Promise((resolve) => setImmediate(resolve));
   return warnings;
 }
@@ -91,12 +86,8 @@ describe('seeded disruption', () => {
   /** The order in which the requests of the clients arrive, under a scheduler that is otherwise fixed. */
   function arrivals(disruptionSeed: number): string {
     const directory = temporaryFolder();
-    const clock = new VirtualClock();
-    const first = (): number => 0;
-    const scheduler = new RandomScheduler(
-      { clock, random: first, defer: () => undefined, print: () => undefined },
-      first,
-    );
+    const time = new ScriptedTime(1);
+    const scheduler = new Scheduler({ ...time.environment, print: () => undefined });
     const received: string[] = [];
     const net = newHashMap([
       [0, newOutputChannel({ consumer: (message) => void received.push(String(message)) })],
@@ -114,7 +105,7 @@ describe('seeded disruption', () => {
       ),
     );
     for (const context of contexts) void context.run();
-    for (let step = 0; step < 50; step += 1) if (!scheduler.runOne()) clock.advance(10);
+    time.advance(500);
     for (const context of contexts) void context.stop();
     expect(received).toHaveLength(4);
     return received.join();

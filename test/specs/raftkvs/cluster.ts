@@ -30,17 +30,10 @@ import { serverParameters } from '../../../systems/raftkvs/server/parameters.ts'
 import { newServerVariables } from '../../../systems/raftkvs/protocol/server-variables.ts';
 import type { ServerVariables } from '../../../systems/raftkvs/protocol/server-variables.ts';
 import type { Random } from '../../seeded-random.ts';
-import { RandomChooser, RandomScheduler } from '../simulated-kernel.ts';
-import type { VirtualClock } from '../simulated-kernel.ts';
-import {
-  Detector,
-  DurableLog,
-  DurableValue,
-  logCommands,
-  Mailboxes,
-  Output,
-} from '../simulated-resources.ts';
-import type { SimulatedNetwork, SimulatedDisk } from '../simulated-resources.ts';
+import { RandomChooser, RandomScheduler } from './stepped-kernel.ts';
+import type { VirtualTime } from '../../../simulation/virtual-time.ts';
+import { Detector, DurableLog, DurableValue, logCommands, Mailboxes, Output } from './stepped-resources.ts';
+import type { PacketPool, ValueDisk } from './stepped-resources.ts';
 import { emptyDurableLog, LogView } from './log-view.ts';
 import { oneElement, twoEntries } from './small-portions.ts';
 
@@ -71,8 +64,8 @@ export interface Surroundings {
   readonly module: RaftkvsModule;
   readonly options: ClusterOptions;
   readonly random: Random;
-  readonly clock: VirtualClock;
-  readonly network: SimulatedNetwork;
+  readonly clock: VirtualTime;
+  readonly network: PacketPool;
   readonly versions: Gauge;
   /** The servers that clients may ask. */
   readonly servers: Gauge;
@@ -82,7 +75,7 @@ export interface Surroundings {
 
 /** A data directory, which outlives the server's process. */
 export interface Directory {
-  readonly disk: SimulatedDisk;
+  readonly disk: ValueDisk;
   readonly incarnation: string;
   /** The directory is accepted from the start, like one that the first version wrote. */
   readonly isInherited: boolean;
@@ -181,7 +174,7 @@ function serverArchetypes(ids: NodeIds, id: number): readonly (readonly [keyof R
 
 /** One life of a server, from its start to its crash. Its disk outlives it. */
 export class Server extends Process {
-  readonly disk: SimulatedDisk;
+  readonly disk: ValueDisk;
   readonly store: DurableStore;
   readonly plog: DurableLog;
   readonly isLearner: DurableValue;

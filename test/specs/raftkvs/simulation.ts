@@ -2,10 +2,10 @@ import { emptySet, interval, makeFunction, makeRecordFromObject } from '../../..
 import { Gauge } from '../../../systems/shared/gauge.ts';
 import { serversOf, votersOf } from '../../../systems/raftkvs/protocol/members.ts';
 import { seededRandom } from '../../seeded-random.ts';
-import { below } from '../random.ts';
+import { below } from './random.ts';
 import type { Random } from '../../seeded-random.ts';
-import { VirtualClock } from '../simulated-kernel.ts';
-import { SimulatedDisk, SimulatedNetwork } from '../simulated-resources.ts';
+import { VirtualTime } from '../../../simulation/virtual-time.ts';
+import { ValueDisk, PacketPool } from './stepped-resources.ts';
 import { isUnaccepted, Server } from './cluster.ts';
 import type { Client, ClusterOptions, Directory, RaftkvsModule, Surroundings } from './cluster.ts';
 import { checkHistory } from './history.ts';
@@ -75,12 +75,12 @@ const stepsBetweenTurns = 2_000;
 export class Simulation {
   private readonly options: SimulationOptions;
   private readonly random: Random;
-  private readonly clock = new VirtualClock();
-  private readonly network: SimulatedNetwork;
+  private readonly clock = new VirtualTime();
+  private readonly network: PacketPool;
   private readonly around: Surroundings;
   private readonly monitor: SafetyMonitor;
   private readonly directories: Directory[];
-  private readonly backups: (SimulatedDisk | undefined)[] = [];
+  private readonly backups: (ValueDisk | undefined)[] = [];
   /** The servers that are or were members, or that the operator is adding. */
   private readonly enlisted = new Set<number>();
   private readonly voterSets = new Set<string>();
@@ -94,7 +94,7 @@ export class Simulation {
   constructor(module: RaftkvsModule, options: SimulationOptions) {
     this.options = options;
     this.random = seededRandom(options.seed);
-    this.network = new SimulatedNetwork(this.random);
+    this.network = new PacketPool(this.random);
     this.around = {
       module,
       options,
@@ -110,7 +110,7 @@ export class Simulation {
     const { numServers, numSpares = 0, upgradeStep } = options;
     this.monitor = new SafetyMonitor(numServers, options.events.serverChange > 0);
     this.directories = Array.from({ length: numServers + numSpares }, (_, position) => ({
-      disk: new SimulatedDisk(),
+      disk: new ValueDisk(),
       incarnation: `first${position + 1}`,
       isInherited: upgradeStep !== undefined && position < numServers,
     }));
@@ -169,7 +169,7 @@ export class Simulation {
     else if (isNext(events.crash)) this.crash(below(this.random, this.servers.length));
     else if (isNext(events.restart)) this.restartAny();
     else if (isNext(events.whim)) this.changeAMind();
-    else if (isNext(events.delay)) this.clock.advance(this.random() * 40);
+    else if (isNext(events.delay)) this.advance(this.random() * 40);
     else if (isNext(events.clientRestart)) this.users.restart();
     else if (isNext(events.request)) this.users.ask();
     else if (isNext(events.snapshot)) this.compactAny();
@@ -181,8 +181,13 @@ export class Simulation {
   }
 
   private peacefulStep(): void {
-    this.clock.advance(0.02);
-    if (!this.work() && !this.network.deliverStraggler()) this.clock.advance(1000);
+    this.advance(0.02);
+    if (!this.work() && !this.network.deliverStraggler()) this.advance(1000);
+  }
+
+  /** Moves the clock, but no further than the next timer, which then fires. */
+  private advance(milliseconds: number): void {
+    this.clock.step(this.clock.nowMilliseconds() + milliseconds);
   }
 
   /** Does one random piece of pending work. Returns false if it found none, which may be by chance. */
@@ -295,7 +300,7 @@ export class Simulation {
     this.monitor.forgetful.add(position + 1);
     const backup = dice < 0.7 ? this.backups[position]?.copy() : undefined;
     this.directories[position] = {
-      disk: backup ?? new SimulatedDisk(),
+      disk: backup ?? new ValueDisk(),
       incarnation: `later${this.dataLosses}`,
       isInherited: false,
     };

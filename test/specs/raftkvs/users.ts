@@ -1,6 +1,6 @@
 import { asFunction, asTuple, fieldOf, makeTuple } from '../../../runtime/tla/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
-import { below } from '../random.ts';
+import { below } from './random.ts';
 import { Client } from './cluster.ts';
 import type { Surroundings } from './cluster.ts';
 import type { Operation } from './history.ts';

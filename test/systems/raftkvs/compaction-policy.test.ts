@@ -3,7 +3,7 @@ import { makeRecordFromObject, makeTuple, makeTupleFrom } from '../../../runtime
 import type { Value } from '../../../runtime/index.ts';
 import { CompactionPolicy } from '../../../systems/raftkvs/server/compaction-policy.ts';
 import { memoryBudget } from '../../../systems/raftkvs/server/memory.ts';
-import { VirtualClock } from '../../specs/simulated-kernel.ts';
+import { ManualClock } from '../../../runtime/testing/index.ts';
 
 class Policy extends CompactionPolicy {
   /** Returns the compaction index for a log with `length` entries after `index`. */
@@ -17,7 +17,7 @@ class Policy extends CompactionPolicy {
 }
 
 it('compaction repeatedly cuts a long log to a quarter', () => {
-  const policy = new Policy(100, memoryBudget(2 ** 32), new VirtualClock());
+  const policy = new Policy(100, memoryBudget(2 ** 32), new ManualClock());
   expect([policy.upTo(0, 99), policy.upTo(0, 100), policy.upTo(75, 25), policy.upTo(75, 100)]).toEqual([
     undefined,
     75,
@@ -27,13 +27,13 @@ it('compaction repeatedly cuts a long log to a quarter', () => {
 });
 
 it('compaction cuts a log of a few large entries by size', () => {
-  const policy = new Policy(1_000, memoryBudget(2 ** 32), new VirtualClock());
+  const policy = new Policy(1_000, memoryBudget(2 ** 32), new ManualClock());
   const value = 'x'.repeat(1024 * 1024);
   expect([policy.upTo(0, 31, value), policy.upTo(0, 32, value)]).toEqual([undefined, 25]);
 });
 
 it('the log is held for a follower only while it makes progress', () => {
-  const clock = new VirtualClock();
+  const clock = new ManualClock();
   const policy = new Policy(100, memoryBudget(2 ** 32), clock);
   policy.observeMatches(makeTuple(10), makeTuple(0));
   expect(policy.upTo(0, 200)).toBeUndefined();

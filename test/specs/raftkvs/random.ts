@@ -1,4 +1,4 @@
-import type { Random } from '../seeded-random.ts';
+import type { Random } from '../../seeded-random.ts';
 
 /** A whole number from 0 to `ceiling` - 1. */
 export function below(random: Random, ceiling: number): number {

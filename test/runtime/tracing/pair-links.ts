@@ -1,9 +1,8 @@
-import { Resource } from '../../runtime/kernel/index.ts';
-import type { Attempt } from '../../runtime/kernel/index.ts';
-import { fieldOf } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
-import { below } from './random.ts';
-import type { Random } from '../seeded-random.ts';
+import { Resource } from '../../../runtime/kernel/index.ts';
+import type { Attempt } from '../../../runtime/kernel/index.ts';
+import { fieldOf } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { Random } from '../../seeded-random.ts';
 
 interface Change {
   readonly queue: Value[];
@@ -11,35 +10,27 @@ interface Change {
 }
 
 /**
- * Mailboxes with one bounded connection per sender. Each sender's messages stay in order, but senders interleave
- * freely. One resource serves the whole simulation, indexed by node.
+ * Mailboxes with one connection per sender. Each sender's messages stay in order, but senders interleave
+ * freely. One resource serves all processes, indexed by node.
  */
 export class PairLinks extends Resource {
   private readonly random: Random;
   private readonly senderField: string;
-  private readonly capacity: number;
   private readonly queues = new Map<Value, Map<Value, Value[]>>();
   private changes: Change[] = [];
 
   /** @param senderField The field of a message that names its sender. */
-  constructor(random: Random, senderField: string, capacity = Infinity) {
+  constructor(random: Random, senderField: string) {
     super();
     this.random = random;
     this.senderField = senderField;
-    this.capacity = capacity;
-  }
-
-  /** The length of the longest queue. */
-  get longest(): number {
-    const queues = [...this.queues.values()].flatMap((senders) => [...senders.values()]);
-    return Math.max(0, ...queues.map((queue) => queue.length));
   }
 
   /** A section reads one message at most. */
   override readAt(attempt: Attempt, index: Value): Value | undefined {
     attempt.touch(this);
     const waiting = [...this.sendersTo(index).values()].filter((queue) => queue.length > 0);
-    const queue = waiting[below(this.random, waiting.length)];
+    const queue = waiting[Math.floor(this.random() * waiting.length)];
     if (queue === undefined) return undefined;
     this.changes.push({ queue, written: undefined });
     return queue[0];
@@ -51,7 +42,6 @@ export class PairLinks extends Resource {
     const sender = fieldOf(value, this.senderField);
     const queue = senders.get(sender) ?? [];
     senders.set(sender, queue);
-    if (queue.length >= this.capacity) return false;
     this.changes.push({ queue, written: value });
     return true;
   }

@@ -1,5 +1,5 @@
-import { Resource } from '../../runtime/kernel/index.ts';
-import type { Attempt, CommitScope, DurableParticipant, Storage } from '../../runtime/kernel/index.ts';
+import { Resource } from '../../../runtime/kernel/index.ts';
+import type { Attempt, CommitScope, DurableParticipant, Storage } from '../../../runtime/kernel/index.ts';
 import {
   asTuple,
   concat,
@@ -7,11 +7,11 @@ import {
   fieldOf,
   makeRecordFromObject,
   subSeq,
-} from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
-import type { Clock, Listener, Witness } from '../../runtime/tracing/index.ts';
+} from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { Clock, Listener, Witness } from '../../../runtime/tracing/index.ts';
 import { takeAny } from './random.ts';
-import type { Random } from '../seeded-random.ts';
+import type { Random } from '../../seeded-random.ts';
 
 /** A message in flight. */
 export interface Packet {
@@ -22,7 +22,7 @@ export interface Packet {
 }
 
 /** Holds packets until the simulation delivers or loses them. */
-export class SimulatedNetwork {
+export class PacketPool {
   private readonly random: Random;
   private readonly underWay: Packet[] = [];
   /** Packets with a long delay. */
@@ -87,7 +87,7 @@ export class SimulatedNetwork {
 /** The mailboxes as the archetypes of node `id` see them: its own to read, all others to write. */
 export class Mailboxes extends Resource {
   readonly length: Resource;
-  private readonly network: SimulatedNetwork;
+  private readonly network: PacketPool;
   private readonly id: number;
   private readonly received: Pick<Packet, 'message' | 'clock'>[] = [];
   private taken = 0;
@@ -95,7 +95,7 @@ export class Mailboxes extends Resource {
   /** The last message that a committed section read. */
   lastRead: Value | undefined = undefined;
 
-  constructor(network: SimulatedNetwork, id: number) {
+  constructor(network: PacketPool, id: number) {
     super();
     this.network = network;
     this.id = id;
@@ -214,7 +214,7 @@ export class Output extends Resource {
 }
 
 /** A disk of named values. The simulation decides when writes complete. */
-export class SimulatedDisk implements Storage {
+export class ValueDisk implements Storage {
   private durable = new Map<string, Value>();
   private staged = new Map<string, Value>();
   private finishWrite: (() => void) | undefined = undefined;
@@ -228,8 +228,8 @@ export class SimulatedDisk implements Storage {
   }
 
   /** A backup of the disk. */
-  copy(): SimulatedDisk {
-    const copy = new SimulatedDisk();
+  copy(): ValueDisk {
+    const copy = new ValueDisk();
     copy.durable = new Map(this.durable);
     return copy;
   }
@@ -279,10 +279,10 @@ export class SimulatedDisk implements Storage {
 export class DurableValue extends Resource implements DurableParticipant {
   protected committed: Value;
   protected current: Value;
-  private readonly disk: SimulatedDisk;
+  private readonly disk: ValueDisk;
   private readonly name: string;
 
-  constructor(disk: SimulatedDisk, name: string, initial: Value) {
+  constructor(disk: ValueDisk, name: string, initial: Value) {
     super();
     this.disk = disk;
     this.name = name;

@@ -1,41 +1,7 @@
-import { FairChooser, Scheduler } from '../../runtime/kernel/index.ts';
-import type { Chooser, Clock, Environment, Runnable, Timer } from '../../runtime/kernel/index.ts';
+import { FairChooser, Scheduler } from '../../../runtime/kernel/index.ts';
+import type { Chooser, Environment, Runnable } from '../../../runtime/kernel/index.ts';
 import { takeAny } from './random.ts';
-import type { Random } from '../seeded-random.ts';
-
-/** A clock that only the simulation advances. */
-export class VirtualClock implements Clock {
-  private now = 0;
-  private readonly timers = new Set<{ readonly due: number; readonly action: () => void }>();
-
-  nowMilliseconds(): number {
-    return this.now;
-  }
-
-  setTimer(delayMilliseconds: number, action: () => void): Timer {
-    const timer = { due: this.now + delayMilliseconds, action };
-    this.timers.add(timer);
-    return { cancel: () => void this.timers.delete(timer) };
-  }
-
-  /** Advances the clock, but no further than the next timer, which then fires. */
-  advance(milliseconds: number): void {
-    const next = this.nextTimer();
-    if (next === undefined || next.due > this.now + milliseconds) {
-      this.now += milliseconds;
-      return;
-    }
-    this.now = Math.max(this.now, next.due);
-    this.timers.delete(next);
-    next.action();
-  }
-
-  private nextTimer(): { readonly due: number; readonly action: () => void } | undefined {
-    let next: { readonly due: number; readonly action: () => void } | undefined;
-    for (const timer of this.timers) if (next === undefined || timer.due < next.due) next = timer;
-    return next;
-  }
-}
+import type { Random } from '../../seeded-random.ts';
 
 /** A scheduler that the simulation drives. Each call runs one section of a random ready context. */
 export class RandomScheduler extends Scheduler {
