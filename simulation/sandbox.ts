@@ -26,12 +26,14 @@ export const asyncActivity = { count: 0 };
 
 const watcher = createHook({
   promiseResolve: () => void (asyncActivity.count += 1),
-  init(_id, type) {
+  init(_id, type, _trigger, resource: { unref?(): void }) {
     asyncActivity.count += 1;
     if (type === 'PROMISE') return;
     const tenant = tenants.getStore();
     const what = tenant && escapes.find(([types]) => types.test(type))?.[1];
     if (what === undefined) return;
+    // The run fails now. An interval or a server must not keep the test's process alive.
+    queueMicrotask(() => resource.unref?.());
     // Node's own frames alone may fill the usual limit.
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 40;

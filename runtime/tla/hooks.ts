@@ -1,3 +1,4 @@
+import { simulated } from '../simulated.ts';
 import { printed } from './printed.ts';
 import type { Site } from './site.ts';
 import type { Value } from './value.ts';
@@ -139,5 +140,5 @@ export function printValue(v: Value): void {
 }
 
 export function random(): number {
-  return (hook('random') ?? Math.random)();
+  return (hook('random') ?? simulated.find?.()?.environment.random ?? Math.random)();
 }

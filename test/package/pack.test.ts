@@ -79,7 +79,8 @@ const tutorial = blocksOf(
     .replace('$ npm install', '$ npm install --prefer-offline --no-audit --no-fund')
     .replaceAll('127.0.0.1:7400', deskAddress),
 );
-const reader = new Reader(folder, { DESK: deskAddress });
+// One seed of the project's simulation is enough to show that it works.
+const reader = new Reader(folder, { DESK: deskAddress, MPCAL_SEED: '1' });
 
 describe('the npm package, in an empty folder', () => {
   beforeAll(async () => {

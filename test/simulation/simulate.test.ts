@@ -6,6 +6,8 @@ import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { simulate } from 'mpcal-ts/testing';
 import type { SimulatedRun, SimulationOptions, World } from 'mpcal-ts/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { interval } from '../../runtime/tla/index.ts';
+import { randomElement } from '../../runtime/tla/modules/tlc.ts';
 import { failureOf, isDone, jobQueue, openBroker, runWorker, twoJobs } from './hosts.ts';
 
 const quiet = { spec: false, seeds: 1, faults: [] } as const;
@@ -51,6 +53,12 @@ describe('a simulation', () => {
     ]);
     expect(again).toEqual(second);
     expect(first?.logs).not.toEqual(second?.logs);
+  });
+
+  it("seeds the spec's RandomElement", async () => {
+    const draw = (): string => String(randomElement(interval(1, 1_000_000)));
+    const [run] = await runsOf(quiet, (world) => twoJobs(world, () => runWorker('w1', draw)));
+    expect(Object.values(run?.logs ?? {}).join()).toMatch(/value \|-> \\"\d+/u);
   });
 
   it('runs only the seed in MPCAL_SEED', async () => {
