@@ -42,7 +42,7 @@ export class Judge {
     const diagram = diagramOfLogs(`Seed ${run.seed}`, logsOf(run), rejection?.report);
     return diagramPage({
       ...diagram,
-      verdict: problem.report?.message ?? problem.message.split('\n')[0] ?? '',
+      verdict: rejection?.report?.message ?? problem.message.split('\n')[0] ?? '',
       notes: [...run.schedule.map((line) => line.trim()), ...diagram.notes],
     });
   }

@@ -22,6 +22,7 @@ describe('the architecture lint', () => {
     ['systems/shared/x.ts', '../raftkvs/errors.ts'],
     ['catalogue/x.ts', '../compiler/source/index.ts'],
     ['runtime/kernel/x.ts', '../testing/assertions.ts'],
+    ['runtime/node/x.ts', '../../simulation/index.ts'],
     ['systems/locksvc/x.ts', '../raftkvs/errors.ts'],
     ['cli/checking/x.ts', '../commands/check/tlc/messages.ts'],
     ['runtime/kernel/x.ts', '../../test/lint/architecture.test.ts'],
