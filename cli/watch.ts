@@ -19,11 +19,8 @@ type Action = (terminal: Terminal) => ExitCode | Promise<ExitCode>;
  * `Terminal.noteInput`. A change interrupts a run as Ctrl-C would, and discards the rest of its output.
  */
 export async function watch(terminal: Terminal, action: Action): Promise<ExitCode> {
-  for (;;) {
-    const changed = await new Round(terminal).run(action);
-    if (changed === undefined) return exitCode.interrupted;
-    terminal.error(`\n${shownPath(changed, terminal)} changed\n`);
-  }
+  while (await new Round(terminal).run(action));
+  return exitCode.interrupted;
 }
 
 /** One run of the action, and the wait for a change. */
@@ -32,15 +29,16 @@ class Round {
   /** Each input as it was just before it was read, so that no change is missed. */
   readonly #stamps = new Map<string, string>();
   readonly #cancellations = new Set<() => void>();
-  #changed: string | undefined;
+  #isOutdated = false;
+  #polledMilliseconds = -Infinity;
   #isInterrupted = false;
 
   constructor(terminal: Terminal) {
     this.#terminal = terminal;
   }
 
-  /** Returns the path that changed, or undefined after Ctrl-C. */
-  async run(action: Action): Promise<string | undefined> {
+  /** Returns true after a change, and false after Ctrl-C. */
+  async run(action: Action): Promise<boolean> {
     const timer = setInterval(() => this.#poll(), pollMilliseconds);
     const terminal = this.#terminalOfRun();
     try {
@@ -52,14 +50,14 @@ class Round {
       clearInterval(timer);
     }
     if (!this.#isInterrupted) await this.#awaitChange(terminal);
-    return this.#isInterrupted ? undefined : this.#changed;
+    return !this.#isInterrupted;
   }
 
   /** Also waits until the files are at rest, because an editor may save in several steps. */
   async #awaitChange(terminal: Terminal): Promise<void> {
     const forget = this.#terminal.onInterrupt?.(() => (this.#isInterrupted = true));
     terminal.error('Watching for changes. Press Ctrl-C to stop.\n');
-    for (let isMoving = true; !this.#isInterrupted && (isMoving || this.#changed === undefined);) {
+    for (let isMoving = true; !this.#isInterrupted && (isMoving || !this.#isOutdated);) {
       await sleep(pollMilliseconds);
       isMoving = this.#poll();
     }
@@ -68,15 +66,17 @@ class Round {
 
   /** Returns true if an input has changed since the last call. */
   #poll(): boolean {
+    this.#polledMilliseconds = performance.now();
     let hasChanged = false;
     for (const [path, before] of this.#stamps) {
       const stamp = stampOf(path);
       if (stamp === before) continue;
       this.#stamps.set(path, stamp);
-      this.#changed ??= path;
+      if (!this.#isOutdated) this.#terminal.error(`\n${shownPath(path, this.#terminal)} changed\n`);
+      this.#isOutdated = true;
       hasChanged = true;
     }
-    if (this.#changed !== undefined) {
+    if (this.#isOutdated) {
       for (const cancel of this.#cancellations) cancel();
       this.#cancellations.clear();
     }
@@ -86,7 +86,9 @@ class Round {
   #terminalOfRun(): Terminal {
     const terminal = this.#terminal;
     const unlessOutdated = (write: Terminal['out']) => (text: string) => {
-      if (this.#changed === undefined) write(text);
+      // No timer fires during a long synchronous step, such as compiling, so its result may be outdated already.
+      if (performance.now() - this.#polledMilliseconds >= pollMilliseconds) this.#poll();
+      if (!this.#isOutdated) write(text);
     };
     return {
       ...terminal,

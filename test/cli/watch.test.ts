@@ -2,6 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
+import { watch } from '../../cli/watch.ts';
 import { runIn, temporaryFolder } from './harness.ts';
 
 const waiting = 'Watching for changes. Press Ctrl-C to stop.\n';
@@ -64,6 +65,28 @@ it('compile --watch follows the spec and its modules through errors and deletion
   await watcher.outputUntil();
   expect(readFileSync(join(watcher.folder, 'a.ts'), 'utf8')).toContain('4712');
   expect(await watcher.interrupt()).toBe(130);
+});
+
+it('a result is not printed if its input changed during a synchronous run', async () => {
+  const folder = temporaryFolder();
+  const path = join(folder, 'a.tla');
+  let output = '';
+  let runs = 0;
+  const write = (text: string): void => void (output += text);
+  const onInterrupt = (interrupt: () => void): (() => void) => {
+    if (runs === 2) interrupt();
+    return () => undefined;
+  };
+  await watch(
+    { out: write, error: write, color: false, workingDirectory: folder, onInterrupt },
+    (terminal) => {
+      terminal.noteInput?.(path);
+      if (++runs === 1) writeFileSync(path, 'new');
+      terminal.out(`result ${runs}\n`);
+      return 0;
+    },
+  );
+  expect(output).toBe(`\na.tla changed\nresult 2\n${waiting}`);
 });
 
 const endless = moduleOf(
