@@ -14,6 +14,12 @@ export interface Deliverer {
   roomMade?(): void;
 }
 
+/** The connection on which a message arrived. A peer that does not listen has only a host. */
+interface Sender {
+  readonly address: string | undefined;
+  readonly wire: { readonly remoteHost: string | undefined };
+}
+
 /** State that all places of one hub share. */
 export interface SlotContext {
   readonly counters: MutableCounters;
@@ -75,8 +81,12 @@ export class MailboxSlot {
    * Delivers a message. A reliable one has an origin and always fits. Returns `refused` if the mailbox rejects it as
    * invalid.
    */
-  deliver(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'refused' | 'gone' {
-    if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin);
+  deliver(
+    payload: Uint8Array,
+    origin: MessageOrigin | undefined,
+    sender?: Sender,
+  ): 'taken' | 'full' | 'refused' | 'gone' {
+    if (this.inbox !== undefined) return this.hand(this.inbox, payload, origin, sender);
     if (origin === undefined) {
       this.context.counters.messagesDroppedNoMailbox += 1;
       return 'gone';
@@ -137,6 +147,7 @@ export class MailboxSlot {
     inbox: Inbox,
     payload: Uint8Array,
     origin: MessageOrigin | undefined,
+    sender?: Sender,
   ): 'taken' | 'full' | 'refused' {
     const { counters } = this.context;
     let answer: 'taken' | 'full' | 'invalid';
@@ -157,16 +168,18 @@ export class MailboxSlot {
       return answer;
     }
     counters.messagesRefused += 1;
-    this.warnOfRefusal(cause);
+    this.warnOfRefusal(cause, sender);
     return 'refused';
   }
 
-  private warnOfRefusal(cause: unknown): void {
+  private warnOfRefusal(cause: unknown, sender: Sender | undefined): void {
     this.refusals += 1;
     const { environment } = this.context;
     const now = environment.clock.nowMilliseconds();
     if (now - this.warnedMilliseconds < warningIntervalMilliseconds) return;
     this.warnedMilliseconds = now;
+    const name = sender?.address ?? sender?.wire.remoteHost;
+    const from = name === undefined ? '' : `${this.refusals === 1 ? '' : ', the last'} from ${name}`;
     const count = this.refusals === 1 ? 'a message' : `${this.refusals} messages`;
     const reason =
       cause === undefined
@@ -177,7 +190,7 @@ export class MailboxSlot {
     environment.warn?.(
       new NetworkError(
         'MESSAGE_REFUSED',
-        `mailbox ${toTlaString(this.id)} refused ${count}, which it left out: ${reason}`,
+        `mailbox ${toTlaString(this.id)} refused ${count}${from}, which it left out: ${reason}`,
         { cause },
       ),
     );

@@ -179,7 +179,7 @@ export class ReliableSession implements Half {
         if (channel === undefined) return 'malformed';
         if (!channel.hasGrant) return 'creditExceeded';
         // A refused message counts as delivered, because resending it would not help.
-        if (channel.deliver(payload)) this.hasAccepted = true;
+        if (channel.deliver(payload, this.duplex)) this.hasAccepted = true;
         else hasRefused = true;
         this.delivered = number;
         this.bytesSinceAcknowledged += payload.length;
@@ -307,10 +307,10 @@ class IncomingChannel implements Deliverer, MessageOrigin {
   }
 
   /** False if the mailbox refused the message. */
-  deliver(payload: Uint8Array): boolean {
+  deliver(payload: Uint8Array, sender: Duplex | undefined): boolean {
     this.receivedMessages += 1;
     this.receivedBytes += payload.length;
-    return this.slot.deliver(payload, this) === 'taken';
+    return this.slot.deliver(payload, this, sender) === 'taken';
   }
 
   consumed(bytes: number): void {

@@ -77,7 +77,7 @@ it('a mailbox with a schema drops a bad message with a warning, and takes the ne
   world.time.advance(1_000);
   expect(hub.counters).toMatchObject({ messagesRefused: 1, messagesIn: 1 });
   expect(warnings).toEqual([
-    'mailbox 2 refused a message, which it left out: the value at .seats is "two", but must be an integer of at least 0.',
+    'mailbox 2 refused a message from a:1, which it left out: the value at .seats is "two", but must be an integer of at least 0.',
   ]);
 });
 
