@@ -11,7 +11,7 @@ export interface SpecMutant {
   readonly constants?: Readonly<Record<string, string>>;
   /** Invariants and properties to check instead of the model's. */
   readonly properties?: string;
-  /** Caught by simulating the compiled archetypes (test/specs/raftkvs/mutants.test.ts) rather than by model checking. */
+  /** Caught by simulating the compiled archetypes (test/specs/raftkvs/mutants.long.ts) rather than by model checking. */
   readonly isCaughtElsewhere?: boolean;
   /** The accepted results, each with the violated property unless it is an assertion or a deadlock. */
   readonly caughtBy: readonly string[];
