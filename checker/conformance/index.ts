@@ -3,8 +3,8 @@
  *
  * logs/ parses the lines. For recorded logs, search/ resolves names and looks for an order of the events, and report/
  * explains a failure; validate.ts joins them. Step logs have their own search in steps/. Add a log format to
- * logs/formats/ and to `LineParser`, a kind of mismatch to search/mismatch.ts and report/reasons.ts, and a caveat to
- * report/notes.ts.
+ * logs/formats/ and to `LineParser`, a kind of mismatch to search/mismatch.ts and report/reasons.ts, a caveat to
+ * report/notes.ts, and a finding that only `strict` fails on to a `Warnings`.
  */
 export { parseAssumptions } from '../config/assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from '../config/assumptions.ts';

@@ -41,9 +41,9 @@ export class Unlogged {
         !logged.some((other) => other.owner === owner && other.label === label),
     );
     this.guessed = new Set(strict ? [] : absent.map(([step]) => step));
-    this.unannounced = [...new Set(absent.map(([, { label }]) => label))].filter(
-      (label) => !this.isAllowed(label),
-    );
+    this.unannounced = [
+      ...new Set(absent.flatMap(([, { label, isForFailures }]) => (isForFailures === true ? [] : [label]))),
+    ].filter((label) => !this.isAllowed(label));
     const through = new Set(unlogged.flatMap((label) => this.innerSteps(label, binder)));
     this.steps = [...steps.keys()].filter(
       (step) => this.guessed.has(step) || through.has(step) || this.isAllowed(steps[step]?.label ?? ''),
