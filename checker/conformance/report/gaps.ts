@@ -1,4 +1,5 @@
 import type { Log } from '../logs/log.ts';
+import { loggedText } from '../logs/log.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
 import type { StepRunner } from '../search/step-runner.ts';
 import type { Difference } from './report.ts';
@@ -45,7 +46,7 @@ export function unseenSenders(
     .flatMap(({ shared, process }) =>
       shared
         .filter(({ isMessage, part }) => isMessage === true && stuck.blamed.has(part))
-        .map(({ part }) => ({ process, slot: parts.slotOf(part) })),
+        .map(({ part, value }) => ({ process, part, value, slot: parts.slotOf(part) })),
     );
   const incomplete = new Set([
     ...unjudged.flatMap(({ first, missing }) => [first.context.name, missing.name]),
@@ -63,5 +64,13 @@ export function unseenSenders(
       reads.some(({ process, slot }) => process !== sender && slots.includes(slot))
     );
   });
-  return hasUnknownIds && reads.length > 0 ? [...senders, 'a process without a log'] : senders;
+  // A reordered or repeated message raises no clock entry either, but a log shows who sent it.
+  const isSent = (read: (typeof reads)[number]): boolean =>
+    timeline.some(({ shared }) =>
+      shared.some(
+        ({ kind, part, value }) =>
+          kind === 'write' && part === read.part && loggedText(value) === loggedText(read.value),
+      ),
+    );
+  return hasUnknownIds && !reads.every(isSent) ? [...senders, 'a process without a log'] : senders;
 }

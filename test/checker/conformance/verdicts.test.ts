@@ -89,6 +89,12 @@ describe('a run with missing events', () => {
     expect(conformanceText(report)).not.toContain('Fix the binding');
   });
 
+  it('with ids from the logs, blames the mailbox for a repeated message, but not for an unknown one', () => {
+    const [twice, first] = sale(['"h:1"', '"h:1"'], '"h:0"') as [Recorded, Recorded];
+    expect(validated([twice, first]).result).toBe('differs');
+    expect(validated(sale(['"h:1"', '"h:2"'], '"h:0"').slice(0, 2)).result).toBe('undecided');
+  });
+
   it('blames the mailbox if every sender has a log', () => {
     expect(validated([desk, ...customers.slice(0, 2), { of: 'ACustomer(3)@c2', lines: [end] }]).result).toBe(
       'differs',
