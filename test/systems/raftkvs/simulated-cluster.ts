@@ -62,7 +62,14 @@ class Site {
   async add(id: number, operator: SimulatedNode<RaftkvsClient>): Promise<void> {
     this.config = this.configWith([...this.servers.keys(), id].filter((one) => !this.founders.includes(one)));
     this.startServer(id);
-    await operator.retry((store) => store.addServer(id, addressesOf(id)));
+    let tries = 0;
+    await operator.retry(async (store) => {
+      const isRepeated = (tries += 1) > 1;
+      await store.addServer(id, addressesOf(id)).catch((error: unknown) => {
+        // The operator crashed after its earlier request had taken effect.
+        if (!isRepeated || !String(error).includes('it is a member already')) throw error;
+      });
+    });
     await this.allVote();
   }
 
