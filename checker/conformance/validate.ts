@@ -17,6 +17,7 @@ import {
   limitNote,
   parameterNotes,
   partialNote,
+  resumptionNotes,
   scopeNotes,
   staleCodeNote,
   truncationNote,
@@ -142,6 +143,7 @@ export function validateLogs(
     conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
     undecided: [limitNote(limit)],
     differs: [
+      ...resumptionNotes(bound),
       ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),
       ...(senders.length > 0
         ? [`The stuck event may have read a message from ${senders.join(' or ')}. Add the missing logs.`]
@@ -165,7 +167,7 @@ export function validateLogs(
     violation,
     warnings: warnings.texts,
     notes: [
-      ...constantNotes(logs, spec),
+      ...constantNotes(logs, spec, result === 'differs' ? initial[0] : undefined),
       ...parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
       ...fileNotes(logs),
       ...scopeNotes(bound, options.restarts),

@@ -51,6 +51,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         params: this.valuesOf(archetype.requiredValParams.map((name) => name.slice(name.indexOf('.') + 1))),
         spec: archetype.module,
         isDurable: this.isDurable,
+        isResumed: [...settings.refParams.values(), settings.durableState?.variable ?? []]
+          .flat()
+          .flatMap((resource) => [...durableResources(resource)])
+          .some((resource) => 'wasOnDisk' in resource && resource.wasOnDisk === true),
         stored: [...settings.refParams]
           .filter(([, resource]) => durableResources(resource).next().done !== true)
           .map(([name]) => `${archetype.name}.${name}`),

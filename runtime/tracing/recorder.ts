@@ -57,6 +57,8 @@ export interface RecordedProcess {
   readonly stored?: readonly string[];
   /** The context resumes with its label and variables after a restart. */
   readonly isDurable?: boolean;
+  /** It starts from state that an earlier process has stored. */
+  readonly isResumed?: boolean;
 }
 
 function textsOf(values: ReadonlyMap<string, Value>): Record<string, string> {
@@ -86,7 +88,16 @@ export class Recorder {
   private readonly aborts = new RecentAborts();
 
   constructor(
-    { archetype, self, constants, params = new Map(), spec, stored = [], isDurable }: RecordedProcess,
+    {
+      archetype,
+      self,
+      constants,
+      params = new Map(),
+      spec,
+      stored = [],
+      isDurable,
+      isResumed,
+    }: RecordedProcess,
     options: TracingOptions,
     host: TraceHost,
   ) {
@@ -102,6 +113,7 @@ export class Recorder {
       context: this.context,
       ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
+      ...(isResumed === true && { resumed: true }),
       ...(stored.length > 0 && { stored }),
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),

@@ -103,6 +103,8 @@ export interface LoggedStart {
   readonly spec?: { readonly name: string; readonly digest: string } | undefined;
   /** The context stores its label, its local variables and its stack. */
   readonly isDurable?: boolean;
+  /** It started from state that an earlier process had stored. */
+  readonly isResumed?: boolean;
   /** The parameters whose resources are on disk: `ABroker.jobs`. */
   readonly stored?: readonly string[];
   /** The number of the last event whose messages or outputs have left, according to this file. */

@@ -107,17 +107,28 @@ export function staleCodeNote(logs: readonly Log[], spec: LoggedSpec): string | 
   );
 }
 
-/** Lists the constants that the program and the configuration disagree on. */
-export function constantNotes(logs: readonly Log[], { constantsByName }: LoggedSpec): readonly string[] {
+/**
+ * Lists the constants that the program and the configuration disagree on. With a state, it also evaluates those that are
+ * set with `<-`, which compiles the spec again.
+ */
+export function constantNotes(
+  logs: readonly Log[],
+  spec: LoggedSpec,
+  state: SlotValues | undefined,
+): readonly string[] {
   const notes = new Set<string>();
-  for (const { constants } of logs.flatMap(({ starts }) => starts))
-    for (const [name, recorded] of constants) {
-      const value = constantsByName.get(name);
-      if (value !== undefined && toTlaString(value) !== recorded)
-        notes.add(
-          `The program ran with ${name} = ${recorded}, but the configuration has ${toTlaString(value)}.`,
-        );
-    }
+  const recordings = logs.flatMap(({ starts }) => starts.flatMap(({ constants }) => [...constants]));
+  const values = new Map(spec.constantsByName);
+  for (const { name } of spec.config.replacements)
+    if (state !== undefined && recordings.some(([recorded]) => recorded === name.text))
+      values.set(name.text, spec.expression(name.text)(state));
+  for (const [name, recorded] of recordings) {
+    const value = values.get(name);
+    if (value !== undefined && toTlaString(value) !== recorded)
+      notes.add(
+        `The program ran with ${name} = ${recorded}, but the configuration has ${toTlaString(value)}. If the program is right, pass --const '${name}=${recorded}'.`,
+      );
+  }
   return [...notes];
 }
 
@@ -146,6 +157,15 @@ export function parameterNotes(
       );
     }
   return [...notes];
+}
+
+/** The spec starts from its initial state, so it cannot explain a process whose first log starts from stored data. */
+export function resumptionNotes({ lives }: BoundLogs): readonly string[] {
+  const first = [...lives.values()].find(([oldest]) => oldest?.start?.isResumed === true)?.[0];
+  if (first === undefined) return [];
+  return [
+    `${first.context.name} started from data that was stored before these logs begin. Record a run that starts with empty data directories, and keep the logs of all its restarts.`,
+  ];
 }
 
 export function limitNote(attempts: number): string {

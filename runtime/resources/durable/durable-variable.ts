@@ -9,6 +9,8 @@ import type { DurableDomain } from './durable-record.ts';
 export abstract class DurableVariable extends LocalSharedVariable {
   /** The value on disk once the current batch is synced. */
   protected stored: Value | undefined;
+  /** It was opened with a stored value. A recording notes that. */
+  readonly wasOnDisk: boolean;
   private readonly domain: DurableDomain;
   private readonly releaseKey: () => void;
 
@@ -16,6 +18,7 @@ export abstract class DurableVariable extends LocalSharedVariable {
     super(initial);
     if (stored !== undefined) this.current = this.committed = stored;
     this.stored = stored;
+    this.wasOnDisk = stored !== undefined;
     this.domain = domain;
     this.dependsOnStores = storesOf(domain);
     this.releaseKey = releaseKey;

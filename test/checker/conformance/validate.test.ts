@@ -161,7 +161,7 @@ EXTENDS Naturals
       'Constants from the logs: Senders={"a"}.',
     );
     expect(validateRun(mailSpec(), logs).notes[0]).toBe(
-      'The program ran with Senders = {"a"}, but the configuration has {"a", "b"}.',
+      `The program ran with Senders = {"a"}, but the configuration has {"a", "b"}. If the program is right, pass --const 'Senders={"a"}'.`,
     );
   });
 

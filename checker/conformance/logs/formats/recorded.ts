@@ -22,6 +22,7 @@ export class RecordedLines {
       spec,
       digest,
       durable,
+      resumed,
       stored = [],
     } = header;
     if (typeof version !== 'number') throw badField('version', 'a number', place);
@@ -44,6 +45,7 @@ export class RecordedLines {
           ? undefined
           : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
       isDurable: durable === true,
+      isResumed: resumed === true,
       stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
     };
   }

@@ -179,3 +179,12 @@ EXTENDS Naturals, Resources
     expect(run([1], '2').notes[0]).toContain('ran with ASender.step = 2, but the spec passes 1');
   });
 });
+
+it('logs that begin with stored data get no verdict, and say why', async () => {
+  const logs = (await recordRun({})).filter(({ starts }) => starts[0]?.isResumed === true);
+  const { result, notes } = validateRun(spec, logs);
+  expect([result, notes.at(-1)]).toEqual([
+    'undecided',
+    expect.stringContaining('with empty data directories'),
+  ]);
+});
