@@ -1,4 +1,5 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compile, hasErrors, renderDiagnostics, Source } from '../../compiler/index.ts';
 
@@ -26,8 +27,11 @@ export function edited(text: string, find: string, replace: string): string {
   return parts.join(replace);
 }
 
-/** Compiles a spec and imports the generated module. */
-export async function loadCompiled(name: string, text: string): Promise<unknown> {
+/**
+ * Compiles a spec and imports the generated module.
+ * @param hosts The paths of files that import the module from their own folder. Their exports are added.
+ */
+export async function loadCompiled(name: string, text: string, hosts: readonly string[] = []): Promise<unknown> {
   const { value, diagnostics } = compile(new Source(`${name}.tla`, text), {
     fileName: `${name}.ts`,
     findModule: () => undefined,
@@ -39,7 +43,12 @@ export async function loadCompiled(name: string, text: string): Promise<unknown>
   try {
     writeFileSync(`${place}/${name}.ts`, value.typescript);
     writeFileSync(`${place}/${name}.ts.map`, value.sourceMap);
-    return (await import(`${place}/${name}.ts`)) as unknown;
+    let exported = (await import(`${place}/${name}.ts`)) as object;
+    for (const host of hosts) {
+      copyFileSync(host, `${place}/${basename(host)}`);
+      exported = { ...exported, ...((await import(`${place}/${basename(host)}`)) as object) };
+    }
+    return exported;
   } finally {
     rmSync(place, { recursive: true });
   }

@@ -4,6 +4,7 @@ import { SimulationError } from 'mpcal-ts/testing';
 import type { SimulatedNode, SimulationOptions, World } from 'mpcal-ts/testing';
 import { connect, parseConfig, startServer } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
+import type { Interpose } from '../../../systems/raftkvs/protocol/bind-server.ts';
 
 import { ask, keyValueModel, newHistory, randomRequest } from './random-requests.ts';
 
@@ -26,9 +27,11 @@ class Site {
   private readonly founders: readonly number[];
   private readonly servers = new Map<number, SimulatedNode<RunningServer>>();
   private readonly notes = new Map<number, Map<string, string>>();
+  private readonly hooks: { readonly interpose?: Interpose };
   private requests = 0;
 
-  constructor(world: World, founders: readonly number[]) {
+  constructor(world: World, founders: readonly number[], hooks: Site['hooks'] = {}) {
+    this.hooks = hooks;
     this.world = world;
     this.founders = founders;
     this.config = this.configWith([]);
@@ -41,7 +44,7 @@ class Site {
 
   /** Without an id, the client is a guest. */
   startClient(name: string, id?: number): SimulatedNode<RaftkvsClient> {
-    return this.world.start(name, () => connect(this.config, { clientIds: id === undefined ? [] : [id] }));
+    return this.world.start(name, () => connect(this.config, { clientIds: id === undefined ? [] : [id], ...this.hooks }));
   }
 
   /** Makes random requests until `count` of them have been answered. */
@@ -100,7 +103,7 @@ class Site {
     const notes = new Map<string, string>();
     const noteFiles = { read: notes.get.bind(notes), write: notes.set.bind(notes) };
     const host = async (): Promise<RunningServer> => {
-      const server = await startServer(this.config, id, { logger, noteFiles });
+      const server = await startServer(this.config, id, { logger, noteFiles, ...this.hooks });
       void server.failed.catch(() => server.stop());
       return server;
     };
@@ -130,14 +133,16 @@ class Site {
 type Trial = readonly [options: SimulationOptions, scenario: (world: World) => Promise<void>];
 
 /** Three servers and two clients. The spec must explain every event. */
-export const steadyCluster: Trial = [
+export const steadyClusterWith = (hooks: Site['hooks']): Trial => [
   { spec: specFile('recorded.tla'), assumptions: specFile('recorded.json'), faults },
   async (world) => {
-    const site = new Site(world, [1, 2, 3]);
+    const site = new Site(world, [1, 2, 3], hooks);
     await Promise.all([1, 2].map((id) => site.work(site.startClient(`client${id}`, id), 10)));
     site.history.assertLinearizable(keyValueModel);
   },
 ];
+
+export const steadyCluster = steadyClusterWith({});
 
 /**
  * One server grows to three. After a blackout, one of them has lost its data, and they return in any order. In the end,

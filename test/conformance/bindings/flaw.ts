@@ -1,0 +1,91 @@
+import { nodeEnvironment } from '../../../runtime/index.ts';
+import type { Environment, Resource, Storage, SystemNode } from '../../../runtime/index.ts';
+import { SystemNode as NodeClass } from '../../../runtime/node/node.ts';
+import type { World } from '../../../simulation/index.ts';
+
+/** A change to the bindings of a correct host. It applies anew after each crash. */
+export interface Flaw {
+  /** The start of the names of the machines that have it. */
+  readonly on: string;
+  readonly directory?: (given: string) => string;
+  /** Changes the storage in place. */
+  readonly storage?: (storage: Storage) => void;
+  /** By parameter. A function returns a replacement, or changes the resource in place. raftkvs passes no node. */
+  readonly params?: Readonly<Record<string, (given: never, node: SystemNode) => unknown>>;
+  readonly durable?: false;
+  /** The host runs code that was compiled from the spec with this edit. */
+  readonly build?: readonly [find: string, replace: string];
+}
+
+type Method = (...args: never[]) => unknown;
+
+/** Replaces a method of one object. */
+export function patch<Key extends string, Target extends Record<Key, Method>>(
+  target: Target,
+  key: Key,
+  replacement: (original: Target[Key], ...args: Parameters<Target[Key]>) => ReturnType<Target[Key]>,
+): void {
+  const original = target[key].bind(target) as Target[Key];
+  Object.assign(target, { [key]: (...args: Parameters<Target[Key]>) => replacement(original, ...args) });
+}
+
+/** Each life of a simulated machine has its own environment. */
+const flaws = new WeakMap<Environment, Flaw>();
+
+/** The same world, in which the machines of the flaw start with it. */
+export function flawedWorld(world: World, flaw: Flaw | undefined): World {
+  const start: World['start'] = (name, host, options) =>
+    world.start(
+      name,
+      () => {
+        if (flaw !== undefined && name.startsWith(flaw.on)) infect(nodeEnvironment(), flaw);
+        return host();
+      },
+      options,
+    );
+  return Object.assign(Object.create(world) as World, { start });
+}
+
+function infect(environment: Environment, flaw: Flaw): void {
+  flaws.set(environment, flaw);
+  if (environment.simulation === undefined) throw new Error('a flaw needs a simulated machine');
+  patch(environment.simulation, 'openStorage', async (open, directory) => {
+    const storage = await open(flaw.directory?.(directory) ?? directory);
+    flaw.storage?.(storage);
+    return storage;
+  });
+}
+
+/** Applies the flaw of the running machine to one parameter. */
+export function interpose<Given = Resource>(name: string, given: Given, node?: SystemNode): Given {
+  const change = flaws.get(nodeEnvironment())?.params?.[name];
+  return (change?.(given as never, node as SystemNode) ?? given) as Given;
+}
+
+/**
+ * Applies the flaws to each `node.run` while `work` runs, so that the real hosts need no hook.
+ * @param build A compiled module, whose factories replace those of the flawed machines.
+ */
+export async function withFlawedNodes<Result>(build: unknown, work: () => Promise<Result>): Promise<Result> {
+  type Run = (this: SystemNode, factory: Method, bindings: { readonly params: object }) => Promise<void>;
+  const prototype = NodeClass.prototype as unknown as { run: Run };
+  const { run } = prototype;
+  prototype.run = function (factory, bindings) {
+    const flaw = flaws.get(this.environment);
+    const params = Object.entries(bindings.params).map(([name, given]) => [
+      name,
+      interpose<unknown>(name, given, this),
+    ]);
+    const stale = flaw?.build && (build as Record<string, Method>)[factory.name];
+    return run.call(this, stale ?? factory, {
+      ...bindings,
+      ...(flaw?.durable === false && { durable: false }),
+      params: Object.fromEntries(params) as object,
+    });
+  };
+  try {
+    return await work();
+  } finally {
+    prototype.run = run;
+  }
+}

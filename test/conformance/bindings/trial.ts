@@ -1,0 +1,94 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { LogReader, readLogs, validateRun } from '../../../checker/index.ts';
+import type { ConformanceReport, Log, ValidationOptions } from '../../../checker/index.ts';
+import { loadValidation } from '../../../checker/internals.ts';
+import { simulate, SimulationError, SimulationFailure } from '../../../simulation/index.ts';
+import type { SimulatedRun } from '../../../simulation/index.ts';
+import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
+import { flawedWorld, withFlawedNodes } from './flaw.ts';
+import type { Flaw } from './flaw.ts';
+import { scenarios } from './scenarios.ts';
+import type { SystemName } from './scenarios.ts';
+
+export type Check = 'validation' | 'invariant' | 'progress' | 'linearizability' | 'assertion' | 'failed node';
+
+/** The result of `simulate` for one system, with or without a flaw. */
+export interface Trial {
+  readonly failure: SimulationFailure | undefined;
+  /** Everything that objects to the failed run. A validation without a verdict does not count. */
+  readonly caughtBy: readonly Check[];
+  /** Validates the failed run, or else all runs, once more. `simulate` does not give its reports. */
+  reports(): readonly ConformanceReport[];
+}
+
+const validations = new Map<SystemName, ReturnType<typeof loadValidation>>();
+
+function validationOf(system: SystemName): ReturnType<typeof loadValidation> {
+  const validation = validations.get(system) ?? loadValidation({ ...scenarios[system].options, strict: true });
+  validations.set(system, validation);
+  return validation;
+}
+
+export function assumptionsOf(system: SystemName): ValidationOptions {
+  return validationOf(system).options;
+}
+
+function validate(system: SystemName, logs: readonly Log[]): ConformanceReport {
+  const { texts, options } = validationOf(system);
+  return validateRun(texts, logs, { restarts: {}, ...options });
+}
+
+/** Without a flaw, this is the control: the same hosts, hooks, scenario and seeds. */
+export async function trialOf(system: SystemName, flaw?: Flaw, seeds?: number): Promise<Trial> {
+  const { options, run } = scenarios[system];
+  const build =
+    flaw?.build && (await loadCompiled(system, edited(readFileSync(options.spec, 'utf8'), ...flaw.build)));
+  const directory = mkdtempSync(join(tmpdir(), 'mpcal-ts-bindings-'));
+  const passed: SimulatedRun[] = [];
+  try {
+    await withFlawedNodes(build, () =>
+      simulate(
+        { ...options, seeds: seeds ?? options.seeds, directory, onRun: (one) => passed.push(one) },
+        (world) => run(flawedWorld(world, flaw)),
+      ),
+    );
+    return { failure: undefined, caughtBy: [], reports: () => passed.map((one) => validate(system, logsOf(one))) };
+  } catch (failure) {
+    if (!(failure instanceof SimulationFailure) || failure.page === undefined) throw failure;
+    const report = validate(system, readLogs([dirname(failure.page)]));
+    return { failure, caughtBy: [...checksOf(report), ...otherChecksOf(failure)], reports: () => [report] };
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+function logsOf({ logs }: SimulatedRun): readonly Log[] {
+  const reader = new LogReader();
+  return Object.entries(logs).map(([file, text]) => reader.read(file, text));
+}
+
+function checksOf({ result, message }: ConformanceReport): Check[] {
+  if (result !== 'differs') return [];
+  return [message.includes('violates the invariant') ? 'invariant' : 'validation'];
+}
+
+function otherChecksOf(failure: SimulationFailure): Check[] {
+  switch (failure.code) {
+    case 'SPEC_VIOLATED':
+      return [];
+    case 'NO_PROGRESS':
+      return ['progress'];
+    case 'NODE_FAILED':
+      return ['failed node'];
+    case 'SCENARIO_FAILED':
+      if (failure.cause instanceof SimulationError && failure.cause.code === 'NOT_LINEARIZABLE')
+        return ['linearizability'];
+      return ['assertion'];
+    // These are mistakes of the flaw itself.
+    case 'NOT_DETERMINISTIC':
+    case 'REAL_WORLD':
+      throw failure;
+  }
+}
