@@ -68,6 +68,11 @@ export function validateRecordings(
   try {
     const report = validateLogs(spec, logs, options, ids !== undefined);
     const notes = [ids?.note, ...report.notes, stale].filter((note) => note !== undefined);
+    // The run fits the spec, but the next run of that code may not.
+    if (options.strict === true && stale !== undefined && report.result === 'conforms') {
+      const message = `No verdict: ${report.spec} explains this run, but the code is stale`;
+      return { value: { ...report, notes, result: 'undecided', message }, diagnostics };
+    }
     return { value: { ...report, notes }, diagnostics };
   } catch (error) {
     if (error instanceof LogProblem && stale !== undefined) error.message += ` ${stale}`;

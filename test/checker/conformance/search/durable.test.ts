@@ -96,6 +96,16 @@ describe('a run of library models with a crash', () => {
     );
   });
 
+  it('gets no strict verdict if the code is stale, even where the run fits', async () => {
+    const logs = await recordRun({});
+    const newer = specOf('counter', edited(text, 'calls + 1', '1 + calls'));
+    expect(validateRun(newer, logs).result).toBe('conforms');
+    expect(validateRun(newer, logs, { strict: true })).toMatchObject({
+      result: 'undecided',
+      message: expect.stringContaining('the code is stale'),
+    });
+  });
+
   it('names stale code, but only if the code of the spec has changed', async () => {
     const logs = await recordRun({});
     const textAfter = (find: string, replace: string): string =>
