@@ -53,10 +53,13 @@ export class Restarts {
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
     for (const [index, restart] of timeline.entries()) {
-      if (restart.restarted === undefined) continue;
+      const node = restart.restarted;
+      if (node === undefined) continue;
       const plan = this.planOf(restart, users, listed, rules !== undefined);
       const writes = timeline
         .slice(0, index)
+        // The restart of another node also touches the mailboxes that only this node uses.
+        .filter(({ process, restarted = [process] }) => restarted.some((each) => node.includes(each)))
         .filter(
           ({ touched, logged, process, restarted = [process] }) =>
             touched.some(({ part, isWritten }) => isWritten && plan.durable.has(part)) ||
