@@ -117,8 +117,8 @@ mutants: $(MODULES) ## Write specs/*/mutants/: the specs, each with a defect fro
 check-mutants: mutants ## Check that every mutant of the specs is caught (SYSTEM=raftkvs for those of one)
 	npx tsx test/specs/check-models.ts mutants $(SYSTEM)
 
-conformance: $(DIST) ## Record and validate runs of all systems and their planted defects; writes docs/conformance-results.md (SYSTEM=name for one)
-	npx tsx test/conformance/run.ts $(SYSTEM)
+conformance: $(DIST) ## Try faulty bindings and edited specs on all systems; writes docs/conformance-results.md (PART=bindings or specs, SYSTEM=name)
+	npx tsx test/conformance/run.ts $(addprefix --part ,$(PART)) $(addprefix --system ,$(SYSTEM))
 
 lint: $(MODULES) ## Check the architecture, the code, its format and the spelling
 	npx eslint . --max-warnings 0

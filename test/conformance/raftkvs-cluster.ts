@@ -1,13 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { validateRun } from '../../checker/index.ts';
 import { connect } from '../../systems/raftkvs/client/connect.ts';
 import type { RaftkvsClient } from '../../systems/raftkvs/client/connect.ts';
 import { LocalCluster } from '../../systems/raftkvs/local-cluster.ts';
 import { seededRandom } from '../seeded-random.ts';
 import { raftkvsAssumptions, recordedSpec } from './raftkvs-spec.ts';
 import type { Recording } from './recording.ts';
-import { recorded } from './recording.ts';
+import { recorded, validated } from './recording.ts';
 
 export interface ClusterRun {
   readonly servers: number;
@@ -66,7 +65,7 @@ export async function runCluster({
 
 export async function recordCluster(run: ClusterRun): Promise<Recording> {
   const logs = await recorded(() => runCluster(run));
-  return (text) => validateRun(recordedSpec(text, []), logs, raftkvsAssumptions);
+  return (text) => validated(recordedSpec(text, []), logs, raftkvsAssumptions);
 }
 
 async function load(client: RaftkvsClient, requests: number, random: () => number): Promise<void> {

@@ -1,4 +1,3 @@
-import { validateRun } from '../../checker/index.ts';
 import type { Log } from '../../checker/index.ts';
 import { ArchetypeError } from '../../runtime/kernel/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
@@ -10,7 +9,7 @@ import { trials } from '../specs/raftkvs/trials.ts';
 import type { TrialName } from '../specs/raftkvs/trials.ts';
 import { raftkvsAssumptions, recordedSpec } from './raftkvs-spec.ts';
 import type { Recording } from './recording.ts';
-import { recorded } from './recording.ts';
+import { recorded, validated } from './recording.ts';
 
 /** test/specs/raftkvs/small-portions.ts in TLA+. */
 const smallPortions = `
@@ -59,7 +58,7 @@ export async function recordSimulation(
     restarts: { ...restarts, rollback: true },
   };
   return (text) =>
-    validateRun(
+    validated(
       recordedSpec(text, constants, smallPortions),
       logs,
       options.events.dataLoss > 0 ? withLosses : raftkvsAssumptions,

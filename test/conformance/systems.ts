@@ -3,12 +3,10 @@ import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
 import type { RaftkvsModule } from '../specs/raftkvs/cluster.ts';
 import { mutants } from '../specs/raftkvs/mutants.ts';
-import { FaultyMailboxes } from './faulty-mailboxes.ts';
 import { recordCluster } from './raftkvs-cluster.ts';
 import { recordSimulation } from './raftkvs-simulation.ts';
 import type { Recording } from './recording.ts';
 import { recordDqueue, recordLocksvc } from './tcp-systems.ts';
-import type { Bindings } from './tcp-systems.ts';
 
 /** The runs that `make conformance` makes of one system. */
 export interface System {
@@ -16,23 +14,10 @@ export interface System {
   /** Correct runs, by description. */
   readonly runs: Readonly<Record<string, () => Promise<Recording>>>;
   /** Runs with a planted defect. `text` is the mutant's spec. */
-  defectiveRuns(mutant: string, text: string): AsyncIterable<Recording>;
-  /** True if the defects are planted in the bindings, and not compiled from the mutants. */
-  readonly hasDefectiveBindings?: boolean;
+  defectiveRuns?(mutant: string, text: string): AsyncIterable<Recording>;
   /** The mutants whose runs validation does not reject, each with the reason. */
-  readonly undetected: Readonly<Record<string, string>>;
+  readonly undetected?: Readonly<Record<string, string>>;
 }
-
-const fairness = 'It only drops fairness, and a finite run cannot violate fairness.';
-
-/** dqueue's mutants change mapping macros, which programs do not run. These bindings have defects of the same kinds. */
-const dqueueDefects: Readonly<Record<string, Bindings>> = {
-  unbounded: { channelSize: 1000 },
-  lossy: { net: (inner) => new FaultyMailboxes(inner, 'lose') },
-  unordered: { net: (inner) => new FaultyMailboxes(inner, 'reorder') },
-  duplicating: { net: (inner) => new FaultyMailboxes(inner, 'duplicate') },
-  inventing: { firstItem: 2 },
-};
 
 const simulatedSteps = 12_000;
 const mostSeeds = 100;
@@ -44,20 +29,9 @@ export const systems: readonly System[] = [
     async *defectiveRuns(_mutant, text) {
       yield await recordLocksvc(100, (await loadCompiled('locksvc', text)) as typeof locksvc);
     },
-    undetected: { lazy_server: fairness },
+    undetected: { lazy_server: 'It only drops fairness, and a finite run cannot violate fairness.' },
   },
-  {
-    name: 'dqueue',
-    hasDefectiveBindings: true,
-    runs: { '2 producers and 2 consumers over TCP': () => recordDqueue(1000) },
-    async *defectiveRuns(mutant) {
-      yield await recordDqueue(40, dqueueDefects[mutant]);
-    },
-    undetected: {
-      lazy_consumer: fairness,
-      last_only: 'No archetype reads the output back, so no log shows its contents.',
-    },
-  },
+  { name: 'dqueue', runs: { '2 producers and 2 consumers over TCP': () => recordDqueue(1000) } },
   {
     name: 'raftkvs',
     runs: {
@@ -79,6 +53,5 @@ export const systems: readonly System[] = [
       for (let seed = from; seed < from + mostSeeds; seed += 1)
         yield await recordSimulation(module, under, seed, simulatedSteps);
     },
-    undetected: {},
   },
 ];

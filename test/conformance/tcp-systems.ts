@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { validateRun } from '../../checker/index.ts';
 import type { Log } from '../../checker/index.ts';
 import { Source } from '../../compiler/index.ts';
 import * as dqueue from '../../generated/dqueue/dqueue.ts';
@@ -19,7 +18,7 @@ import {
 } from '../../runtime/index.ts';
 import type { MPCalArchetype, MPCalContextConfig, Value } from '../../runtime/index.ts';
 import type { Recording } from './recording.ts';
-import { recorded } from './recording.ts';
+import { recorded, validated } from './recording.ts';
 
 /** Accepts a number of writes and then blocks, which brings a run to rest. */
 class Quota extends Resource {
@@ -52,20 +51,12 @@ interface Node {
   readonly configs: readonly MPCalContextConfig[];
 }
 
-/** Changes to the correct bindings. */
-export interface Bindings {
-  readonly net?: (mailboxes: Resource) => Resource;
-  readonly channelSize?: number;
-  readonly firstItem?: number;
-}
-
 /** A defective system may never use up its quota. */
 const longestRunMilliseconds = 5000;
 const channelSize = 2;
 
 /** Gives each node its own hub on loopback, and runs until the quota is used up. */
-function overTcp(nodes: readonly Node[], quota: Quota, bindings: Bindings): Promise<readonly Log[]> {
-  const { net = (mailboxes) => mailboxes, channelSize: size = channelSize } = bindings;
+function overTcp(nodes: readonly Node[], quota: Quota): Promise<readonly Log[]> {
   return recorded(async () => {
     // Each run ends with unread messages, which hubs warn of.
     const environment = { ...nodeEnvironment(), warn: (): void => undefined };
@@ -81,10 +72,10 @@ function overTcp(nodes: readonly Node[], quota: Quota, bindings: Bindings): Prom
         hub,
         local: [self],
         addressOf,
-        sendChanSize: size,
-        receiveChanSize: size,
+        sendChanSize: channelSize,
+        receiveChanSize: channelSize,
       });
-      return newMPCalContext(self, archetype, ensureArchetypeRefParam('net', net(mailboxes)), ...configs);
+      return newMPCalContext(self, archetype, ensureArchetypeRefParam('net', mailboxes), ...configs);
     });
     let end = performance.now() + longestRunMilliseconds;
     // The log records a failure, and the report lists it.
@@ -100,9 +91,7 @@ function overTcp(nodes: readonly Node[], quota: Quota, bindings: Bindings): Prom
 function recording(name: string, constants: string, logs: readonly Log[]): Recording {
   const config = new Source(`${name}.cfg`, `CONSTANTS ${constants}`);
   return (text) =>
-    validateRun({ source: new Source(`${name}.tla`, text), findModule: () => undefined, config }, logs, {
-      strict: true,
-    });
+    validated({ source: new Source(`${name}.tla`, text), findModule: () => undefined, config }, logs, {});
 }
 
 /** Five clients take the lock `rounds` times in all. */
@@ -122,16 +111,16 @@ export async function recordLocksvc(
   return recording(
     'locksvc',
     'NumClients = 5 INVARIANTS MutualExclusion HolderIsFirst NobodyWaitsTwice',
-    await overTcp([{ self: 0, archetype: AServer, configs: [] }, ...clients], quota, {}),
+    await overTcp([{ self: 0, archetype: AServer, configs: [] }, ...clients], quota),
   );
 }
 
 /** Two producers have `items` each. Two consumers take half of them, so the buffers end up full. */
-export async function recordDqueue(items: number, bindings: Bindings = {}): Promise<Recording> {
+export async function recordDqueue(items: number): Promise<Recording> {
   const quota = new Quota(items);
   const producers = [1, 2].map((self) => {
     const stream = newInputChannel({ capacity: items });
-    for (let item = bindings.firstItem ?? 1; item <= items; item += 1) stream.push(makeTuple(self, item));
+    for (let item = 1; item <= items; item += 1) stream.push(makeTuple(self, item));
     const configs = [
       ensureArchetypeRefParam('stream', newHashMap([[self, stream]])),
       ensureArchetypeValueParam('consumers', interval(3, 4)),
@@ -148,6 +137,6 @@ export async function recordDqueue(items: number, bindings: Bindings = {}): Prom
   return recording(
     'dqueue',
     `${constants} INVARIANT BufferBounded`,
-    await overTcp([...producers, ...consumers], quota, bindings),
+    await overTcp([...producers, ...consumers], quota),
   );
 }

@@ -31,7 +31,11 @@ export function edited(text: string, find: string, replace: string): string {
  * Compiles a spec and imports the generated module.
  * @param hosts The paths of files that import the module from their own folder. Their exports are added.
  */
-export async function loadCompiled(name: string, text: string, hosts: readonly string[] = []): Promise<unknown> {
+export async function loadCompiled(
+  name: string,
+  text: string,
+  hosts: readonly string[] = [],
+): Promise<unknown> {
   const { value, diagnostics } = compile(new Source(`${name}.tla`, text), {
     fileName: `${name}.ts`,
     findModule: () => undefined,

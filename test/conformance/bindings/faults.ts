@@ -52,7 +52,11 @@ const disks: readonly BindingFault[] = [
   ],
   ['tickets', 'the storage confirms a write before the sync', { on: 'desk', storage: writesBehind(0) }],
   ['raftkvs', 'the storage confirms a write before the sync', { on: 'server', storage: writesBehind(0) }],
-  ['jobqueue', 'a crash loses the synced writes of the last second', { on: 'broker', storage: writesBehind(1000) }],
+  [
+    'jobqueue',
+    'a crash loses the synced writes of the last second',
+    { on: 'broker', storage: writesBehind(1000) },
+  ],
   ['jobqueue', 'a crash can leave half a batch', { on: 'broker', storage: splitsBatches }],
   ['raftkvs', 'a crash can leave half a batch', { on: 'server', storage: splitsBatches }],
   [
@@ -97,7 +101,11 @@ const time: readonly BindingFault[] = [
   [
     'jobqueue',
     'the clock counts from the start of the process',
-    clock((start = now()) => () => Math.floor(now() - start)),
+    clock(
+      (start = now()) =>
+        () =>
+          Math.floor(now() - start),
+    ),
   ],
   [
     'jobqueue',
@@ -174,7 +182,10 @@ const mailboxes: readonly BindingFault[] = [
     {
       on: 'broker',
       params: {
-        net: sends((to, job) => [to, except(job, 'payload', (fieldOf(job, 'payload') as string).slice(0, 8))]),
+        net: sends((to, job) => [
+          to,
+          except(job, 'payload', (fieldOf(job, 'payload') as string).slice(0, 8)),
+        ]),
       },
     },
   ],

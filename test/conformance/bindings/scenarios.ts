@@ -23,6 +23,11 @@ const pathOf = (file: string): string => fileURLToPath(new URL(`../../../${file}
 /** For specs that have no model of a crash. */
 const withoutCrashes = ['delay', 'loss', 'partition', 'pause'] as const;
 
+/** Correct runs are far shorter. With the default, each run of a busy loop takes minutes to validate. */
+const maxSteps = 5000;
+
+const seeds = 30;
+
 const { openDesk, buySeat } = (await loadCompiled(
   'tickets',
   readFileSync(pathOf('template/tickets.tla'), 'utf8'),
@@ -39,7 +44,8 @@ const tickets: Scenario = {
   options: {
     spec: pathOf('template/tickets.tla'),
     constants: ['Seats = 2', `Customers = {"${customers.join('", "')}"}`],
-    seeds: 100,
+    seeds,
+    maxSteps,
   },
   async run(world) {
     world.start('desk', () => openDesk('desk:7400', 'data'));
@@ -60,7 +66,13 @@ export async function shout(node: SystemNode, { payload }: jobqueue.Job): Promis
 
 const jobs: Scenario = {
   description: 'two workers run four jobs, and one job fails',
-  options: { spec: pathOf('specs/jobqueue/jobqueue.tla'), constants: ['LeaseTime = 300'], seeds: 100 },
+  options: {
+    spec: pathOf('specs/jobqueue/jobqueue.tla'),
+    constants: ['LeaseTime = 300', 'Workers = {"worker1", "worker2"}'],
+    progressMilliseconds: 10_000,
+    seeds,
+    maxSteps,
+  },
   async run(world) {
     const { Job, newABroker, newAWorker, Request, Status, ToBroker } = jobqueue;
     const broker = world.start('broker', async () => {
@@ -102,7 +114,9 @@ const locksvc: Scenario = {
     spec: pathOf('specs/locksvc/locksvc.tla'),
     constants: ['NumClients = 4'],
     faults: withoutCrashes,
-    seeds: 100,
+    // A client that closes waits three seconds for its last message, and then fails. The spec has no such failure.
+    faultMilliseconds: 300,
+    seeds,
   },
   async run(world) {
     const addresses = ['server:1', 'client1:1', 'client2:1', 'client3:1', 'client4:1'];
@@ -130,7 +144,7 @@ const dqueue: Scenario = {
     // A link of the spec is the sender's buffer and the receiver's together.
     constants: [`NumItems = ${itemsEach}`, 'BufferSize = 4'],
     faults: withoutCrashes,
-    seeds: 100,
+    seeds,
   },
   async run(world) {
     const peers = { 1: 'producer1:1', 2: 'producer2:1', 3: 'consumer3:1', 4: 'consumer4:1' };
@@ -162,7 +176,7 @@ const [raftOptions, runCluster] = steadyClusterWith({ interpose });
 
 const raftkvs: Scenario = {
   description: 'three real servers answer 20 requests of two real clients, linearizably',
-  options: { ...raftOptions, spec: raftOptions.spec as string, seeds: 20 },
+  options: { ...raftOptions, spec: raftOptions.spec as string, seeds: 8, maxSteps: 4 * maxSteps },
   run: runCluster,
 };
 

@@ -7,17 +7,30 @@ import { loadValidation } from '../../../checker/internals.ts';
 import { simulate, SimulationError, SimulationFailure } from '../../../simulation/index.ts';
 import type { SimulatedRun } from '../../../simulation/index.ts';
 import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
+import { rejectionOf } from '../page.ts';
 import { flawedWorld, withFlawedNodes } from './flaw.ts';
 import type { Flaw } from './flaw.ts';
 import { scenarios } from './scenarios.ts';
 import type { SystemName } from './scenarios.ts';
 
-export type Check = 'validation' | 'invariant' | 'progress' | 'linearizability' | 'assertion' | 'failed node';
+/** Everything that can fail a simulation, with its meaning. */
+export const checks = {
+  validation: 'no behaviour of the spec explains the logs',
+  invariant: 'a behaviour explains the logs, but violates an invariant',
+  'stale code': 'the logs name another version of the spec',
+  'failed node': 'a program stops, for example at an `assert` of the spec',
+  linearizability: 'no order of the requests explains the answers',
+  assertion: 'the scenario ends with wrong answers',
+  progress: 'the scenario does not end after the last fault',
+  'step limit': 'the run reaches `maxSteps`. Under the default limit, a busy loop may pass',
+};
+
+export type Check = keyof typeof checks;
 
 /** The result of `simulate` for one system, with or without a flaw. */
 export interface Trial {
   readonly failure: SimulationFailure | undefined;
-  /** Everything that objects to the failed run. A validation without a verdict does not count. */
+  /** Everything that objects to the failed run. A validation that gets stuck without a verdict does not count. */
   readonly caughtBy: readonly Check[];
   /** Validates the failed run, or else all runs, once more. `simulate` does not give its reports. */
   reports(): readonly ConformanceReport[];
@@ -26,7 +39,8 @@ export interface Trial {
 const validations = new Map<SystemName, ReturnType<typeof loadValidation>>();
 
 function validationOf(system: SystemName): ReturnType<typeof loadValidation> {
-  const validation = validations.get(system) ?? loadValidation({ ...scenarios[system].options, strict: true });
+  const validation =
+    validations.get(system) ?? loadValidation({ ...scenarios[system].options, strict: true });
   validations.set(system, validation);
   return validation;
 }
@@ -54,11 +68,19 @@ export async function trialOf(system: SystemName, flaw?: Flaw, seeds?: number): 
         (world) => run(flawedWorld(world, flaw)),
       ),
     );
-    return { failure: undefined, caughtBy: [], reports: () => passed.map((one) => validate(system, logsOf(one))) };
+    return {
+      failure: undefined,
+      caughtBy: [],
+      reports: () => passed.map((one) => validate(system, logsOf(one))),
+    };
   } catch (failure) {
     if (!(failure instanceof SimulationFailure) || failure.page === undefined) throw failure;
     const report = validate(system, readLogs([dirname(failure.page)]));
-    return { failure, caughtBy: [...checksOf(report), ...otherChecksOf(failure)], reports: () => [report] };
+    const staleness = report.message.endsWith('the code is stale') ? ('stale code' as const) : undefined;
+    const caughtBy = [rejectionOf(report), staleness, otherCheckOf(failure)].filter(
+      (check) => check !== undefined,
+    );
+    return { failure, caughtBy, reports: () => [report] };
   } finally {
     rmSync(directory, { recursive: true });
   }
@@ -69,23 +91,18 @@ function logsOf({ logs }: SimulatedRun): readonly Log[] {
   return Object.entries(logs).map(([file, text]) => reader.read(file, text));
 }
 
-function checksOf({ result, message }: ConformanceReport): Check[] {
-  if (result !== 'differs') return [];
-  return [message.includes('violates the invariant') ? 'invariant' : 'validation'];
-}
-
-function otherChecksOf(failure: SimulationFailure): Check[] {
+function otherCheckOf(failure: SimulationFailure): Check | undefined {
   switch (failure.code) {
     case 'SPEC_VIOLATED':
-      return [];
+      return undefined;
     case 'NO_PROGRESS':
-      return ['progress'];
+      return failure.message.includes('maxSteps') ? 'step limit' : 'progress';
     case 'NODE_FAILED':
-      return ['failed node'];
+      return 'failed node';
     case 'SCENARIO_FAILED':
       if (failure.cause instanceof SimulationError && failure.cause.code === 'NOT_LINEARIZABLE')
-        return ['linearizability'];
-      return ['assertion'];
+        return 'linearizability';
+      return 'assertion';
     // These are mistakes of the flaw itself.
     case 'NOT_DETERMINISTIC':
     case 'REAL_WORLD':

@@ -44,7 +44,9 @@ class Site {
 
   /** Without an id, the client is a guest. */
   startClient(name: string, id?: number): SimulatedNode<RaftkvsClient> {
-    return this.world.start(name, () => connect(this.config, { clientIds: id === undefined ? [] : [id], ...this.hooks }));
+    return this.world.start(name, () =>
+      connect(this.config, { clientIds: id === undefined ? [] : [id], ...this.hooks }),
+    );
   }
 
   /** Makes random requests until `count` of them have been answered. */

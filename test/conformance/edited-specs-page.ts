@@ -1,0 +1,93 @@
+import { counted } from '../../checker/index.ts';
+import type { SpecMutant } from '../specs/mutants/mutant.ts';
+import type { Exploration } from './explorations.ts';
+import { assumptionsText, rejectionOf, share, table, total } from './page.ts';
+import type { Validation } from './recording.ts';
+
+export interface DefectResult {
+  readonly mutant: SpecMutant;
+  /** The rejection of one of its runs, or the reason why there is none. */
+  readonly verdict: Validation | string;
+}
+
+export interface SystemResults {
+  readonly name: string;
+  readonly explorations: readonly Exploration[];
+  readonly runs: ReadonlyMap<string, Validation>;
+  readonly defects: readonly DefectResult[];
+}
+
+export function editedSpecsPart(results: readonly SystemResults[]): string {
+  const runs = results.flatMap((system) => [...system.runs.values()]);
+  const defects = results.flatMap((system) => system.defects);
+  const accepted = runs.filter(({ result }) => result === 'conforms').length;
+  const rejected = defects.filter(({ verdict }) => typeof verdict !== 'string').length;
+  return `## Edited specs
+
+Validation rejected ${share(rejected, defects.length)} programs that were compiled from an edited spec. It accepted ${accepted} of ${runs.length} long correct runs.
+
+An edit counts as rejected only if the real spec rejects a run that the edited spec explains. This is the easier test,
+because the log shows each value that the code computes. The edited raftkvs runs in a seeded simulation, and locksvc over
+TCP. The mutants of dqueue are left out: they edit only mapping macros and fairness, which no program runs.
+The column "also caught by" repeats the expectations of \`make check-mutants\` and \`make test\`.
+
+${results.map(section).join('\n\n')}`;
+}
+
+export function verdictText(verdict: DefectResult['verdict']): string {
+  if (typeof verdict === 'string') return `**Not caught.** ${verdict}`;
+  return `${rejectionOf(verdict)} at \`${verdict.differences[0]?.label}\``;
+}
+
+function section({ name, explorations, runs, defects }: SystemResults): string {
+  const events = [...runs.values()].flatMap(({ coverage }) => coverage);
+  const steps = (command: string, label: string): string =>
+    total(
+      explorations
+        .filter((exploration) => exploration.command === command)
+        .flatMap(({ coverage }) =>
+          coverage.filter((entry) => entry.label === label).map(({ taken }) => taken),
+        ),
+    );
+  const limits = (run: Validation | string): string[] =>
+    typeof run === 'string' ? ['', ''] : [total([run.unjudged]), assumptionsText(run.assumptions)];
+  const tables = [
+    table(
+      ['method', 'model or run', 'size', 'result', 'unjudged', 'assumptions'],
+      [
+        ...explorations.map(({ command, config, distinct, generated }) => [
+          command,
+          config,
+          counted(command === 'check' ? distinct : generated, 'state'),
+          'no violation',
+          ...limits(''),
+        ]),
+        ...[...runs].map(([description, run]) => [
+          'validate',
+          description,
+          counted(run.judged, 'event'),
+          run.result,
+          ...limits(run),
+        ]),
+      ],
+    ),
+    table(
+      ['label', 'steps checked', 'steps simulated', 'events validated'],
+      [...new Set(events.map(({ label }) => label))].map((label) => [
+        `\`${label}\``,
+        steps('check', label),
+        steps('simulate', label),
+        total(events.filter((entry) => entry.label === label).map((entry) => entry.events)),
+      ]),
+    ),
+  ];
+  const edits = defects.map(({ mutant, verdict }) => [
+    `\`${mutant.name}\`: ${mutant.defect}`,
+    verdictText(verdict),
+    ...limits(verdict),
+    mutant.isCaughtElsewhere === true ? 'simulation of the servers' : `check of ${mutant.model}`,
+  ]);
+  if (edits.length > 0)
+    tables.push(table(['edit', 'caught by', 'unjudged', 'assumptions', 'also caught by'], edits));
+  return [`### ${name}`, ...tables].join('\n\n');
+}
