@@ -6,7 +6,9 @@ import { trialOf } from './bindings/trial.ts';
 import { expectationOf, isCheck } from './bindings/verdicts.ts';
 
 // `make conformance` asserts all verdicts with all seeds. It alone has the time for raftkvs and for busy loops.
-const systems = (Object.keys(scenarios) as SystemName[]).filter((system) => system !== 'raftkvs');
+const systems: readonly SystemName[] = (Object.keys(scenarios) as SystemName[]).filter(
+  (system) => system !== 'raftkvs',
+);
 const fewSeeds = 5;
 
 describe('correct bindings pass', () => {
