@@ -1,6 +1,6 @@
 /**
- * Binds annotations to their parameters and constants. A comment that may be prose gets at most a warning, because any
- * comment is valid TLA+.
+ * Binds annotations to their constants, parameters and locals. A comment that may be prose gets at most a warning,
+ * because any comment is valid TLA+.
  */
 import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
@@ -21,6 +21,8 @@ const otherSpellings: ReadonlyMap<string, string> = new Map([
   ['indexes', 'indices'],
 ]);
 
+type Body = Algorithm['archetypes' | 'procedures'][number];
+
 export class AnnotationResolver {
   readonly annotations: Annotation[] = [];
   private readonly findings: Findings;
@@ -37,17 +39,23 @@ export class AnnotationResolver {
   add(comment: AnnotationComment, resolveSet: (set: Expression) => void): void {
     const { tag, owner, set } = comment;
     // A module of types may be used without the module that has the archetypes.
-    if (owner !== undefined && (this.algorithm?.archetypes.length ?? 0) === 0) return;
+    const hasArchetypes = (this.algorithm?.archetypes.length ?? 0) > 0;
+    if (owner !== undefined && !hasArchetypes && !this.bodies.some(({ name }) => name.text === owner.text))
+      return;
     const roles = rolesOfTags.get(tag.text);
     if (roles === undefined) return this.reportTag(comment);
     if (!this.isMeant(comment) || set === undefined) return;
-    const target = owner === undefined ? this.constant(comment) : this.parameter(owner, comment.name);
+    const target = owner === undefined ? this.constant(comment) : this.member(owner, comment.name);
     this.findings.report(...set.diagnostics);
     if (target === undefined || hasErrors(set.diagnostics)) return;
     resolveSet(set.value);
     const span = { ...set.value.span, start: tag.span.start - 1 };
     const annotation = { target, roles, set: set.value, span };
     if (this.fits(annotation, tag) && this.isNew(annotation)) this.annotations.push(annotation);
+  }
+
+  private get bodies(): readonly Body[] {
+    return [...(this.algorithm?.archetypes ?? []), ...(this.algorithm?.procedures ?? [])];
   }
 
   private constantNamed({ text }: Name): ConstantSymbol | undefined {
@@ -78,11 +86,10 @@ export class AnnotationResolver {
   }
 
   private hintFor({ text }: Name): string {
-    const archetypes = this.algorithm?.archetypes ?? [];
-    const owner = archetypes.find(({ params }) => params.some(({ name }) => name.text === text));
+    const owner = this.bodies.find((body) => membersOf(body).some((name) => name.text === text));
     const names = this.constants.map(({ name }) => name);
     const near = owner === undefined ? closest(text, names) : `${owner.name.text}.${text}`;
-    return nameHint(near, 'Name a constant, or a parameter as Archetype.parameter.').hint;
+    return nameHint(near, 'Name a constant, or a parameter or local as Archetype.name.').hint;
   }
 
   private constant({ name }: AnnotationComment): AnnotationTarget | undefined {
@@ -92,25 +99,27 @@ export class AnnotationResolver {
     return undefined;
   }
 
-  private parameter(owner: Name, name: Name): AnnotationTarget | undefined {
-    const { archetypes = [], procedures = [] } = this.algorithm ?? {};
-    const archetype = archetypes.find((one) => one.name.text === owner.text);
-    if (archetype === undefined) {
-      const names = archetypes.map((one) => one.name.text);
-      const { hint } = procedures.some((one) => one.name.text === owner.text)
-        ? { hint: 'Name the archetype that calls this procedure, and its parameter.' }
-        : nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);
-      this.error(owner.span, `There is no archetype ${owner.text}.`, hint);
+  private member(owner: Name, name: Name): AnnotationTarget | undefined {
+    const body = this.bodies.find((one) => one.name.text === owner.text);
+    if (body === undefined) {
+      const names = this.bodies.map((one) => one.name.text);
+      const { hint } = nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);
+      this.error(owner.span, `There is no archetype or procedure ${owner.text}.`, hint);
       return undefined;
     }
     const qualified = `${owner.text}.${name.text}`;
-    if (name.text === 'self') return { kind: 'self', name: qualified };
-    const parameter = archetype.params.find((one) => one.name.text === name.text);
-    const symbol = parameter && this.findings.declarations.get(parameter.name);
+    const hasSelf = this.algorithm?.archetypes.some((one) => one === body) === true;
+    if (hasSelf && name.text === 'self') return { kind: 'self', name: qualified };
+    const members = membersOf(body);
+    const declared = members.find(({ text }) => text === name.text);
+    const symbol = declared && this.findings.declarations.get(declared);
     if (symbol?.kind === 'archetypeParameter') return { kind: 'parameter', name: qualified, symbol };
-    const names = [...archetype.params.map((one) => one.name.text), 'self'];
-    const { hint } = nameHint(closest(name.text, names), `Name one of these: ${names.join(', ')}.`);
-    this.error(name.span, `Archetype ${owner.text} has no parameter ${name.text}.`, hint);
+    if (symbol?.kind === 'variable') return { kind: 'local', name: qualified, symbol };
+    const names = [...members.map(({ text }) => text), ...(hasSelf ? ['self'] : [])];
+    const otherwise =
+      names.length === 0 ? 'Remove the annotation.' : `Name one of these: ${names.join(', ')}.`;
+    const { hint } = nameHint(closest(name.text, names), otherwise);
+    this.error(name.span, `${owner.text} has no parameter or local ${name.text}.`, hint);
     return undefined;
   }
 
@@ -148,4 +157,8 @@ export class AnnotationResolver {
   private error(span: Span, message: string, hint: string): void {
     this.findings.report(errorAt('MP214', span, message, { hint }));
   }
+}
+
+function membersOf({ params, variables }: Body): readonly Name[] {
+  return [...params, ...variables].map(({ name }) => name);
 }

@@ -144,12 +144,13 @@ export type AnnotationTarget = { readonly name: string } & (
   | { readonly kind: 'constant'; readonly symbol: ConstantSymbol }
   | { readonly kind: 'self' }
   | { readonly kind: 'parameter'; readonly symbol: ArchetypeParameterSymbol }
+  | { readonly kind: 'local'; readonly symbol: VariableSymbol }
 );
 
 /** `@values` has the roles `reads` and `writes`. */
 export type AnnotationRole = 'reads' | 'writes' | 'indices';
 
-/** A comment that gives a parameter or constant a type set. */
+/** A comment that gives a constant, a parameter or a local a type set. */
 export interface Annotation<Set = Expression> {
   readonly target: AnnotationTarget;
   readonly roles: readonly AnnotationRole[];

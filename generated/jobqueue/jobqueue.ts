@@ -182,9 +182,9 @@ export function statusIn(_iface: ArchetypeInterface, jobs: Value, id: Value): Va
     : literal$12;
 }
 
-/** IsFinished, jobqueue.tla:129 */
+/** IsFinished, jobqueue.tla:132 */
 export function isFinished(_iface: ArchetypeInterface, status_2: Value): boolean {
-  return memberOf(fieldOf(status_2, 'state', $129_23), literal$13, $129_23b);
+  return memberOf(fieldOf(status_2, 'state', $132_23), literal$13, $132_23b);
 }
 
 // -------- archetype ABroker --------
@@ -200,11 +200,11 @@ class ABrokerFrame extends Frame {
 }
 
 function ABroker_preAmble(_iface: ArchetypeInterface, frame: ABrokerFrame): void {
-  // jobqueue.tla:43
+  // jobqueue.tla:46
   frame.jobs = emptyTuple;
-  // jobqueue.tla:44
+  // jobqueue.tla:47
   frame.queue = emptyTuple;
-  // jobqueue.tla:45
+  // jobqueue.tla:48
   frame.leases = emptySet;
 }
 
@@ -213,118 +213,118 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
   let jobs = frame.jobs;
   let queue = frame.queue;
   let leases = frame.leases;
-  // jobqueue.tla:49
+  // jobqueue.tla:52
   switch (iface.choose(0, 3, true)) {
     case 0: {
-      // jobqueue.tla:51
+      // jobqueue.tla:54
       const c = iface.read(frame.api);
       if (c === undefined) return BLOCKED;
-      const id = lazy(() => fieldOf(fieldOf(c, 'request', $51_29), 'id', $51_29b));
-      // jobqueue.tla:52
-      if (equals(fieldOf(fieldOf(c, 'request', $52_15), 'op', $52_15b), 'submit', $52_15c) &&
-        !inDomain(id(), jobs, $52_52, $52_42)) {
-        // jobqueue.tla:53
+      const id = lazy(() => fieldOf(fieldOf(c, 'request', $54_29), 'id', $54_29b));
+      // jobqueue.tla:55
+      if (equals(fieldOf(fieldOf(c, 'request', $55_15), 'op', $55_15b), 'submit', $55_15c) &&
+        !inDomain(id(), jobs, $55_52, $55_42)) {
+        // jobqueue.tla:56
         jobs = mergeFunctions(
           jobs,
           singletonFunction(
             id(),
             record$6(
-              /* payload: */ fieldOf(fieldOf(c, 'request', $53_49), 'payload', $53_49b),
+              /* payload: */ fieldOf(fieldOf(c, 'request', $56_49), 'payload', $56_49b),
               /* status: */ waiting(iface)
             )
           ),
-          $53_21
+          $56_21
         );
-        // jobqueue.tla:54
-        queue = append(queue, id(), $54_22);
+        // jobqueue.tla:57
+        queue = append(queue, id(), $57_22);
       }
-      // jobqueue.tla:56
+      // jobqueue.tla:59
       if (!iface.write(
         frame.api,
-        record$7(/* id: */ fieldOf(c, 'id', $56_26), /* reply: */ statusIn(iface, jobs, id()))
+        record$7(/* id: */ fieldOf(c, 'id', $59_26), /* reply: */ statusIn(iface, jobs, id()))
       ))
         return BLOCKED;
       break;
     }
     case 1: {
-      // jobqueue.tla:59
+      // jobqueue.tla:62
       const m = iface.readAt(frame.net, iface.self);
       if (m === undefined) return BLOCKED;
-      // jobqueue.tla:60
-      if (equals(fieldOf(m, 'type', $60_15), 'claim', $60_15b)) {
-        // jobqueue.tla:61
-        if (notEquals(queue, emptyTuple, $61_17)) {
-          // jobqueue.tla:62
-          const id = head(queue, $62_26);
-          // jobqueue.tla:63
+      // jobqueue.tla:63
+      if (equals(fieldOf(m, 'type', $63_15), 'claim', $63_15b)) {
+        // jobqueue.tla:64
+        if (notEquals(queue, emptyTuple, $64_17)) {
+          // jobqueue.tla:65
+          const id = head(queue, $65_26);
+          // jobqueue.tla:66
           if (!iface.writeAt(
             frame.net,
-            fieldOf(m, 'from', $63_21),
+            fieldOf(m, 'from', $66_21),
             record$8(
               /* id: */ id,
-              /* payload: */ fieldOf(applyFunction(jobs, id, $63_56), 'payload', $63_56b)
+              /* payload: */ fieldOf(applyFunction(jobs, id, $66_56), 'payload', $66_56b)
             )
           ))
             return BLOCKED;
-          // jobqueue.tla:64
-          jobs = exceptPath(jobs, [id, 'status'], running(iface), $64_17);
-          // jobqueue.tla:65
-          queue = tail(queue, $65_26);
-          // jobqueue.tla:66
+          // jobqueue.tla:67
+          jobs = exceptPath(jobs, [id, 'status'], running(iface), $67_17);
+          // jobqueue.tla:68
+          queue = tail(queue, $68_26);
+          // jobqueue.tla:69
           const clock = iface.read(frame.clock);
           if (clock === undefined) return BLOCKED;
           leases = unionWith(
             leases,
-            record$9(/* id: */ id, /* until: */ add(clock, leaseTime_2, $66_62)),
-            $66_27
+            record$9(/* id: */ id, /* until: */ add(clock, leaseTime_2, $69_62)),
+            $69_27
           );
         }
-      } else if (equals(statusIn(iface, jobs, fieldOf(m, 'id', $69_37)), running(iface), $69_22)) {
-        // jobqueue.tla:69
-        // jobqueue.tla:70
+      } else if (equals(statusIn(iface, jobs, fieldOf(m, 'id', $72_37)), running(iface), $72_22)) {
+        // jobqueue.tla:72
+        // jobqueue.tla:73
         jobs = exceptPath(
           jobs,
-          [fieldOf(m, 'id', $70_18), 'status'],
-          () => outcome(iface, fieldOf(m, 'result', $70_42)),
-          $70_13
+          [fieldOf(m, 'id', $73_18), 'status'],
+          () => outcome(iface, fieldOf(m, 'result', $73_42)),
+          $73_13
         );
-        // jobqueue.tla:71
+        // jobqueue.tla:74
         const leases_2 = leases;
         leases = setFilter(
           leases_2,
-          (lease) => notEquals(fieldOf(lease, 'id', $71_43), fieldOf(m, 'id', $71_54), $71_43b),
-          $71_23
+          (lease) => notEquals(fieldOf(lease, 'id', $74_43), fieldOf(m, 'id', $74_54), $74_43b),
+          $74_23
         );
-      } else if (equals(statusIn(iface, jobs, fieldOf(m, 'id', $72_37)), waiting(iface), $72_22)) {
-        // jobqueue.tla:72
-        // jobqueue.tla:74
+      } else if (equals(statusIn(iface, jobs, fieldOf(m, 'id', $75_37)), waiting(iface), $75_22)) {
+        // jobqueue.tla:75
+        // jobqueue.tla:77
         jobs = exceptPath(
           jobs,
-          [fieldOf(m, 'id', $74_18), 'status'],
-          () => outcome(iface, fieldOf(m, 'result', $74_42)),
-          $74_13
+          [fieldOf(m, 'id', $77_18), 'status'],
+          () => outcome(iface, fieldOf(m, 'result', $77_42)),
+          $77_13
         );
-        // jobqueue.tla:75
-        queue = selectSeq(queue, (id) => notEquals(id, fieldOf(m, 'id', $75_56), $75_51), $75_22);
+        // jobqueue.tla:78
+        queue = selectSeq(queue, (id) => notEquals(id, fieldOf(m, 'id', $78_56), $78_51), $78_22);
       }
       break;
     }
     default: {
-      // jobqueue.tla:79
+      // jobqueue.tla:82
       const lease_set = leases;
-      const lease_count = elementCount(lease_set, $79_25);
+      const lease_count = elementCount(lease_set, $82_25);
       if (lease_count === 0) return BLOCKED;
-      const lease = elementAt(lease_set, iface.choose(1, lease_count), $79_25);
-      // jobqueue.tla:80
+      const lease = elementAt(lease_set, iface.choose(1, lease_count), $82_25);
+      // jobqueue.tla:83
       const clock = iface.read(frame.clock);
       if (clock === undefined) return BLOCKED;
-      if (!greaterOrEqual(clock, fieldOf(lease, 'until', $80_26), $80_17)) return BLOCKED;
-      // jobqueue.tla:81
-      jobs = exceptPath(jobs, [fieldOf(lease, 'id', $81_16), 'status'], waiting(iface), $81_11);
-      // jobqueue.tla:82
-      queue = append(queue, fieldOf(lease, 'id', $82_34), $82_20);
-      // jobqueue.tla:83
-      leases = differenceWith(leases, lease, $83_21);
+      if (!greaterOrEqual(clock, fieldOf(lease, 'until', $83_26), $83_17)) return BLOCKED;
+      // jobqueue.tla:84
+      jobs = exceptPath(jobs, [fieldOf(lease, 'id', $84_16), 'status'], waiting(iface), $84_11);
+      // jobqueue.tla:85
+      queue = append(queue, fieldOf(lease, 'id', $85_34), $85_20);
+      // jobqueue.tla:86
+      leases = differenceWith(leases, lease, $86_21);
     }
   }
   frame.jobs = jobs;
@@ -343,42 +343,42 @@ class AWorkerFrame extends Frame {
 }
 
 function AWorker_preAmble(_iface: ArchetypeInterface, frame: AWorkerFrame): void {
-  // jobqueue.tla:90
+  // jobqueue.tla:93
   frame.id = '';
 }
 
 function AWorker_claim(iface: ArchetypeInterface, frame: AWorkerFrame): number {
-  // jobqueue.tla:93
+  // jobqueue.tla:96
   if (!iface.writeAt(frame.net, broker(iface), record$10(/* type: */ 'claim', /* from: */ iface.self)))
     return BLOCKED;
-  // jobqueue.tla:94
+  // jobqueue.tla:97
   if (!iface.write(frame.timeout, false)) return BLOCKED;
   return label$AWorker_receive;
 }
 
 function AWorker_receive(iface: ArchetypeInterface, frame: AWorkerFrame): number {
   let id = frame.id;
-  // jobqueue.tla:97
+  // jobqueue.tla:100
   switch (iface.choose(0, 2, true)) {
     case 0: {
-      // jobqueue.tla:98
+      // jobqueue.tla:101
       const job_2 = iface.readAt(frame.net, iface.self);
       if (job_2 === undefined) return BLOCKED;
       {
-        // jobqueue.tla:98
-        id = fieldOf(job_2, 'id', $98_40);
-        // jobqueue.tla:98
+        // jobqueue.tla:101
+        id = fieldOf(job_2, 'id', $101_40);
+        // jobqueue.tla:101
         if (!iface.write(frame.work, job_2)) return BLOCKED;
       }
       frame.id = id;
       return label$AWorker_report;
     }
     default: {
-      // jobqueue.tla:101
+      // jobqueue.tla:104
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $101_15)) return BLOCKED;
-      // jobqueue.tla:102
+      if (!asBoolean(timeout, $104_15)) return BLOCKED;
+      // jobqueue.tla:105
       return label$AWorker_claim;
     }
   }
@@ -386,7 +386,7 @@ function AWorker_receive(iface: ArchetypeInterface, frame: AWorkerFrame): number
 
 function AWorker_report(iface: ArchetypeInterface, frame: AWorkerFrame): number {
   let id = frame.id;
-  // jobqueue.tla:105
+  // jobqueue.tla:108
   const work = iface.read(frame.work);
   if (work === undefined) return BLOCKED;
   if (!iface.writeAt(
@@ -395,17 +395,17 @@ function AWorker_report(iface: ArchetypeInterface, frame: AWorkerFrame): number 
     record$11(/* type: */ 'report', /* id: */ id, /* result: */ work)
   ))
     return BLOCKED;
-  // jobqueue.tla:106
+  // jobqueue.tla:109
   id = '';
   frame.id = id;
   return label$AWorker_claim;
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'ABroker.serve', fairness: 'none', body: ABroker_serve, place: 'jobqueue.tla:47' },
-  { name: 'AWorker.claim', fairness: 'none', body: AWorker_claim, place: 'jobqueue.tla:92' },
-  { name: 'AWorker.receive', fairness: 'none', body: AWorker_receive, place: 'jobqueue.tla:95' },
-  { name: 'AWorker.report', fairness: 'none', body: AWorker_report, place: 'jobqueue.tla:104' },
+  { name: 'ABroker.serve', fairness: 'none', body: ABroker_serve, place: 'jobqueue.tla:50' },
+  { name: 'AWorker.claim', fairness: 'none', body: AWorker_claim, place: 'jobqueue.tla:95' },
+  { name: 'AWorker.receive', fairness: 'none', body: AWorker_receive, place: 'jobqueue.tla:98' },
+  { name: 'AWorker.report', fairness: 'none', body: AWorker_report, place: 'jobqueue.tla:107' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -418,6 +418,7 @@ export const ABroker: MPCalArchetype = {
   module: mpcalModule,
   jumpTable,
   procTable,
+  schemas: binding$schemas,
   locals: ['jobs', 'queue', 'leases'],
   newFrame: () => new ABrokerFrame(),
   preAmble: ABroker_preAmble,
@@ -431,6 +432,7 @@ export const AWorker: MPCalArchetype = {
   module: mpcalModule,
   jumpTable,
   procTable,
+  schemas: binding$schemas,
   locals: ['id'],
   newFrame: () => new AWorkerFrame(),
   preAmble: AWorker_preAmble,
@@ -494,7 +496,10 @@ export const Job: Schema<Job> = schema.record({ id: schema.string, payload: sche
 
 function binding$schemas(_iface: ArchetypeInterface) {
   return {
-    'ABroker.leaseTime': schema.natural
+    'ABroker.leaseTime': schema.natural,
+    'ABroker.jobs': schema.object(schema.string, schema.record({ payload: schema.string, status: Status })),
+    'ABroker.queue': schema.sequence(schema.string),
+    'ABroker.leases': schema.subset(schema.record({ id: schema.string, until: schema.natural }))
   };
 }
 
@@ -526,7 +531,7 @@ export interface ABrokerBindings<Data$ = Value> {
 
 /** Creates a context that runs ABroker. */
 export function newABroker(bindings: ABrokerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
-  return newBoundContext(ABroker, bindings, configs, binding$schemas);
+  return newBoundContext(ABroker, bindings, configs);
 }
 
 /** The labels of AWorker and of its procedures, as `currentLabel` gives them. */
@@ -546,7 +551,7 @@ export interface AWorkerBindings<Data$ = Value> {
 
 /** Creates a context that runs AWorker. */
 export function newAWorker(bindings: AWorkerBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
-  return newBoundContext(AWorker, bindings, configs, binding$schemas);
+  return newBoundContext(AWorker, bindings, configs);
 }
 
 /** The operators, initial values and schemas of jobqueue. Give it the constants that they read. */
@@ -568,14 +573,14 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get calls(): Plain {
         return fromValue(newEndpoint(
           iface,
-          makeRecordSet(['op', 'id', 'payload'], [literal$3, jobIds(iface), literal$14], $111_25),
+          makeRecordSet(['op', 'id', 'payload'], [literal$3, jobIds(iface), literal$14], $114_25),
           mostCalls(iface)
         ));
       },
       get network(): Plain {
         return fromValue(newBoundedMailboxes(
           iface,
-          union(makeSet([broker(iface)], $112_35), workers(iface), $112_35b),
+          union(makeSet([broker(iface)], $115_35), workers(iface), $115_35b),
           1
         ));
       },
@@ -610,59 +615,59 @@ const $38_30b = site('jobqueue.tla', 38, 30, 'jobs[id].status');
 const $Resources_29_20 = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values]');
 const $Resources_29_20b = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values] \\cup [ok : {FALSE}, error : STRING]');
 const $Resources_29_55 = site('Resources.tla', 29, 55, '[ok : {FALSE}, error : STRING]');
-const $51_29 = site('jobqueue.tla', 51, 29, 'c.request');
-const $51_29b = site('jobqueue.tla', 51, 29, 'c.request.id');
-const $52_15 = site('jobqueue.tla', 52, 15, 'c.request');
-const $52_15b = site('jobqueue.tla', 52, 15, 'c.request.op');
-const $52_15c = site('jobqueue.tla', 52, 15, 'c.request.op = "submit"');
-const $52_42 = site('jobqueue.tla', 52, 42, 'id \\notin DOMAIN jobs');
-const $52_52 = site('jobqueue.tla', 52, 52, 'DOMAIN jobs');
-const $53_21 = site('jobqueue.tla', 53, 21, 'jobs @@ (id :> [payload |-> c.request.payload, status |-> Waiting])');
-const $53_49 = site('jobqueue.tla', 53, 49, 'c.request');
-const $53_49b = site('jobqueue.tla', 53, 49, 'c.request.payload');
-const $54_22 = site('jobqueue.tla', 54, 22, 'Append(queue, id)');
-const $56_26 = site('jobqueue.tla', 56, 26, 'c.id');
-const $60_15 = site('jobqueue.tla', 60, 15, 'm.type');
-const $60_15b = site('jobqueue.tla', 60, 15, 'm.type = "claim"');
-const $61_17 = site('jobqueue.tla', 61, 17, 'queue # <<>>');
-const $62_26 = site('jobqueue.tla', 62, 26, 'Head(queue)');
-const $63_21 = site('jobqueue.tla', 63, 21, 'm.from');
-const $63_56 = site('jobqueue.tla', 63, 56, 'jobs[id]');
-const $63_56b = site('jobqueue.tla', 63, 56, 'jobs[id].payload');
-const $64_17 = site('jobqueue.tla', 64, 17, 'jobs[id].status');
-const $65_26 = site('jobqueue.tla', 65, 26, 'Tail(queue)');
-const $66_27 = site('jobqueue.tla', 66, 27, 'leases \\cup {[id |-> id, until |-> clock + leaseTime]}');
-const $66_62 = site('jobqueue.tla', 66, 62, 'clock + leaseTime');
-const $69_22 = site('jobqueue.tla', 69, 22, 'StatusIn(jobs, m.id) = Running');
-const $69_37 = site('jobqueue.tla', 69, 37, 'm.id');
-const $70_13 = site('jobqueue.tla', 70, 13, 'jobs[m.id].status');
-const $70_18 = site('jobqueue.tla', 70, 18, 'm.id');
-const $70_42 = site('jobqueue.tla', 70, 42, 'm.result');
-const $71_23 = site('jobqueue.tla', 71, 23, '{lease \\in leases : lease.id # m.id}');
-const $71_43 = site('jobqueue.tla', 71, 43, 'lease.id');
-const $71_43b = site('jobqueue.tla', 71, 43, 'lease.id # m.id');
-const $71_54 = site('jobqueue.tla', 71, 54, 'm.id');
-const $72_22 = site('jobqueue.tla', 72, 22, 'StatusIn(jobs, m.id) = Waiting');
+const $54_29 = site('jobqueue.tla', 54, 29, 'c.request');
+const $54_29b = site('jobqueue.tla', 54, 29, 'c.request.id');
+const $55_15 = site('jobqueue.tla', 55, 15, 'c.request');
+const $55_15b = site('jobqueue.tla', 55, 15, 'c.request.op');
+const $55_15c = site('jobqueue.tla', 55, 15, 'c.request.op = "submit"');
+const $55_42 = site('jobqueue.tla', 55, 42, 'id \\notin DOMAIN jobs');
+const $55_52 = site('jobqueue.tla', 55, 52, 'DOMAIN jobs');
+const $56_21 = site('jobqueue.tla', 56, 21, 'jobs @@ (id :> [payload |-> c.request.payload, status |-> Waiting])');
+const $56_49 = site('jobqueue.tla', 56, 49, 'c.request');
+const $56_49b = site('jobqueue.tla', 56, 49, 'c.request.payload');
+const $57_22 = site('jobqueue.tla', 57, 22, 'Append(queue, id)');
+const $59_26 = site('jobqueue.tla', 59, 26, 'c.id');
+const $63_15 = site('jobqueue.tla', 63, 15, 'm.type');
+const $63_15b = site('jobqueue.tla', 63, 15, 'm.type = "claim"');
+const $64_17 = site('jobqueue.tla', 64, 17, 'queue # <<>>');
+const $65_26 = site('jobqueue.tla', 65, 26, 'Head(queue)');
+const $66_21 = site('jobqueue.tla', 66, 21, 'm.from');
+const $66_56 = site('jobqueue.tla', 66, 56, 'jobs[id]');
+const $66_56b = site('jobqueue.tla', 66, 56, 'jobs[id].payload');
+const $67_17 = site('jobqueue.tla', 67, 17, 'jobs[id].status');
+const $68_26 = site('jobqueue.tla', 68, 26, 'Tail(queue)');
+const $69_27 = site('jobqueue.tla', 69, 27, 'leases \\cup {[id |-> id, until |-> clock + leaseTime]}');
+const $69_62 = site('jobqueue.tla', 69, 62, 'clock + leaseTime');
+const $72_22 = site('jobqueue.tla', 72, 22, 'StatusIn(jobs, m.id) = Running');
 const $72_37 = site('jobqueue.tla', 72, 37, 'm.id');
-const $74_13 = site('jobqueue.tla', 74, 13, 'jobs[m.id].status');
-const $74_18 = site('jobqueue.tla', 74, 18, 'm.id');
-const $74_42 = site('jobqueue.tla', 74, 42, 'm.result');
-const $75_22 = site('jobqueue.tla', 75, 22, 'SelectSeq(queue, LAMBDA id : id # m.id)');
-const $75_51 = site('jobqueue.tla', 75, 51, 'id # m.id');
-const $75_56 = site('jobqueue.tla', 75, 56, 'm.id');
-const $79_25 = site('jobqueue.tla', 79, 25, 'leases');
-const $80_17 = site('jobqueue.tla', 80, 17, 'clock >= lease.until');
-const $80_26 = site('jobqueue.tla', 80, 26, 'lease.until');
-const $81_11 = site('jobqueue.tla', 81, 11, 'jobs[lease.id].status');
-const $81_16 = site('jobqueue.tla', 81, 16, 'lease.id');
-const $82_20 = site('jobqueue.tla', 82, 20, 'Append(queue, lease.id)');
-const $82_34 = site('jobqueue.tla', 82, 34, 'lease.id');
-const $83_21 = site('jobqueue.tla', 83, 21, 'leases \\ {lease}');
-const $98_40 = site('jobqueue.tla', 98, 40, 'job.id');
-const $101_15 = site('jobqueue.tla', 101, 15, 'timeout');
-const $111_25 = site('jobqueue.tla', 111, 25, '[op: {"submit"}, id: JobIds, payload: {"p"}]');
-const $112_35 = site('jobqueue.tla', 112, 35, '{Broker}');
-const $112_35b = site('jobqueue.tla', 112, 35, '{Broker} \\cup Workers');
-const $129_23 = site('jobqueue.tla', 129, 23, 'status.state');
-const $129_23b = site('jobqueue.tla', 129, 23, 'status.state \\in {"done", "failed"}');
+const $73_13 = site('jobqueue.tla', 73, 13, 'jobs[m.id].status');
+const $73_18 = site('jobqueue.tla', 73, 18, 'm.id');
+const $73_42 = site('jobqueue.tla', 73, 42, 'm.result');
+const $74_23 = site('jobqueue.tla', 74, 23, '{lease \\in leases : lease.id # m.id}');
+const $74_43 = site('jobqueue.tla', 74, 43, 'lease.id');
+const $74_43b = site('jobqueue.tla', 74, 43, 'lease.id # m.id');
+const $74_54 = site('jobqueue.tla', 74, 54, 'm.id');
+const $75_22 = site('jobqueue.tla', 75, 22, 'StatusIn(jobs, m.id) = Waiting');
+const $75_37 = site('jobqueue.tla', 75, 37, 'm.id');
+const $77_13 = site('jobqueue.tla', 77, 13, 'jobs[m.id].status');
+const $77_18 = site('jobqueue.tla', 77, 18, 'm.id');
+const $77_42 = site('jobqueue.tla', 77, 42, 'm.result');
+const $78_22 = site('jobqueue.tla', 78, 22, 'SelectSeq(queue, LAMBDA id : id # m.id)');
+const $78_51 = site('jobqueue.tla', 78, 51, 'id # m.id');
+const $78_56 = site('jobqueue.tla', 78, 56, 'm.id');
+const $82_25 = site('jobqueue.tla', 82, 25, 'leases');
+const $83_17 = site('jobqueue.tla', 83, 17, 'clock >= lease.until');
+const $83_26 = site('jobqueue.tla', 83, 26, 'lease.until');
+const $84_11 = site('jobqueue.tla', 84, 11, 'jobs[lease.id].status');
+const $84_16 = site('jobqueue.tla', 84, 16, 'lease.id');
+const $85_20 = site('jobqueue.tla', 85, 20, 'Append(queue, lease.id)');
+const $85_34 = site('jobqueue.tla', 85, 34, 'lease.id');
+const $86_21 = site('jobqueue.tla', 86, 21, 'leases \\ {lease}');
+const $101_40 = site('jobqueue.tla', 101, 40, 'job.id');
+const $104_15 = site('jobqueue.tla', 104, 15, 'timeout');
+const $114_25 = site('jobqueue.tla', 114, 25, '[op: {"submit"}, id: JobIds, payload: {"p"}]');
+const $115_35 = site('jobqueue.tla', 115, 35, '{Broker}');
+const $115_35b = site('jobqueue.tla', 115, 35, '{Broker} \\cup Workers');
+const $132_23 = site('jobqueue.tla', 132, 23, 'status.state');
+const $132_23b = site('jobqueue.tla', 132, 23, 'status.state \\in {"done", "failed"}');
 //# sourceMappingURL=jobqueue.ts.map

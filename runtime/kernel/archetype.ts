@@ -1,3 +1,4 @@
+import type { Schema } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Resource } from './resource.ts';
 
@@ -101,6 +102,9 @@ export interface MPCalModule {
   readonly memoSize: number;
 }
 
+/** The schemas of annotated constants and variables, under names such as `MaxAttempts` and `ABroker.jobs`. */
+export type BindingSchemas = (iface: ArchetypeInterface) => Readonly<Record<string, Schema<unknown>>>;
+
 export type MPCalJumpTable = readonly MPCalCriticalSection[];
 export type MPCalProcTable = readonly MPCalProc[];
 
@@ -115,6 +119,7 @@ export interface MPCalArchetype {
   readonly module: MPCalModule;
   readonly jumpTable: MPCalJumpTable;
   readonly procTable: MPCalProcTable;
+  readonly schemas?: BindingSchemas;
   /** Names of the archetype's own variables, in order. */
   readonly locals: readonly string[];
   /** Maps spec names to frame fields, where the two differ. */

@@ -119,7 +119,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.refParams = settings.refParams;
     const home = settings.durableState;
     this.keeper =
-      home && new StateKeeper(home, archetype, self, { refParams: this.refParams, frame: this.frame });
+      home && new StateKeeper(home, archetype, this, { refParams: this.refParams, frame: this.frame });
     this.owned = new OwnedResources([...settings.refParams.values(), ...(home ? [home.variable] : [])]);
   }
 

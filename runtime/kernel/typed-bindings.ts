@@ -2,7 +2,7 @@
 import type { Schema } from '../schema/index.ts';
 import { lazy } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
-import type { ArchetypeInterface, MPCalArchetype, MPCalModule } from './archetype.ts';
+import type { ArchetypeInterface, BindingSchemas, MPCalArchetype, MPCalModule } from './archetype.ts';
 import { bindOperator, boundValue } from './binding.ts';
 import { defineConstantOperator, defineConstantValue, settingsOf } from './config.ts';
 import { ensureArchetypeRefParam, ensureArchetypeValueParam } from './config.ts';
@@ -11,9 +11,6 @@ import type { MPCalContext } from './context.ts';
 import { ContextConfigError } from './errors.ts';
 import { newMPCalContext } from './new-context.ts';
 import type { Resource } from './resource.ts';
-
-/** The schemas of annotated constants and parameters, under names such as `MaxAttempts` and `AWorker.self`. */
-type BindingSchemas = (iface: ArchetypeInterface) => Readonly<Record<string, Schema<unknown>>>;
 
 /** The type of one constant may mention another, so each is converted at its first use. */
 class ConstantScope {
@@ -97,7 +94,8 @@ export function newBoundContext(
   archetype: MPCalArchetype,
   bindings: { readonly self: Plain; readonly constants?: object; readonly params?: object },
   configs: readonly MPCalContextConfig[],
-  schemas?: BindingSchemas,
+  // Modules compiled earlier pass it.
+  schemas = archetype.schemas,
 ): MPCalContext {
   const { name: owner, module, requiredRefParams } = archetype;
   const params = entriesOf(bindings.params).map(([name, input]) =>

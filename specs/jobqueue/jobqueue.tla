@@ -39,6 +39,9 @@ StatusIn(jobs, id) ==
 
 (*
 --mpcal jobqueue {
+  \* @values ABroker.jobs: [STRING -> [payload: STRING, status: Status]]
+  \* @values ABroker.queue: Seq(STRING)
+  \* @values ABroker.leases: SUBSET [id: STRING, until: Nat]
   archetype ABroker(ref api, ref net[_], ref clock, leaseTime)
     variables jobs = <<>>,    \* the payload and the status of each job, by id
               queue = <<>>,   \* the ids of the waiting jobs, the oldest first

@@ -34,6 +34,10 @@ class ScriptedReference implements Reference {
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
     return this.script.write(machine, this.reference, this.parameter, indices, value, site);
   }
+
+  whole(machine: Machine): Value {
+    return this.reference.whole(machine);
+  }
 }
 
 /** A machine whose references and choices follow a script. */

@@ -130,13 +130,16 @@ export class Calls {
     const known = this.frames.get(key);
     if (known !== undefined) return known;
     const [variable, procedure, level] = reference.toArray() as readonly number[];
-    const made = new PlainReference(
+    const made: Reference = new PlainReference(
       this.frameTarget(
         layout.variables[variable as number] as ModelVariable,
         procedure as number,
         level as number,
       ),
     );
+    const { name, params, variables } = layout.procedures[procedure as number] as LoweredArchetype;
+    const symbols = [...params, ...variables.map(({ symbol }) => symbol)];
+    made.parameter = `${name}.${symbols.find((symbol) => layout.bySymbol.get(symbol)?.index === variable)?.name}`;
     this.frames.set(key, made);
     return made;
   }

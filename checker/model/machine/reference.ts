@@ -11,6 +11,8 @@ export interface Reference {
   read(machine: Machine, indices: readonly Value[]): Value | undefined;
   /** Returns false if the write blocks. A warning about an index outside the domain points to `site`. */
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean;
+  /** The value of the variable behind it. This is no access: it runs no mapping macro. */
+  whole(machine: Machine): Value;
 }
 
 /** A location that can be read and written, as a whole or at nested indices. */
@@ -102,6 +104,10 @@ export class PlainReference implements Reference {
     this.target.setAt(machine, indices, value, site);
     return true;
   }
+
+  whole(machine: Machine): Value {
+    return this.target.get(machine);
+  }
 }
 
 /** A variable that is read and written by a mapping macro, at the indices of the access. */
@@ -133,6 +139,10 @@ export class MappedReference implements Reference {
     if (isWritten) onDone?.(value);
     else this.noteBlocked(machine, indices);
     return isWritten;
+  }
+
+  whole(machine: Machine): Value {
+    return this.target.get(machine);
   }
 
   /** Reports `$variable` to the listener, if any, when the macro blocks. */

@@ -16,6 +16,8 @@ type Role = 'reads' | 'writes' | 'indices';
 interface TypeSet {
   /** `MaxAttempts`, `AWorker.self` or `ABroker.net` */
   readonly name: string;
+  /** `parameter` is a value parameter. */
+  readonly kind: 'constant' | 'self' | 'parameter' | 'local' | 'reference';
   readonly roles: readonly Role[];
   readonly schema: Schema<unknown>;
   /** The set in the annotation. */
@@ -25,6 +27,9 @@ interface TypeSet {
   /** The value of the constant, or the identities of the archetype's processes. */
   given(): readonly Value[];
 }
+
+/** One annotation of a ref parameter, under each of its roles. */
+type AccessTypes = Partial<Record<Role, TypeSet>>;
 
 /** Generated code. The annotations are in the spec's order. */
 export type TypeSets = (
@@ -40,7 +45,8 @@ export class TypeChecks {
   readonly code: TypeSets;
   private readonly machine: Machine;
   private readonly sets: ReturnType<TypeSets>;
-  private readonly byName = new Map<string | undefined, Partial<Record<Role, TypeSet>>>();
+  private readonly ofReferences = new Map<string | undefined, readonly AccessTypes[]>();
+  private readonly ofVariables = new Map<string | undefined, TypeSet>();
   private primitives: ReadonlyMap<ModelValue, readonly string[]> | undefined;
 
   constructor(machine: Machine, code: TypeSets) {
@@ -55,29 +61,43 @@ export class TypeChecks {
       integer: orStandIn(builders.integer, 'number'),
       where: (base, test, name) => builders.where(base, (value) => this.satisfies(value, test), name),
     });
-    for (const set of this.sets.annotations)
-      for (const role of set.roles) this.byName.set(set.name, { ...this.byName.get(set.name), [role]: set });
+    for (const set of this.sets.annotations) {
+      const { name, kind, roles } = set;
+      const byRole = Object.fromEntries(roles.map((role) => [role, set]));
+      if (kind === 'reference') this.ofReferences.set(name, [...(this.ofReferences.get(name) ?? []), byRole]);
+      else this.ofVariables.set(name, set);
+    }
   }
 
-  read(reference: Reference, indices: readonly Value[], site: Site): Value | undefined {
-    const sets = this.setsOf(reference, indices, site);
+  /** In each access, `name` is the ref parameter that the code uses. In a procedure, it stands for another. */
+  read(name: string, reference: Reference, indices: readonly Value[], site: Site): Value | undefined {
+    const all = this.setsOf(name, reference, indices, site);
     const value = reference.read(this.machine, indices);
-    return value === undefined ? undefined : required(sets?.reads, value, 'a read of', site);
+    if (value !== undefined) for (const sets of all) required(sets.reads, value, 'a read of', site);
+    return value;
   }
 
-  readNested(reference: Reference, indices: readonly Value[], site: Site): Value {
-    const sets = this.setsOf(reference, indices, site);
-    return required(sets?.reads, this.machine.readNested(reference, indices), 'a read of', site);
+  readNested(name: string, reference: Reference, indices: readonly Value[], site: Site): Value {
+    const all = this.setsOf(name, reference, indices, site);
+    const value = this.machine.readNested(reference, indices);
+    for (const sets of all) required(sets.reads, value, 'a read of', site);
+    return value;
   }
 
-  write(reference: Reference, indices: readonly Value[], value: Value, site: Site): boolean {
-    required(this.setsOf(reference, indices, site)?.writes, value, 'a write to', site);
-    return reference.write(this.machine, indices, value, site);
+  write(name: string, reference: Reference, indices: readonly Value[], value: Value, site: Site): boolean {
+    for (const sets of this.setsOf(name, reference, indices, site))
+      required(sets.writes, value, 'a write to', site);
+    if (!reference.write(this.machine, indices, value, site)) return false;
+    // The write may have changed only a part of a variable, whose type describes the whole.
+    const variable = this.ofVariables.get(reference.parameter);
+    if (variable !== undefined) required(variable, reference.whole(this.machine), 'a write to', site);
+    return true;
   }
 
-  /** Returns the new value of a value parameter. */
+  /** Returns the new value of a local or a value parameter. */
   assigned(name: string, value: Value, site: Site): Value {
-    return required(this.byName.get(name)?.writes, value, 'the parameter', site);
+    const set = this.ofVariables.get(name);
+    return required(set, value, set?.kind === 'local' ? 'the local' : 'the parameter', site);
   }
 
   /** Describes a value of a constant or of `self` that an annotation does not allow. Throws TlaEvaluationError. */
@@ -87,20 +107,25 @@ export class TypeChecks {
     return wrong === undefined ? undefined : schema.problemWith(wrong, name)?.message;
   }
 
+  /** The types that apply to an access. Tests its indices. */
   private setsOf(
+    name: string,
     { parameter }: Reference,
     indices: readonly Value[],
     site: Site,
-  ): Partial<Record<Role, TypeSet>> | undefined {
-    const sets = this.byName.get(parameter);
-    if (sets?.indices !== undefined)
-      required(
-        sets.indices,
-        indices.length === 1 ? (indices[0] as Value) : makeTupleFrom(indices),
-        'an index of',
-        site,
-      );
-    return sets;
+  ): readonly AccessTypes[] {
+    const outer = this.ofReferences.get(parameter) ?? [];
+    const own = name === parameter ? undefined : this.ofReferences.get(name);
+    const all = own === undefined ? outer : [...own, ...outer];
+    for (const sets of all)
+      if (sets.indices !== undefined)
+        required(
+          sets.indices,
+          indices.length === 1 ? (indices[0] as Value) : makeTupleFrom(indices),
+          'an index of',
+          site,
+        );
+    return all;
   }
 
   /** A filter such as `n > 0` cannot judge a model value that stands for an integer, so it lets it pass. */
@@ -137,6 +162,7 @@ export class TypeChecks {
 
 function required(set: TypeSet | undefined, value: Value, access: string, site: Site): Value {
   if (set === undefined || set.schema.accepts(value)) return value;
+  if (set.kind === 'local' && value === defaultInitValue) return value;
   const { name, schema, site: annotation } = set;
   const problem = schema.problemWith(value, `Wrong type in ${access} ${name}`);
   const message = [

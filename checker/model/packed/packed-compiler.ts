@@ -82,7 +82,9 @@ export class PackedCompiler implements PackedCode {
       (each) =>
         each.section.label === label && (each.body === own?.body || layout.procedures.includes(each.body)),
     ) as ModelSection;
-    if (own?.instance !== undefined || body.params.some(({ ref }) => ref)) return undefined;
+    const { annotations } = this.parts.spec.bound.spec;
+    const hasTypes = annotations.some(({ target }) => target.name.startsWith(`${body.name}.`));
+    if (own?.instance !== undefined || hasTypes || body.params.some(({ ref }) => ref)) return undefined;
     const firstPart = layout.isSequential ? 0 : this.subject.rows.firstPart(base);
     return this.compile(
       `section ${declaration} ${label}`,

@@ -118,7 +118,7 @@ export const nameExplanations = {
   },
   MP214: {
     meaning:
-      'An annotation names a constant, or `self` or a parameter of an archetype. @reads and @writes apply only to ref parameters, and @indices only to those with indices. Each has at most one type.',
+      'An annotation names a constant, `self` of an archetype, or a parameter or local of an archetype or procedure. @reads and @writes apply only to ref parameters, and @indices only to those with indices. Each has at most one type.',
     examples: {
       kind: 'mpcal',
       wrong: '\\* @values Node.count: Nat\narchetype Node(ref n) { a: n := 1 }',

@@ -139,7 +139,7 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
         const args = [resource, list('[', this.values(core.indices, block), ']')];
         return atom(
           module.checked.has(core.parameter)
-            ? checkedCall('readNested', args, core.span, block, module)
+            ? checkedCall('readNested', core.parameter, args, core.span, block, module)
             : callOf(`${block.use('iface')}.readNested`, args),
         );
       }

@@ -159,7 +159,10 @@ export class AlgorithmEmitter {
         isProcedure
           ? `${block.use('iface')}.frameReference(${String(layout.bySymbol.get(symbol)?.index)}, ${layout.procedures.indexOf(body)})`
           : quote(symbol.name),
-      procedure: (name) => layout.procedures.findIndex((procedure) => procedure.name === name),
+      procedure: (name) => {
+        const number = layout.procedures.findIndex((procedure) => procedure.name === name);
+        return { number, params: layout.procedures[number]?.params ?? [] };
+      },
     };
   }
 
@@ -186,7 +189,8 @@ export class AlgorithmEmitter {
           unknown.add(symbol);
       const variables = procedure.variables.filter(({ symbol }) => !unknown.has(symbol));
       const later = [...unknown].map((symbol) => ({ symbol, initial: undefined }));
-      this.initialise([...parameterVariables(procedure), ...variables, ...later], inner);
+      // No code of the procedure sees these values, so its types do not apply.
+      this.initialise([...parameterVariables(procedure), ...variables, ...later], inner, false);
       block.add(blockOf(inner.statements));
     }
   }
@@ -210,6 +214,7 @@ export class AlgorithmEmitter {
   private initialise(
     variables: readonly { readonly symbol: object; readonly initial: LoweredVariable['initial'] }[],
     block: Block,
+    hasTypes = true,
   ): void {
     for (const { symbol, initial } of variables) {
       const variable = this.layout.bySymbol.get(symbol);
@@ -217,7 +222,7 @@ export class AlgorithmEmitter {
       const place = slotAccess(variable, 'next', block);
       const value = this.initialValue(variable, initial, block);
       // A ref parameter that is given an expression is tested at each access instead.
-      const isTested = initial !== undefined && !('ref' in symbol && symbol.ref === true);
+      const isTested = hasTypes && initial !== undefined && !('ref' in symbol && symbol.ref === true);
       const tested = isTested ? checkedValue(symbol, value, initial.value.span, block, this.module) : value;
       block.add([`${place} = `, tested, ';']);
       block.bind(symbol, place);

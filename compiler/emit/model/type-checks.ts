@@ -6,6 +6,7 @@ import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
 import { quote } from '../text/names.ts';
 import { typesFunction } from '../types/checked-accesses.ts';
+import { isReference } from '../types/derive.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { SchemaEmitter } from '../types/schemas.ts';
 import { expressionsOf, primitiveOf, typesIn } from '../types/spec-type.ts';
@@ -18,17 +19,17 @@ export function typeRoots({ annotations }: SpecTypes): readonly Core[] {
   return [...constants, ...expressionsOf(annotations.map(({ type }) => type))];
 }
 
-/** The annotated parameters, and the ref parameters of procedures, which may stand for them. */
+/** The annotated parameters and locals, and the ref parameters of procedures, which may stand for them. */
 export function checkedParameters(
   { annotations }: SpecTypes,
   layout: ModelLayout,
 ): ReadonlyMap<object, string> {
   const annotated = annotations.flatMap(({ target }) =>
-    target.kind === 'parameter' ? [[target.symbol, target.name] as const] : [],
+    target.kind === 'parameter' || target.kind === 'local' ? [[target.symbol, target.name] as const] : [],
   );
   if (annotated.length === 0) return new Map();
   const passedOn = layout.procedures.flatMap(({ params }) => params.filter(({ ref }) => ref));
-  return new Map([...annotated, ...passedOn.map((symbol) => [symbol, symbol.name] as const)]);
+  return new Map<object, string>([...passedOn.map((symbol) => [symbol, symbol.name] as const), ...annotated]);
 }
 
 /** Declares `typesFunction`. See `TypeSets` in the checker for its result. */
@@ -55,6 +56,7 @@ export function emitTypeSets(types: SpecTypes, layout: ModelLayout, emitter: Exp
     const primitives = new Set(typesIn([type]).flatMap((part) => primitiveOf(part) ?? []));
     return objectOf([
       ['name', quote(target.name)],
+      ['kind', quote(isReference(target) ? 'reference' : target.kind)],
       ['roles', list('[', roles.map(quote), ']')],
       ['schema', schemas.schema(type, block)],
       ['site', module.site({ ...span, start: set.span.start })],

@@ -113,7 +113,6 @@ export class FactoryEmitter {
     const configs = uniqueName('configs', (candidate) => candidate === exported);
     const values = ['self', ...archetype.params.filter(({ ref }) => !ref).map((parameter) => parameter.name)];
     const names = [...this.constantNames, ...values.map((value) => `${archetype.name}.${value}`)];
-    const args = [exported, bindings, configs, this.exported.bindingSchemas ?? []].flat();
     return [
       this.labelType(archetype, exported),
       [
@@ -126,7 +125,7 @@ export class FactoryEmitter {
         `export function ${name}`,
         `(${bindings}: ${type}${this.typeArguments(names, () => this.exported.plain())}, ...${configs}: ${module.useType('MPCalContextConfig')}[])`,
         `: ${module.useType('MPCalContext')} `,
-        blockOf([`return ${module.useStandard('newBoundContext')}(${args.join(', ')});`]),
+        blockOf([`return ${module.useStandard('newBoundContext')}(${exported}, ${bindings}, ${configs});`]),
       ],
     ];
   }

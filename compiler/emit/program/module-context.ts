@@ -55,7 +55,7 @@ export class ModuleContext {
   readonly typeImports = new Map<string, string>();
   /** Emits variables, primes and the names of the translation. Without it they are unsupported. */
   state: StateEmitting | undefined;
-  /** In a model, the parameters whose values are tested against annotations, with their names there. */
+  /** In a model, the parameters and locals whose values are tested against annotations, with their names there. */
   checked: ReadonlyMap<object, string> = new Map();
   /** Hoisted values and record makers by key, in order of first use. */
   readonly hoisted = new Map<string, { readonly name: string; readonly initializer: Doc }>();

@@ -25,6 +25,7 @@ import { placeComment, placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
+import { isReference } from '../types/derive.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { ExportedTypes } from '../types/exported-types.ts';
 import { expressionsOf } from '../types/spec-type.ts';
@@ -466,6 +467,7 @@ class ModuleEmitter {
         body.params.filter((parameter) => parameter.ref === ref).map(({ name }) => `${body.name}.${name}`),
       );
     const first = body.sections[0]?.label ?? '';
+    const { bindingSchemas } = this.exported;
     return [
       `export const ${this.archetypeName(body)}: ${module.useType('MPCalArchetype')} = `,
       objectOf([
@@ -476,6 +478,7 @@ class ModuleEmitter {
         ['module', 'mpcalModule'],
         ['jumpTable', 'jumpTable'],
         ['procTable', 'procTable'],
+        ...(bindingSchemas === undefined ? [] : [['schemas', bindingSchemas] as const]),
         ...this.frameProperties(names),
       ]),
       ';',
@@ -511,7 +514,7 @@ function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: L
 function neededConstants(spec: LoweredSpec, types: SpecTypes): ReadonlySet<object> {
   const read = constantsIn(archetypeExpressions(spec), spec);
   const checked = types.annotations.filter(({ target }) =>
-    target.kind === 'constant' ? read.has(target.symbol) : target.kind === 'self' || !target.symbol.ref,
+    target.kind === 'constant' ? read.has(target.symbol) : !isReference(target),
   );
   return new Set([...read, ...constantsIn(expressionsOf(checked.map(({ type }) => type)), spec)]);
 }

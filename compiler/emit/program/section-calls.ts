@@ -7,6 +7,7 @@ import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
+import { checkedValue } from '../types/checked-accesses.ts';
 import type { BodyContext, ProcedureNames, SectionPlaces, StateSymbol } from './section-context.ts';
 
 type CallStep = Extract<Step, { kind: 'call' }>;
@@ -64,11 +65,18 @@ function callInPlace(
   block: Block,
 ): void {
   const iface = block.use('iface');
-  const args = step.args.map((argument): Doc => {
+  const { number, params } = places.procedure(step.procedure);
+  const args = step.args.map((argument, position): Doc => {
     const value = block.declare('argument');
     const doc =
       argument.kind === 'value'
-        ? caller.emitter.value(argument.value, block)
+        ? checkedValue(
+            params[position] as object,
+            caller.emitter.value(argument.value, block),
+            argument.value.span,
+            block,
+            caller.module,
+          )
         : argument.kind === 'reference'
           ? places.handOn(argument.parameter, block)
           : places.referenceTo(argument.variable, block);
@@ -76,7 +84,7 @@ function callInPlace(
     return value;
   });
   caller.store(assigned, block);
-  const handed: Doc[] = [String(places.procedure(step.procedure)), list('[', args, ']')];
+  const handed: Doc[] = [String(number), list('[', args, ']')];
   block.add(
     step.returnTo === undefined
       ? ['return ', callOf(`${iface}.tailCall`, handed), ';']

@@ -29,8 +29,8 @@ export interface SectionPlaces {
   handOn(parameter: ArchetypeParameterSymbol, block: Block): Doc;
   /** Passes one of the body's variables to a callee by reference. */
   referenceTo(symbol: StateSymbol, block: Block): Doc;
-  /** The index of a procedure. */
-  procedure(name: string): number;
+  /** The index and the parameters of a procedure. */
+  procedure(name: string): { readonly number: number; readonly params: LoweredArchetype['params'] };
 }
 
 /** The half of a mapping macro that is being emitted. */

@@ -366,6 +366,7 @@ class SectionEmitter implements Caller {
     if (this.module.checked.has(parameter))
       return checkedCall(
         verb,
+        parameter,
         [this.field(parameter), list('[', keys, ']'), ...written],
         span,
         block,

@@ -1,4 +1,4 @@
-/** In a model, the accesses to annotated parameters go through the machine's `TypeChecks`. */
+/** In a model, the accesses to annotated parameters and locals go through the machine's `TypeChecks`. */
 import type { Doc } from '../../layout/index.ts';
 import { callOf } from '../../layout/index.ts';
 import type { Span } from '../../source/index.ts';
@@ -9,18 +9,20 @@ import { quote } from '../text/names.ts';
 /** TLA+ names contain no `$`, so this name is always free. */
 export const typesFunction = 'type$sets';
 
-/** A call of a method of the machine's checks. */
+/** A call of a method of the machine's checks, for a symbol in `module.checked`. */
 export function checkedCall(
   method: string,
+  symbol: object,
   args: readonly Doc[],
   span: Span,
   block: Block,
   module: ModuleContext,
 ): Doc {
-  return callOf(`${block.use('iface')}.typeChecks(${typesFunction}).${method}`, [...args, module.site(span)]);
+  const all = [quote(module.checked.get(symbol) as string), ...args, module.site(span)];
+  return callOf(`${block.use('iface')}.typeChecks(${typesFunction}).${method}`, all);
 }
 
-/** The value of a variable, checked if it is an annotated value parameter. */
+/** The value of a variable, checked if it is annotated. */
 export function checkedValue(
   symbol: object,
   value: Doc,
@@ -28,6 +30,5 @@ export function checkedValue(
   block: Block,
   module: ModuleContext,
 ): Doc {
-  const name = module.checked.get(symbol);
-  return name === undefined ? value : checkedCall('assigned', [quote(name), value], span, block, module);
+  return module.checked.has(symbol) ? checkedCall('assigned', symbol, [value], span, block, module) : value;
 }

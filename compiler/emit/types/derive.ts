@@ -24,6 +24,11 @@ export interface TypedAnnotation extends LoweredAnnotation {
   readonly type: SpecType;
 }
 
+/** True for a ref parameter. Its type describes each access, while any other describes one whole value. */
+export function isReference(target: LoweredAnnotation['target']): boolean {
+  return target.kind === 'parameter' && target.symbol.ref;
+}
+
 const any: SpecType = { kind: 'any' };
 const integer: SpecType = { kind: 'integer' };
 const standardSets: Readonly<Record<string, SpecType>> = {
@@ -71,7 +76,7 @@ export class SpecTypes {
     return this.finished;
   }
 
-  /** `name` is as in an annotation. The role `reads` also gives the type of a constant, `self` or a value parameter. */
+  /** `name` is as in an annotation. The role `reads` also gives the type of all but ref parameters. */
   of(name: string, role: AnnotationRole = 'reads'): SpecType | undefined {
     return this.annotations.find(({ target, roles }) => target.name === name && roles.includes(role))?.type;
   }

@@ -9,6 +9,7 @@ import type { ModuleContext } from '../program/module-context.ts';
 import { capitalised, identifierFor, quote, uniqueName } from '../text/names.ts';
 import { alternativeDocs, membersDoc, propertyText, typeDoc } from './declarations.ts';
 import type { TypeNames } from './declarations.ts';
+import { isReference } from './derive.ts';
 import type { SpecTypes } from './derive.ts';
 import { SchemaEmitter } from './schemas.ts';
 import { expressionsOf } from './spec-type.ts';
@@ -56,7 +57,7 @@ export class ExportedTypes implements TypeNames {
     return type === undefined ? this.plain() : typeDoc(type, this);
   }
 
-  /** The name of the function that gives the schemas of constants, `self` and value parameters, if any is annotated. */
+  /** The name of the function that gives the schemas of all but ref parameters, if any is annotated. */
   get bindingSchemas(): string | undefined {
     return this.bindings.length === 0 ? undefined : bindingSchemas;
   }
@@ -98,7 +99,7 @@ export class ExportedTypes implements TypeNames {
   }
 
   private get bindings(): SpecTypes['annotations'] {
-    return this.types.annotations.filter(({ target }) => target.kind !== 'parameter' || !target.symbol.ref);
+    return this.types.annotations.filter(({ target }) => !isReference(target));
   }
 
   private alias(type: NamedType): Doc {

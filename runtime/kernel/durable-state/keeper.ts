@@ -3,7 +3,7 @@ import type { Value } from '../../tla/index.ts';
 import { referencesIn, Routines, valuesIn } from '../activations.ts';
 import type { Activation, Routine } from '../activations.ts';
 import { DONE } from '../archetype.ts';
-import type { Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
+import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
 import { shortName } from '../binding.ts';
 import { resourceBehind } from '../named-resource.ts';
 import { Resource } from '../resource.ts';
@@ -59,7 +59,8 @@ export class StateKeeper {
     { readonly label: number; readonly tasks: Value; readonly values: readonly Value[] } | undefined;
 
   /** Throws a StoredStateError. */
-  constructor(home: StateHome, archetype: MPCalArchetype, self: Value, bindings: Bindings) {
+  constructor(home: StateHome, archetype: MPCalArchetype, iface: ArchetypeInterface, bindings: Bindings) {
+    const { self } = iface;
     const { variable, version = 1, migrate } = home;
     const routines = new Routines(archetype);
     const sections = archetype.jumpTable;
@@ -69,10 +70,11 @@ export class StateKeeper {
     this.self = self;
     this.version = version;
     this.tasks = [...bindings.refParams].flatMap(([name, resource]) => tasksIn(name, resource));
+    const schemas = archetype.schemas?.(iface) ?? {};
     this.stored =
       variable.value === false
         ? undefined
-        : fittingState(variable.value, { routines, sections, self, version }, migrate);
+        : fittingState(variable.value, { routines, sections, self, version, schemas }, migrate);
     this.unchanged = new Map(
       routines.main.valueParameters.map((name) => [
         name,

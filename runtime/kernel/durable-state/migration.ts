@@ -1,14 +1,15 @@
 /** Decides whether a stored state fits the spec, and lets the host repair one that does not. */
-import { sameValue, toTlaString, toValue } from '../../tla/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { defaultInitValue, fromValue, sameValue, toTlaString, toValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Routine, Routines } from '../activations.ts';
 import type { MPCalJumpTable } from '../archetype.ts';
 import { reasonOf, StoredStateError } from '../errors.ts';
-import { plainStateOf, storedStateOf } from './stored-state.ts';
+import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
 
 export interface DurableStateOptions {
-  /** Raise it when variables keep their names but change their shape or meaning. Default: 1. */
+  /** Raise it when variables change their meaning, or their shape if they have no types. Default: 1. */
   readonly version?: number;
   /**
    * Called if the stored state does not fit the spec or has another version. Returns a state that fits. The old state
@@ -23,6 +24,8 @@ export interface Resumer {
   readonly sections: MPCalJumpTable;
   readonly self: Value;
   readonly version: number;
+  /** The types of variables, under names such as `ABroker.jobs`. */
+  readonly schemas: Readonly<Record<string, Schema<unknown>>>;
 }
 
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
@@ -46,7 +49,7 @@ export function fittingState(
   let migrated: StoredState<Value>;
   try {
     // The version is ours to set: a state that `migrate` has returned is of the present version.
-    const result = { ...migrate(plainStateOf(stored), differences), version: resumer.version };
+    const result = { ...migrate(plainStateOf(stored, resumer), differences), version: resumer.version };
     migrated = storedStateOf(toValue(result as unknown as Plain, 'its result'), (value) => value);
   } catch (cause) {
     const remedy = `migrate failed: ${reasonOf(cause)}\n${untouched}`;
@@ -61,6 +64,14 @@ export function fittingState(
     remaining,
     untouched,
   );
+}
+
+/** A variable has the form of its type if it fits. For example, an empty function is then `{}` and not `[]`. */
+function plainStateOf(stored: Value, { routines, schemas }: Resumer): StoredState {
+  return storedStateOf(stored, (value, variable, owner = routines.main.name) => {
+    const schema = schemas[`${owner}.${variable}`];
+    return schema?.accepts(value) === true ? (schema.fromValue(value) as Plain) : fromValue(value);
+  });
 }
 
 function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
@@ -87,11 +98,12 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
 }
 
 function differencesIn(
-  { name, variables }: Routine,
+  routine: Routine,
   stored: Pick<StoredCall<Value>, 'label' | 'variables'>,
   optional: readonly string[],
-  { sections }: Resumer,
+  { sections, schemas }: Resumer,
 ): string[] {
+  const { name, variables } = routine;
   const hasLabel =
     stored.label === 'Done' || sections.some((section) => section.name === `${name}.${stored.label}`);
   const storedNames = Object.keys(stored.variables).filter((variable) => !variable.startsWith(adoptedMark));
@@ -103,7 +115,23 @@ function differencesIn(
     ...variables
       .filter((variable) => !storedNames.includes(variable) && !optional.includes(variable))
       .map((variable) => `it has no value for the variable ${variable} of ${name}`),
+    ...wrongTypes(routine, stored.variables, schemas),
   ];
+}
+
+/** Names the first wrong part of each variable. A local that has no value yet fits any type. */
+function wrongTypes(
+  { name, variables, valueParameters }: Routine,
+  values: Readonly<Record<string, Value>>,
+  schemas: Resumer['schemas'],
+): string[] {
+  return Object.entries(values).flatMap(([variable, value]) => {
+    const isUnset = value === defaultInitValue && !valueParameters.includes(variable);
+    if (isUnset || !variables.includes(variable)) return [];
+    const error = schemas[`${name}.${variable}`]?.problemWith(value, variable);
+    if (error === undefined) return [];
+    return [`the variable ${variable}${error.path} of ${name} ${error.problem.replace(/\.$/, '')}`];
+  });
 }
 
 function lostReferences(

@@ -1,5 +1,5 @@
 /** The state of a durable archetype as it is stored: by the spec's names, so that it outlives changes to the spec. */
-import { asFunction, asInteger, asString, asTuple, fieldOf, fromValue } from '../../tla/index.ts';
+import { asFunction, asInteger, asString, asTuple, fieldOf } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 
 /** A call of a procedure that has not returned. */
@@ -31,18 +31,26 @@ export interface StoredState<Data = Plain> {
   readonly tasks: readonly string[];
 }
 
-/** Reads a state from its value, and converts its data with `convert`. Throws if the value has another shape. */
-export function storedStateOf<Data>(stored: Value, convert: (value: Value) => Data): StoredState<Data> {
+/**
+ * Reads a state from its value. Throws if the value has another shape.
+ * @param convert Converts the value of a variable, or of `self`. `procedure` is undefined for the archetype's own.
+ */
+export function storedStateOf<Data>(
+  stored: Value,
+  convert: (value: Value, variable: string, procedure?: string) => Data,
+): StoredState<Data> {
   const callOf = (call: Value): StoredCall<Data> => ({
     procedure: asString(fieldOf(call, 'procedure')),
     label: asString(fieldOf(call, 'label')),
-    variables: objectOf(fieldOf(call, 'variables'), convert),
+    variables: objectOf(fieldOf(call, 'variables'), (value, name) =>
+      convert(value, name, asString(fieldOf(call, 'procedure'))),
+    ),
     references: objectOf(fieldOf(call, 'references'), (target) => asString(target)),
   });
   return {
     version: asInteger(fieldOf(stored, 'version')),
     archetype: asString(fieldOf(stored, 'archetype')),
-    self: convert(fieldOf(stored, 'self')),
+    self: convert(fieldOf(stored, 'self'), 'self'),
     label: asString(fieldOf(stored, 'label')),
     variables: objectOf(fieldOf(stored, 'variables'), convert),
     calls: [...asTuple(fieldOf(stored, 'calls'))].map(callOf),
@@ -50,15 +58,11 @@ export function storedStateOf<Data>(stored: Value, convert: (value: Value) => Da
   };
 }
 
-export function plainStateOf(stored: Value): StoredState {
-  return storedStateOf(stored, fromValue);
-}
-
-function objectOf<Data>(record: Value, convert: (value: Value) => Data): Record<string, Data> {
+function objectOf<Data>(record: Value, convert: (value: Value, name: string) => Data): Record<string, Data> {
   const fields = asFunction(record);
-  const entryAt = (position: number): [string, Data] => [
-    asString(fields.keyAt(position)),
-    convert(fields.valueAt(position)),
-  ];
+  const entryAt = (position: number): [string, Data] => {
+    const name = asString(fields.keyAt(position));
+    return [name, convert(fields.valueAt(position), name)];
+  };
   return Object.fromEntries(Array.from({ length: fields.size }, (_, position) => entryAt(position)));
 }

@@ -21,7 +21,7 @@ async function outcome(spec: string, constants: string): Promise<string> {
 
 function specWith(annotations: readonly string[], block: string, constants = 'Ids, Nil'): string {
   const comments = annotations.map((text) => `\\* @${text}`).join('\n');
-  return `---- MODULE Spec ----\nEXTENDS Integers\nCONSTANTS ${constants}\n${comments}\n(* --mpcal Spec {\n${block}\n} *)\n====`;
+  return `---- MODULE Spec ----\nEXTENDS Integers, Sequences\nCONSTANTS ${constants}\n${comments}\n(* --mpcal Spec {\n${block}\n} *)\n====`;
 }
 
 describe('the checks of annotations', () => {
@@ -88,6 +88,63 @@ process (Q = 1) == instance A(ref grid[_][_], 0);`;
       "---- MODULE Spec ----\nEXTENDS Integers\nCONSTANT N \\* @values N: Nat\nVARIABLE x\nLow == -1\nInit == x = N\nNext == x' = x\n====";
     expect(await outcome(spec, 'INIT Init NEXT Next CONSTANT N = 1')).toBe('ok');
     expect(await outcome(spec, 'INIT Init NEXT Next CONSTANT N <- Low')).toContain('N: the value is -1');
+  });
+});
+
+describe('the types of locals and of procedures', () => {
+  const block = `procedure Put(ref to, n) variables pair = <<n, n>>, late; { put: to := n; late := n; return }
+procedure Outer(k) variables own = 0; { outer: call Put(ref own, k); back: return }
+procedure Part(ref f[_]) { part: f[1] := f[1] + 4; return }
+archetype A() variables x = 0, unset, list = <<1>>, pick \\in {1, 2}; {
+  a: x := 1; call Put(ref unset, 2);
+  b: call Outer(3);
+  c: call Part(ref list[_]);
+}
+process (Q = 1) == instance A();`;
+  const fitting = [
+    'A.x: 0..1',
+    'A.unset: {2}',
+    'A.list: Seq(Nat)',
+    'A.pick: 1..2',
+    'Put.to: 2..3',
+    'Put.n: 2..3',
+    'Put.pair: Nat \\X Nat',
+    'Put.late: Nat',
+    'Outer.own: {0, 3}',
+  ];
+  const outcomeWith = (types: readonly string[], text = block): Promise<string> =>
+    outcome(
+      specWith(
+        types.map((type) => `values ${type}`),
+        text,
+      ),
+      'CONSTANTS Ids = 1 Nil = 1',
+    );
+
+  it('pass if they hold, although some locals start without a value', async () => {
+    expect(await outcomeWith(fitting)).toBe('ok');
+  });
+
+  it.each([
+    ['an initial value', 'A.x: {1}', 'the local A.x: the value is 0'],
+    ['a chosen initial value', 'A.pick: {1}', 'the local A.pick: the value is 2'],
+    ['an assignment', 'A.x: {0}', 'the local A.x: the value is 1'],
+    ['a write through a reference', 'A.unset: STRING', 'a write to A.unset: the value is 2'],
+    ['a write to a part', 'A.list: Seq(0..4)', 'a write to A.list: the value at [1] is 5'],
+    ['an argument', 'Put.n: {2}', 'the parameter Put.n: the value is 3'],
+    ["a procedure's initial value", 'Put.pair: Seq({2})', 'the local Put.pair: the value at [1] is 3'],
+    ["a procedure's assignment", 'Put.late: {2}', 'the local Put.late: the value is 3'],
+    ["a reference to a procedure's local", 'Outer.own: {0}', 'a write to Outer.own: the value is 3'],
+    ["a procedure's ref parameter", 'Put.to: {2}', 'a write to Put.to: the value is 3'],
+  ])('catch %s', async (_, type, problem) => {
+    expect(await outcomeWith([type])).toContain(`Wrong type in ${problem}`);
+  });
+
+  it('hold in a procedure of plain PlusCal', async () => {
+    const plain =
+      'procedure P() variables n = 0; { p: n := n - 1; q: return }\nprocess (Q = 1) { a: call P() }';
+    const text = specWith(['values P.n: Nat'], plain).replace('--mpcal', '--algorithm');
+    expect(await outcome(text, 'CONSTANTS Ids = 1 Nil = 1')).toContain('the local P.n: the value is -1');
   });
 });
 

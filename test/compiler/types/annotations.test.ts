@@ -3,7 +3,7 @@ import { Source, compile } from '../../../compiler/index.ts';
 import { spanText } from '../../../compiler/source/index.ts';
 import { spec } from '../emit/harness.ts';
 
-const block = `procedure P(ref r) { p: r := 1; return }
+const block = `procedure P(ref r) variables own = 1; { p: r := own; return }
 archetype A(ref net[_], ref grid[_][_], ref out, seats) { a: out := net[seats] + grid[1][2] + N + F(1); call P(ref out) }`;
 
 const withComment = (comment: string): string => spec(block, { before: `CONSTANTS N, F(_)\n${comment}` });
@@ -65,7 +65,7 @@ describe('an annotation', () => {
     '(* @typeAlias: entry = { a: Int };\n   @type: (Int) => $entry; *)',
     '\\* \\* @values A.seats: Nat',
   ])('is not seen in %s', (comment) => {
-    expect(seatsIn(withComment(comment))).toBe('Plain');
+    expect(seatsIn(withComment(comment))).toBe('Data$');
   });
 
   it.each([
@@ -74,8 +74,10 @@ describe('an annotation', () => {
     ['@values A.seats Nat', 'MP912', 'seats', 'Write @values A.seats: Set.'],
     ['@values seats: Nat', 'MP912', 'seats', 'Did you mean A.seats?'],
     ['@writes A.out: sends the sum', 'MP912', 'out', 'or remove the @'],
-    ['@values B.seats: Nat', 'MP214', 'B', 'Name one of these: A.'],
-    ['@values P.r: Nat', 'MP214', 'P', 'Name the archetype that calls'],
+    ['@values B.seats: Nat', 'MP214', 'B', 'Name one of these: A, P.'],
+    ['@values P.self: Nat', 'MP214', 'self', 'Name one of these: r, own.'],
+    ['@reads P.own: Nat', 'MP214', 'reads', 'Write @values instead.'],
+    ['@values own: Nat', 'MP912', 'own', 'Did you mean P.own?'],
     ['@values A.seat: Nat', 'MP214', 'seat', 'Did you mean seats?'],
     ['@values F: Nat', 'MP214', 'F', 'Remove the annotation.'],
     ['@reads A.seats: Nat', 'MP214', 'reads', 'Write @values instead.'],

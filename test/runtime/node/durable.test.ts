@@ -213,6 +213,60 @@ describe('the state that another spec stored', async () => {
     expect((await refusal(changed.newANested, { migrate })).message).toContain(message);
   });
 
+  describe('with types', async () => {
+    const types = [
+      'ANested.sum: [n: Nat]',
+      'ANested.seen: [STRING -> Nat]',
+      'ANested.unset: Nat',
+      'Add.amount: 2..Most',
+      'Twice.own: Nat',
+    ];
+    const header = `CONSTANT Most\n${types.map((type) => `\\* @values ${type}\n`).join('')}(*\n--mpcal`;
+    const typedText = edited(
+      edited(specText, '(*\n--mpcal', header),
+      'sum = 10',
+      'sum = [n |-> 0], seen = <<>>, unset',
+    );
+    const { newANested } = (await loadCompiled('fixtures', typedText)) as Factories;
+    const typed: Factory = (bindings, ...configs) =>
+      newANested(bindings, rt.defineConstantValue('Most', 5), ...configs);
+    const converted =
+      (sum: rt.Plain) =>
+      (state: rt.StoredState): rt.StoredState => ({
+        ...state,
+        variables: { sum, seen: {}, unset: rt.defaultInitValue },
+        calls: state.calls.map((call) =>
+          call.procedure === 'Add' ? { ...call, variables: { ...call.variables, amount: 2 } } : call,
+        ),
+      });
+
+    it('is refused if a value does not fit, also on the stack', async () => {
+      expect((await refusal(typed, true)).differences.slice(2)).toEqual([
+        'the variable sum of ANested is 10, but must be a record with the field n',
+        'the variable amount of Add is 1, but must be an element of 2..Most, which is 2..5',
+      ]);
+    });
+
+    it('is refused if migrate returns a value that does not fit', async () => {
+      expect((await refusal(typed, { migrate: converted({ n: '0' }) })).differences).toEqual([
+        'the variable sum.n of ANested is "0", but must be an integer of at least 0',
+      ]);
+    });
+
+    it('is migrated, and migrate gets each variable in the form of its type', async () => {
+      const migrated = await life(await stored(), (node) =>
+        nested(node, typed, 1, {
+          migrate: (state) => ({ ...converted({ n: 7 })(state), label: 'finish', calls: [] }),
+        }),
+      );
+      let given: rt.StoredState | undefined;
+      const migrate = (state: rt.StoredState): rt.StoredState => (given = state);
+      await life(migrated, (node) => nested(node, typed, 0, { version: 2, migrate }));
+      expect(given?.variables).toEqual({ sum: { n: 7 }, seen: {}, unset: rt.defaultInitValue });
+      expect(printed.splice(0)).toEqual([{ n: 7 }]);
+    });
+  });
+
   it('is migrated', async () => {
     const migrate = (state: rt.StoredState): rt.StoredState => ({
       ...renamed(state),
