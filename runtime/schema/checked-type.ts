@@ -30,6 +30,9 @@ export class Scalars {
   }
 }
 
+/** A mismatch that only names the expected type. A narrower type may name itself instead. */
+export class WrongType extends Mismatch {}
+
 /** Implements `Schema` on three steps that each kind of set supplies: `check`, `convertPlain` and `plainOf`. */
 export abstract class CheckedType<T = unknown> implements Schema<T> {
   readonly '~standard': Schema<T>['~standard'] = {
@@ -74,7 +77,7 @@ export abstract class CheckedType<T = unknown> implements Schema<T> {
   }
 
   mismatch(found: unknown): Mismatch {
-    return new Mismatch(() => `is ${described(found)}, but must be ${this.expected}.`);
+    return new WrongType(() => `is ${described(found)}, but must be ${this.expected}.`);
   }
 
   missing(): Mismatch {

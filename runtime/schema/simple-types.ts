@@ -4,7 +4,7 @@ import { Mismatch } from '../tla/host/mismatch.ts';
 import { convertAny } from '../tla/host/to-value.ts';
 import { TlaEvaluationError, asSet, fromValue, lazy, sameValue } from '../tla/index.ts';
 import type { Plain, TlaSet, Value } from '../tla/index.ts';
-import { CheckedType, Scalars } from './checked-type.ts';
+import { CheckedType, Scalars, WrongType } from './checked-type.ts';
 import { described, listed } from './wording.ts';
 
 /** A set, or a function that computes it at first use. */
@@ -28,7 +28,8 @@ export class AnyType extends CheckedType<Plain> {
   }
 
   protected override convertPlain(input: unknown, depth: number): Value | Mismatch {
-    return convertAny(input, depth);
+    // Below the top, the enclosing type requires this part, so it cannot be left out.
+    return depth > 0 && (input === null || input === undefined) ? this.mismatch(input) : convertAny(input, depth);
   }
 }
 
@@ -164,7 +165,9 @@ export class MemberType<T> extends CheckedType<T> {
   }
 
   override check(value: Value): Mismatch | undefined {
-    return this.#base.check(value) ?? (this.#has(value) ? undefined : this.mismatch(value));
+    const mismatch = this.#base.check(value);
+    if (mismatch !== undefined) return this.#reworded(mismatch, value);
+    return this.#has(value) ? undefined : this.mismatch(value);
   }
 
   override plainOf(value: Value): T {
@@ -173,7 +176,14 @@ export class MemberType<T> extends CheckedType<T> {
 
   protected override convertPlain(input: unknown, depth: number, allowsJson: boolean): Value | Mismatch {
     const value = this.#base.convert(input, depth, allowsJson);
-    return value instanceof Mismatch || this.#has(value) ? value : this.mismatch(input);
+    if (value instanceof Mismatch) return this.#reworded(value, input);
+    return this.#has(value) ? value : this.mismatch(input);
+  }
+
+  /** Advice from the base type could lead to another wrong value, such as 0 for `Nat \ {0}`. A wrong part keeps its own. */
+  #reworded(mismatch: Mismatch, found: unknown): Mismatch {
+    const namesBase = mismatch instanceof WrongType || this.#base instanceof AnyType;
+    return namesBase && mismatch.steps.length === 0 ? this.mismatch(found) : mismatch;
   }
 
   /** TLA+ cannot evaluate `"a" \in Nat`. Such a value is not an element. */

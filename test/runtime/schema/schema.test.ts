@@ -178,3 +178,34 @@ it('the Standard Schema interface returns the value, or an issue with its path',
     issues: [{ message: 'the value at .tags[0] is 1, but must be a string.', path: ['tags', 0] }],
   });
 });
+
+describe('an error names the whole type', () => {
+  const positive = schema.difference(schema.natural, schema.oneOf(0), 'Nat \\ {0}');
+  const account = schema.within(schema.any, makeSet(['ada']), 'Account');
+
+  it.each([1.5, 0, -1, '1', null])('for %j in a narrowed set', (wrong) => {
+    const message = `the value is ${JSON.stringify(wrong)}, but must be an element of Nat \\ {0}.`;
+    expect(() => positive.parse(wrong)).toThrow(message);
+  });
+
+  it('for a value that is checked without conversion', () => {
+    expect(positive.problemWith('1', 'x')?.problem).toBe('is "1", but must be an element of Nat \\ {0}.');
+  });
+
+  it.each([null, 1.5])('for %j in a set of unknown structure', (from) => {
+    expect(() => schema.record({ from: account }).parse({ from })).toThrow(
+      `the value at .from is ${from}, but must be an element of Account, which is {"ada"}.`,
+    );
+  });
+
+  it('for null in a required field, but advises leaving out a field that no type requires', () => {
+    const box = schema.record({ contents: schema.any });
+    expect(() => box.parse({ contents: null })).toThrow('.contents is null, but must be a TLA+ value.');
+    expect(() => box.parse({ contents: { note: null } })).toThrow('Leave it out');
+  });
+
+  it('unless a part is wrong', () => {
+    const list = schema.where(schema.sequence(schema.natural), () => true, 'Sorted');
+    expect(() => list.parse([-1])).toThrow('at [0] is -1, but must be an integer of at least 0.');
+  });
+});
