@@ -1,5 +1,8 @@
 import { errorAt, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
+import type { ArchetypeParameterSymbol } from '../../resolve/index.ts';
+import { spanText } from '../../source/index.ts';
+import type { AssignmentTarget } from '../../syntax/index.ts';
 import type { Rule } from '../analysis.ts';
 import { accessesIn, refTargetsOf, withPlaceholders } from '../references.ts';
 
@@ -18,18 +21,7 @@ export const referencesHaveIndices: Rule = ({ bodies, symbolOf }) =>
     const writes = refTargetsOf(body, symbolOf).flatMap(({ param, target }) => {
       const given = target.path.length;
       if (given < param.arity) return [tooFew(target.span, param.name, param.arity, given, param.span)];
-      if (given === param.arity) return [];
-      return [
-        errorAt(
-          'MP602',
-          target.span,
-          `An assignment to ${withPlaceholders(param.name, param.arity)} cannot change part of its value.`,
-          {
-            related: relatedAt(param.span, 'the parameter'),
-            hint: `Read the value first: \`with (v = ${param.name}${'[...]'.repeat(param.arity)}) { ... := [v EXCEPT ...]; }\`.`,
-          },
-        ),
-      ];
+      return given === param.arity ? [] : [tooMany(target, param)];
     });
     return [...reads, ...writes];
   });
@@ -48,6 +40,23 @@ function tooFew(
     {
       related: relatedAt(declared, 'the parameter'),
       hint: `Access it as ${name}${'[...]'.repeat(arity)}.`,
+    },
+  );
+}
+
+function tooMany({ span, path }: AssignmentTarget, { name, arity, span: declared }: ArchetypeParameterSymbol): Diagnostic {
+  const steps = path.map((step) =>
+    step.kind === 'fieldStep' ? `.${step.name.text}` : `[${step.args.map((index) => spanText(index.span)).join(', ')}]`,
+  );
+  const whole = name + steps.slice(0, arity).join('');
+  const update = `${whole} := [${whole} EXCEPT !${steps.slice(arity).join('')} = ...]`;
+  return errorAt(
+    'MP602',
+    span,
+    `An assignment to ${withPlaceholders(name, arity)} cannot change part of its value, because a resource is written whole.`,
+    {
+      related: relatedAt(declared, 'the parameter'),
+      hint: `Write \`${update}\` to read it and write it back. Or declare \`ref ${withPlaceholders(name, path.length)}\` to make each element a resource.`,
     },
   );
 }

@@ -15,11 +15,11 @@ export const referenceExplanations = {
   },
   MP602: {
     meaning:
-      'A write has more indices than the parameter has `[_]`. Changing part of a value means reading it and writing it back. Make the read explicit in a `with` statement.',
+      'A write has more indices than the parameter has `[_]`. A resource is written whole, so changing part of its value means reading it and writing it back. Do that with EXCEPT. Or declare the parameter with more `[_]`, which makes each element a resource.',
     examples: {
       kind: 'mpcal',
       wrong: 'archetype Node(ref table) { set: table[1] := 5 }',
-      right: 'archetype Node(ref table) { set: with (old = table) { table := [old EXCEPT ![1] = 5] } }',
+      right: 'archetype Node(ref table) { set: table := [table EXCEPT ![1] = 5] }',
     },
   },
   MP603: {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { Source, compile } from '../../../compiler/index.ts';
+import { spec } from '../emit/harness.ts';
 import { inArchetype, inBlock } from './helpers.ts';
 import { withoutMessages } from '../without-messages.ts';
 
@@ -24,7 +26,18 @@ describe('accesses to references', () => {
     ['f[1].g', 'f[_]'],
   ])('writing part of a referenced value is reported: %s', (target, parameter) => {
     expect(inArchetype(`a: ${target} := 1;`)).toEqual([
-      `MP602 «${target}»: An assignment to ${parameter} cannot change part of its value.`,
+      `MP602 «${target}»: An assignment to ${parameter} cannot change part of its value, because a resource is written whole.`,
+    ]);
+  });
+
+  it.each([
+    ['x[k]', 'x := [x EXCEPT ![k] = ...]', 'ref x[_]'],
+    ['f[k, 1].g', 'f[k, 1] := [f[k, 1] EXCEPT !.g = ...]', 'ref f[_][_]'],
+  ])('the hint for %s names both remedies', (target, update, declaration) => {
+    const text = spec(`archetype A(ref x, ref f[_], k) { a: ${target} := x + f[k] }`);
+    const { diagnostics } = compile(new Source('Spec.tla', text), { fileName: 'Spec.ts', findModule: () => undefined });
+    expect(diagnostics.map(({ hint }) => hint)).toEqual([
+      `Write \`${update}\` to read it and write it back. Or declare \`${declaration}\` to make each element a resource.`,
     ]);
   });
 
