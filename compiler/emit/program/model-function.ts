@@ -44,6 +44,12 @@ export interface ModelContents {
   readonly initialValues: ReadonlyMap<VariableSymbol, Core>;
 }
 
+/** An expression for plain data, and its TypeScript type. */
+interface Converted {
+  readonly type: Doc;
+  readonly value: Doc;
+}
+
 export class ModelFunctionEmitter {
   private readonly emitter: ExpressionEmitter;
   private readonly module: ModuleContext;
@@ -107,7 +113,11 @@ export class ModelFunctionEmitter {
       block.use('iface'),
       ...parameters.map(({ value }) => value),
     ]);
-    const { type, value } = this.plain(call, this.exported.types.resultOf(definition));
+    const result = widened(this.exported.types.resultOf(definition));
+    const { type, value } =
+      result.kind === 'any' || primitiveOf(result) !== undefined
+        ? this.plain(call, result)
+        : this.typed(call, result, `the result of ${symbol.name}`, block);
     const head = list(
       '(',
       parameters.map(({ declaration }) => declaration),
@@ -141,14 +151,10 @@ export class ModelFunctionEmitter {
   private getter(name: string, core: Core, annotated: SpecType | undefined): Doc {
     const block = new Block(this.block);
     const computed = this.emitter.value(core, block);
-    const schema = annotated && this.exported.schema(annotated, block, () => this.schemas);
     const { type, value } =
-      schema === undefined
+      annotated === undefined
         ? this.plain(computed, this.exported.types.ofValue(core))
-        : {
-            type: this.exported.typeOf(annotated),
-            value: callOf([schema, '.fromValue'], [computed, quote(`the initial value of ${name}`)]),
-          };
+        : this.typed(computed, annotated, `the initial value of ${name}`, block);
     return [
       `get ${keyText(name)}(): `,
       type,
@@ -158,7 +164,13 @@ export class ModelFunctionEmitter {
     ];
   }
 
-  private plain(value: Doc, superset: SpecType): { readonly type: string; readonly value: Doc } {
+  /** Converts a value by the schema of its type. */
+  private typed(value: Doc, type: SpecType, place: string, block: Block): Converted {
+    const schema = this.exported.schema(type, block, () => this.schemas);
+    return { type: this.exported.typeOf(type), value: callOf([schema, '.fromValue'], [value, quote(place)]) };
+  }
+
+  private plain(value: Doc, superset: SpecType): Converted {
     const type = primitiveOf(superset);
     const converted = [this.module.use('fromValue'), '(', value, ')'];
     return type === undefined

@@ -14,11 +14,11 @@ import type {
 } from '../../lower/index.ts';
 import { isPatternTuple, mapArgument, mapCore, mentionsAny, substituted } from '../../lower/index.ts';
 import type { AnnotationRole, BoundNameSymbol } from '../../resolve/index.ts';
-import { StaticTypes } from '../expressions/types.ts';
 import { unavailableOperators, unsupportedInExpression } from '../program/availability.ts';
 import { shortText } from '../program/site-table.ts';
 import { alternativesOf, isInfinite, primitiveOf, shapeOf, unionOf, widened } from './spec-type.ts';
 import type { Condition, NamedType, SpecType } from './spec-type.ts';
+import { ValueTypes, any, elementsOf, integer, standardName } from './value-types.ts';
 
 export interface TypedAnnotation extends LoweredAnnotation {
   readonly type: SpecType;
@@ -29,15 +29,12 @@ export function isReference(target: LoweredAnnotation['target']): boolean {
   return target.kind === 'parameter' && target.symbol.ref;
 }
 
-const any: SpecType = { kind: 'any' };
-const integer: SpecType = { kind: 'integer' };
 const standardSets: Readonly<Record<string, SpecType>> = {
   Nat: { kind: 'natural' },
   Int: integer,
   Real: integer,
   Any: any,
 };
-const integerOperators: readonly string[] = ['+', '-', '*', '^', '\\div', '%', '-.', 'Len', 'Cardinality'];
 const setOperators: readonly string[] = ['\\cup', '\\cap', '\\', 'SUBSET', 'UNION'];
 
 /** The types of a spec's annotations. Use them only if there are no diagnostics. */
@@ -46,11 +43,9 @@ export class SpecTypes {
   readonly annotations: readonly TypedAnnotation[];
   private readonly given: readonly LoweredAnnotation[];
   private readonly definitions: ReadonlyMap<object, CoreDefinition>;
-  private readonly staticTypes: StaticTypes;
+  private readonly values: ValueTypes;
   /** By definition or annotation. Undefined while it is being derived. */
   private readonly known = new Map<object, SpecType | undefined>();
-  private readonly results = new Map<CoreDefinition, SpecType>();
-  private readonly boundNames = new Map<object, SpecType>();
   private readonly finished: NamedType[] = [];
   private current: LoweredAnnotation | undefined;
 
@@ -58,7 +53,7 @@ export class SpecTypes {
     const definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
     this.given = annotations;
     this.definitions = definitions;
-    this.staticTypes = new StaticTypes(definitions);
+    this.values = new ValueTypes(definitions, (symbol) => this.ofConstant(symbol));
     const unavailable = unavailableOperators(annotations.length === 0 ? [] : operators);
     for (const { set } of annotations)
       for (const { span, message, hint = '' } of unsupportedInExpression(set, unavailable))
@@ -90,38 +85,18 @@ export class SpecTypes {
 
   /** A superset of an expression's values. */
   ofValue(core: Core): SpecType {
-    const definition = core.kind === 'apply' ? this.definitions.get(core.operator) : undefined;
-    if (definition !== undefined) return this.resultOf(definition);
-    switch (core.kind) {
-      case 'integer':
-        return { kind: 'oneOf', values: [Number(core.value)] };
-      case 'string':
-      case 'boolean':
-        return { kind: 'oneOf', values: [core.value] };
-      case 'record':
-        return { kind: 'record', fields: core.fields.map(({ name, value }) => [name, this.ofValue(value)]) };
-      case 'tuple':
-        return { kind: 'tuple', parts: core.elements.map((element) => this.ofValue(element)) };
-      case 'name': {
-        const annotation = this.given.find(
-          ({ target }) => 'symbol' in target && target.symbol === core.symbol,
-        );
-        const isConstant = annotation !== undefined && core.symbol.kind === 'constant';
-        return isConstant ? this.ofAnnotation(annotation) : (this.boundNames.get(core.symbol) ?? any);
-      }
-      default:
-        if (integerOperators.includes(standardName(core))) return integer;
-        return this.staticTypes.of(core) === 'boolean' ? { kind: 'boolean' } : any;
-    }
+    return this.values.of(core);
   }
 
   /** A superset of a definition's values, for any arguments. */
   resultOf(definition: CoreDefinition): SpecType {
-    if (!this.results.has(definition)) {
-      this.results.set(definition, any);
-      if (definition.kind === 'operator') this.results.set(definition, this.ofValue(definition.body));
-    }
-    return this.results.get(definition) as SpecType;
+    const named = this.known.get(definition.symbol);
+    return named === undefined ? this.values.resultOf(definition) : { kind: 'subset', element: named };
+  }
+
+  private ofConstant(symbol: object): SpecType | undefined {
+    const annotation = this.given.find(({ target }) => target.kind === 'constant' && target.symbol === symbol);
+    return annotation && this.ofAnnotation(annotation);
   }
 
   /** Annotations of constants may mention each other in a circle. The inner mention then tells nothing. */
@@ -261,7 +236,7 @@ export class SpecTypes {
   private bindAll({ bounds }: CoreSetMap): boolean {
     return bounds.every(({ patterns, set }) => {
       const type = this.ofSet(set);
-      for (const pattern of patterns) this.boundNames.set(pattern, type);
+      for (const pattern of patterns) this.values.bind(pattern, type);
       if (!isInfinite(type)) return true;
       const hint = 'Put it inside a set of records, such as [id: Nat], or filter it: {x \\in Nat : P}.';
       this.refuse(set, `No test can go through all elements of ${shortText(set.span)}.`, hint);
@@ -288,7 +263,7 @@ export class SpecTypes {
   }
 
   private computed(core: Core): SpecType {
-    if (!this.isNoSet(core)) return within(elementsOf(this.ofValue(core)), core);
+    if (!this.isNoSet(core)) return within(widened(elementsOf(this.ofValue(core))), core);
     const text = shortText(core.span);
     const hints: Readonly<Record<string, string>> = {
       record: 'Write a set of records with colons: [id: Nat].',
@@ -323,19 +298,8 @@ export class SpecTypes {
   }
 }
 
-function standardName(core: Core): string {
-  return core.kind === 'apply' && core.operator.kind === 'standard' ? core.operator.name : '';
-}
-
 function unnamed(type: SpecType): SpecType {
   return type.kind === 'named' ? unnamed(type.type) : type;
-}
-
-/** The elements of the sets that have this type. */
-function elementsOf(type: SpecType): SpecType {
-  const shapes = alternativesOf(type);
-  const elements = shapes.flatMap((shape) => (shape.kind === 'subset' ? [shape.element] : []));
-  return elements.length === 0 || shapes.some(({ kind }) => kind === 'any') ? any : unionOf(elements);
 }
 
 function narrowed(base: SpecType, condition: Condition, { span }: Core): SpecType & { kind: 'narrowed' } {

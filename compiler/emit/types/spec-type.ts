@@ -97,6 +97,18 @@ export function typesIn(types: readonly SpecType[]): readonly SpecType[] {
   return [...found];
 }
 
+const MOST_INFERRED_PARTS = 40;
+
+/** True if a type is short enough to write out. A named set counts as one word. */
+export function isSmall(type: SpecType): boolean {
+  const parts = [type];
+  for (const part of parts) {
+    if (part.kind !== 'named') parts.push(...partsOf(part));
+    if (parts.length > MOST_INFERRED_PARTS) return false;
+  }
+  return true;
+}
+
 /** The expressions that the schemas of these types evaluate. */
 export function expressionsOf(types: readonly SpecType[]): readonly Core[] {
   return typesIn(types).flatMap((type) => {

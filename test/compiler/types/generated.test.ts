@@ -39,13 +39,18 @@ const sets: readonly (readonly [set: string, type: string, inside: string, outsi
   ['UNION {{n} \\X (n..N) : n \\in 1..2}', 'readonly [number, number]', '<<2, 3>>', '<<2, 1>>; <<3, 3>>'],
   ['IF N > 5 THEN STRING ELSE Nat', 'string | number', '1', '"a"'],
   [
-    'LET Of(S) == [v: S] Two == Of(Of(Nat)) IN Two',
+    'LET In(S) == [v: S] Two == In(In(Nat)) IN Two',
     '{ readonly v: { readonly v: number } }',
     '[v |-> [v |-> 1]]',
     '[v |-> 1]',
   ],
   ['Twice(LAMBDA S : Seq(S), Nat)', 'ReadonlyArray<readonly number[]>', '<<<<1>>>>', '<<1>>'],
   ['[__proto__: Nat]', '{ readonly __proto__: number }', '[__proto__ |-> 1]', '<<>>'],
+  ['DOMAIN Of', 'string', '"a"', '"b"; 1'],
+  ['{Of[x].at : x \\in DOMAIN Of}', 'string', '"east"', '"a"'],
+  ['UNION {Of[x].ports : x \\in DOMAIN Of}', 'number', '80', '81'],
+  ['Of["a"].ports \\cup DOMAIN Of.a', "number | 'at' | 'ports'", '80; "at"', '81; "a"'],
+  ['{b.at : b \\in Image(Of)}', 'string', '"east"', '"a"'],
   ['{}', 'never', '', '1'],
 ];
 
@@ -64,7 +69,9 @@ const names = [
 const nameOf = (row: number): string => names[row] ?? `T${row}`;
 
 const table = spec('archetype A(ref all) { a: print all }', {
-  before: `CONSTANTS N, Ids, Other, Nil
+  before: `CONSTANTS N, Ids, Other, Nil, Of
+\\* @values Of: [STRING -> [at: STRING, ports: SUBSET Nat]]
+Image(f) == {f[x] : x \\in DOMAIN f}
 Tag == "tag"
 Twice(F(_), S) == F(F(S))
 ${sets.map(([set], row) => `${nameOf(row)} == ${set}`).join('\n')}
@@ -73,7 +80,7 @@ ${sets.map(([set], row) => `${nameOf(row)} == ${set}`).join('\n')}
 });
 
 describe('a type set', () => {
-  const constants = { N: 3, Ids: ['a', 'b'], Other: new Set([1]), Nil: parseTlaValue('Nil') };
+  const constants = { N: 3, Ids: ['a', 'b'], Other: new Set([1]), Nil: parseTlaValue('Nil'), Of: { a: { at: 'east', ports: [80] } } };
   const exports = load(table);
   // The operator `model` was released under that name.
   const { schemas } = (exports['model_2'] as Model)(constants);
@@ -209,6 +216,22 @@ describe('model(constants)', () => {
     expect(operators['NewJob']?.()).toEqual({ state: 'queued', attempts: 0, history: [] });
     expect(operators['Apply']?.((x: { a: number }) => [x.a], { a: 1 })).toEqual([1]);
     expect(() => operators['Twice']?.(1.5)).toThrow('n of Twice: the value is 1.5');
+  });
+
+  it('gives results the types that literals and annotations settle', () => {
+    const results = [
+      ['{"east", "west"}', "ReadonlySet<'east' | 'west'>", new Set(['east', 'west'])],
+      ['[a \\in {x \\in DOMAIN Of : Of[x] > 5} |-> Of[a]]', '{ readonly [key: string]: number }', {}],
+      ['IF Of.a = 1 THEN <<1, Of.a>> ELSE "no"', "readonly [1, number] | 'no'", [1, 1]],
+      ['CHOOSE a \\in DOMAIN Of : TRUE', 'string', 'a'],
+      ['[n \\in 1..2 |-> n]', 'Plain', [1, 2]],
+    ] as const;
+    const definitions = results.map(([body], row) => `R${row} == ${body}`).join('\n');
+    const before = `CONSTANT Of \\* @values Of: [STRING -> Nat]\n${definitions}`;
+    const text = spec('archetype A() { a: skip }', { before });
+    const { operators } = (load(text)['model'] as Model)({ Of: { a: 1 } });
+    const types = [...typescriptOf(text).matchAll(/R\d: \(\): (.*?) =>/g)].map((match) => match[1]);
+    expect(results.map(([body], row) => [body, types[row], operators[`R${row}`]?.()])).toEqual(results);
   });
 
   it('gives the initial values that are certain, in the form of their types', () => {
