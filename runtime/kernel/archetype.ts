@@ -117,6 +117,8 @@ export interface MPCalArchetype {
   readonly requiredRefParams: readonly string[];
   readonly requiredValParams: readonly string[];
   readonly module: MPCalModule;
+  /** The constants that this archetype does not need. Default: those of the module. */
+  readonly optionalConstantNames?: readonly string[];
   readonly jumpTable: MPCalJumpTable;
   readonly procTable: MPCalProcTable;
   readonly schemas?: BindingSchemas;

@@ -79,11 +79,11 @@ export function bindConstants(
   archetype: MPCalArchetype,
   settings: ContextSettings,
 ): { readonly constants: readonly Value[]; readonly constantOperators: readonly ConstantOperator[] } {
-  const { module } = archetype;
+  const { module, optionalConstantNames = module.optionalConstantNames } = archetype;
   const missing = [
     ...module.constantNames.filter((name) => !settings.constants.has(name)),
     ...module.constantOperatorNames.filter((name) => !settings.constantOperators.has(name)),
-  ].filter((name) => module.optionalConstantNames?.includes(name) !== true);
+  ].filter((name) => optionalConstantNames?.includes(name) !== true);
   if (missing.length > 0) throw missingConstants(archetype, missing);
   return {
     constants: module.constantNames.map(

@@ -6,7 +6,7 @@ import {
   except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, fromValue, functionSet, greaterOrEqual,
   greaterThan, head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany,
   makeRecord, makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply,
-  notEquals, powerSet, recordMaker, recordShape, setFilter, setMapMany, site, sortSeq, subSeq,
+  notEquals, powerSet, recordMaker, recordShape, schema, setFilter, setMapMany, site, sortSeq, subSeq,
   subtract, tail, toValue, tupleComponents, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type { ArchetypeInterface, MPCalModule, Plain, Value } from 'mpcal-ts/runtime/generated';
@@ -320,11 +320,17 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   return {
     operators: {
       Nil: (): number => fromValue(nil(iface)) as number,
-      Kinds: (): Plain => fromValue(kinds(iface)),
-      Origin: (): Plain => fromValue(origin(iface)),
+      Kinds: (): ReadonlySet<'read' | 'write'> =>
+        schema.subset(schema.oneOf('read', 'write')).fromValue(kinds(iface), 'the result of Kinds'),
+      Origin: (): { readonly x: 0; readonly y: 0 } =>
+        schema.record({ x: schema.oneOf(0), y: schema.oneOf(0) }).fromValue(
+          origin(iface),
+          'the result of Origin'
+        ),
       Majority: (): number => fromValue(majority(iface)) as number,
       Heavy: (): Plain => fromValue(heavy(iface)),
-      Pairs: (): Plain => fromValue(pairs(iface)),
+      Pairs: (): ReadonlySet<readonly [Plain, Plain]> =>
+        schema.subset(schema.tuple(schema.any, schema.any)).fromValue(pairs(iface), 'the result of Pairs'),
       IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
       Fits: (s: Plain, limit: Plain): boolean =>
         fromValue(fits(iface, toValue(s, 's of Fits'), toValue(limit, 'limit of Fits'))) as boolean,
@@ -332,8 +338,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         fromValue(same(iface, toValue(p, 'p of Same'), toValue(q, 'q of Same'))) as boolean,
       Related: (edges: Plain): boolean =>
         fromValue(related(iface, toValue(edges, 'edges of Related'))) as boolean,
-      Point: (x: Plain, y: Plain): Plain =>
-        fromValue(point(iface, toValue(x, 'x of Point'), toValue(y, 'y of Point'))),
+      Point: (x: Plain, y: Plain): { readonly x: Plain; readonly y: Plain } =>
+        schema.record({ x: schema.any, y: schema.any }).fromValue(
+          point(iface, toValue(x, 'x of Point'), toValue(y, 'y of Point')),
+          'the result of Point'
+        ),
       Moved: (p: Plain, dx: Plain): Plain =>
         fromValue(moved(iface, toValue(p, 'p of Moved'), toValue(dx, 'dx of Moved'))),
       Deep: (f: Plain, i: Plain): Plain =>
@@ -346,10 +355,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       First: (s: Plain, default_: Plain): Plain =>
         fromValue(first(iface, toValue(s, 's of First'), toValue(default_, 'default of First'))),
       Last2: (s: Plain): Plain => fromValue(last2(iface, toValue(s, 's of Last2'))),
-      Guarded: (q: Plain): Plain => fromValue(guarded(iface, toValue(q, 'q of Guarded'))),
-      Sign: (n: Plain): Plain => fromValue(sign(iface, toValue(n, 'n of Sign'))),
-      Strict: (n: Plain): Plain => fromValue(strict(iface, toValue(n, 'n of Strict'))),
-      Sum: (s: Plain): Plain => fromValue(sum(iface, toValue(s, 's of Sum'))),
+      Guarded: (q: Plain): number => fromValue(guarded(iface, toValue(q, 'q of Guarded'))) as number,
+      Sign: (n: Plain): number => fromValue(sign(iface, toValue(n, 'n of Sign'))) as number,
+      Strict: (n: Plain): string => fromValue(strict(iface, toValue(n, 'n of Strict'))) as string,
+      Sum: (s: Plain): number => fromValue(sum(iface, toValue(s, 's of Sum'))) as number,
       SumTo: (s: Plain, acc: Plain): Plain =>
         fromValue(sumTo(iface, toValue(s, 's of SumTo'), toValue(acc, 'acc of SumTo'))),
       Even: (n: Plain): Plain => fromValue(even(iface, toValue(n, 'n of Even'))),

@@ -2,8 +2,8 @@
 // Comments and the names of sites ($line_column) give positions in Names.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fromValue, head as head$, len, makeSet,
-  makeTuple, multiply, newBoundContext, site as site$, toValue, withConstants,
+  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fail, fromValue, head as head$, len,
+  makeSet, makeTuple, multiply, newBoundContext, site as site$, toValue, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface as ArchetypeInterface$, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig,
@@ -27,17 +27,17 @@ const label$delete__function = 4;
 
 /** The constant default. */
 function default_(iface: ArchetypeInterface$): Value {
-  return iface.constants[0] as Value;
+  return iface.constants[0] ?? fail('no-value', 'the constant default has no value');
 }
 
 /** The constant iface. */
 function iface_2(iface: ArchetypeInterface$): Value {
-  return iface.constants[1] as Value;
+  return iface.constants[1] ?? fail('no-value', 'the constant iface has no value');
 }
 
 /** The constant class. */
 function class_(iface: ArchetypeInterface$): Value {
-  return iface.constants[2] as Value;
+  return iface.constants[2] ?? fail('no-value', 'the constant class has no value');
 }
 
 /** Nil, Names.tla:6 */
@@ -261,6 +261,7 @@ export const Frame_: MPCalArchetype = {
   requiredRefParams: ['Frame_.iface_'],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: ['default', 'iface', 'class'],
   jumpTable,
   procTable,
   locals: [],
@@ -306,7 +307,7 @@ export type Frame_Label = 'Frame_.frame';
 
 export interface Frame_Bindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly iface_: Writable;
   };
@@ -334,12 +335,12 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       site: (): string => fromValue(site(iface)) as string,
       string: (constructor_: Plain): Plain =>
         fromValue(string_(iface, toValue(constructor_, 'constructor of string'))),
-      undefined: (arguments_: Plain, this_: Plain): Plain =>
+      undefined: (arguments_: Plain, this_: Plain): number =>
         fromValue(undefined_(
           iface,
           toValue(arguments_, 'arguments of undefined'),
           toValue(this_, 'this of undefined')
-        )),
+        )) as number,
     },
     initial: {},
     schemas,

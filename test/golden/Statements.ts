@@ -3,7 +3,7 @@
 
 import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
-  elementAt, elementCount, emptyTuple, equals, except, exceptPath, failAssertion, fieldOf,
+  elementAt, elementCount, emptyTuple, equals, except, exceptPath, fail, failAssertion, fieldOf,
   greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newBoundContext,
   notEquals, recordMaker, site, subtract, tail, withConstants,
 } from 'mpcal-ts/runtime/generated';
@@ -39,17 +39,17 @@ const label$Checks_wait = 12;
 
 /** The constant Nodes. */
 function nodes(iface: ArchetypeInterface): Value {
-  return iface.constants[0] as Value;
+  return iface.constants[0] ?? fail('no-value', 'the constant Nodes has no value');
 }
 
 /** The constant Limit. */
 function limit(iface: ArchetypeInterface): Value {
-  return iface.constants[1] as Value;
+  return iface.constants[1] ?? fail('no-value', 'the constant Limit has no value');
 }
 
 /** The constant Cost. */
 function cost(iface: ArchetypeInterface, ...args: Value[]): Value {
-  return (iface.constantOperators[0] as (...args: Value[]) => Value)(...args);
+  return (iface.constantOperators[0] ?? fail('no-value', 'the constant Cost has no value'))(...args);
 }
 
 // -------- archetype Assignments --------
@@ -370,6 +370,7 @@ export const Assignments: MPCalArchetype = {
   requiredRefParams: ['Assignments.x', 'Assignments.table', 'Assignments.board'],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: ['Limit', 'Cost'],
   jumpTable,
   procTable,
   locals: ['f', 'r', 'i'],
@@ -383,6 +384,7 @@ export const Branches: MPCalArchetype = {
   requiredRefParams: ['Branches.out'],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: ['Nodes', 'Limit', 'Cost'],
   jumpTable,
   procTable,
   locals: ['n'],
@@ -409,6 +411,7 @@ export const Checks: MPCalArchetype = {
   requiredRefParams: ['Checks.state'],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: ['Nodes', 'Limit', 'Cost'],
   jumpTable,
   procTable,
   locals: ['old'],
@@ -422,6 +425,7 @@ export const Guards: MPCalArchetype = {
   requiredRefParams: ['Guards.out'],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: ['Nodes', 'Limit', 'Cost'],
   jumpTable,
   procTable,
   locals: ['queue'],
@@ -443,7 +447,7 @@ export type AssignmentsLabel = 'Assignments.whole' | 'Assignments.element' | 'As
 
 export interface AssignmentsBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<Constants<Data$>, 'Nodes'>;
   readonly params: {
     readonly x: Readable & Writable;
     readonly table: Indexed<never, Readable & Writable>;
@@ -466,7 +470,7 @@ export type BranchesLabel =
 
 export interface BranchesBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly out: Writable;
   };
@@ -499,7 +503,7 @@ export type ChecksLabel = 'Checks.check' | 'Checks.wait';
 
 export interface ChecksBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly state: Readable;
   };
@@ -515,7 +519,7 @@ export type GuardsLabel = 'Guards.guarded';
 
 export interface GuardsBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly out: Writable;
   };

@@ -37,20 +37,23 @@ export class FactoryEmitter {
   /** The name of the interface. Undefined if the spec has no constants. */
   private readonly constantsName: string | undefined;
   private readonly required: ReadonlySet<object>;
+  private readonly requiredBy: ReadonlyMap<LoweredArchetype, ReadonlySet<object>>;
   private readonly module: ModuleContext;
   private readonly exported: ExportedTypes;
   private readonly constants: readonly ConstantSymbol[];
   private readonly procedures: readonly LoweredArchetype[];
   private readonly directions: Directions;
 
-  /** `bodies` are the archetypes and procedures. Constants outside `required` are optional. */
+  /** `bodies` are the archetypes and procedures. Constants outside `required` are optional for all of them. */
   constructor(
     bodies: readonly LoweredArchetype[],
     required: ReadonlySet<object>,
+    requiredBy: ReadonlyMap<LoweredArchetype, ReadonlySet<object>>,
     exported: ExportedTypes,
     module: ModuleContext,
   ) {
     this.required = required;
+    this.requiredBy = requiredBy;
     this.module = module;
     this.exported = exported;
     this.procedures = bodies.filter(({ kind }) => kind === 'procedure');
@@ -143,8 +146,20 @@ export class FactoryEmitter {
     ];
   }
 
-  private bindingMembers({ name: owner, params }: LoweredArchetype): readonly Doc[] {
-    const needsConstants = this.constants.some((constant) => this.required.has(constant));
+  /** It accepts all constants, so that one object can serve every archetype. */
+  private constantsMember(archetype: LoweredArchetype): readonly Doc[] {
+    if (this.constantsName === undefined) return [];
+    const all = this.constantsName + this.typeArguments(this.constantNames, () => data);
+    const own = this.requiredBy.get(archetype) ?? this.required;
+    const keys = this.constants.filter((constant) => own.has(constant)).map(({ name }) => quote(name));
+    if (own.size === this.required.size) return [member('constants', all, keys.length > 0)];
+    if (keys.length === 0) return [member('constants', `Partial<${all}>`, false)];
+    const picked = list('Pick<', [all, group(join(keys, [line, '| ']))], '>');
+    return [member('constants', [`Partial<${all}> & `, picked])];
+  }
+
+  private bindingMembers(archetype: LoweredArchetype): readonly Doc[] {
+    const { name: owner, params } = archetype;
     const members = params.map((parameter) => {
       const name = `${owner}.${parameter.name}`;
       return member(
@@ -154,15 +169,7 @@ export class FactoryEmitter {
     });
     return [
       member('self', this.valueType(`${owner}.self`)),
-      ...(this.constantsName === undefined
-        ? []
-        : [
-            member(
-              'constants',
-              this.constantsName + this.typeArguments(this.constantNames, () => data),
-              needsConstants,
-            ),
-          ]),
+      ...this.constantsMember(archetype),
       ...(members.length === 0 ? [] : [member('params', blockOf(members))]),
     ];
   }

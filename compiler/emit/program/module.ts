@@ -1,13 +1,12 @@
 import type { Source } from '../../source/index.ts';
 import type {
   Core,
-  CoreArgument,
   LoweredArchetype,
   LoweredOperator,
   LoweredSpec,
   LoweredVariable,
 } from '../../lower/index.ts';
-import { anyCore, coreNodes, definitionChildren, operatorUsedBy } from '../../lower/index.ts';
+import { anyCore, definitionChildren } from '../../lower/index.ts';
 import type { ConstantSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
@@ -18,6 +17,8 @@ import { ModelFunctionEmitter, initialValuesOf } from './model-function.ts';
 import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, hardLine, indent, join, list, mark, wordsIn } from '../../layout/index.ts';
 import { reachableOperators } from '../reachable-operators.ts';
+import { withCalled } from './called-procedures.ts';
+import { constantsIn, neededConstants } from './needed-constants.ts';
 import { ModuleContext } from './module-context.ts';
 import { fieldNameFor, identifierFor, quote } from '../text/names.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
@@ -25,7 +26,6 @@ import { placeComment, placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
-import { isReference } from '../types/derive.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { ExportedTypes } from '../types/exported-types.ts';
 import { expressionsOf } from '../types/spec-type.ts';
@@ -58,6 +58,8 @@ class ModuleEmitter {
   private readonly helpers: ReadonlySet<LoweredOperator>;
   /** The constants that archetypes, procedures and the types of their bindings read, directly or through operators. */
   private readonly needed: ReadonlySet<object>;
+  /** The part of `needed` that each archetype needs. */
+  private readonly neededBy: ReadonlyMap<LoweredArchetype, ReadonlySet<object>>;
   private readonly archetypeNames = new Map<LoweredArchetype, string>();
   private readonly bodies: readonly BodyNames[];
   private readonly namesOfProcedures: ReadonlyMap<string, BodyNames>;
@@ -70,7 +72,10 @@ class ModuleEmitter {
     this.digest = digest;
     this.main = main;
     const unavailable = unavailableOperators(spec.operators);
-    this.needed = neededConstants(spec, types);
+    this.needed = neededConstants([...this.archetypes, ...this.procedures], spec, types);
+    this.neededBy = new Map(
+      this.archetypes.map((body) => [body, neededConstants([...withCalled([body], this.procedures)], spec, types)]),
+    );
     this.initialValues = initialValuesOf(spec, unavailable);
     const expressions = [
       ...archetypeExpressions(spec),
@@ -185,7 +190,7 @@ class ModuleEmitter {
     const { spec, exported, operators, initialValues } = this;
     const types = exported.emit();
     const bodies = this.bodies.map(({ body }) => body);
-    const factories = new FactoryEmitter(bodies, this.needed, exported, this.module);
+    const factories = new FactoryEmitter(bodies, this.needed, this.neededBy, exported, this.module);
     const { constantsType } = factories;
     const contents = { spec, name: this.modelName, constantsType, operators, initialValues };
     return [
@@ -224,9 +229,6 @@ class ModuleEmitter {
     const { module } = this;
     const names = (constants: readonly ConstantSymbol[]): Doc =>
       stringList(constants.map(({ name }) => name));
-    const optional = [...module.constants, ...module.constantOperators].filter(
-      (constant) => !this.needed.has(constant),
-    );
     return [
       `/** Metadata shared by the archetypes of ${this.spec.moduleName}. */`,
       hardLine,
@@ -236,11 +238,18 @@ class ModuleEmitter {
         ['digest', quote(this.digest)],
         ['constantNames', names(module.constants)],
         ['constantOperatorNames', names(module.constantOperators)],
-        ...(optional.length === 0 ? [] : [['optionalConstantNames', names(optional)] as const]),
+        ...this.optionalConstants(this.needed),
         ['memoSize', String(this.operatorEmitter.memoSize)],
       ]),
       ';',
     ];
+  }
+
+  /** The property that lists the constants outside `needed`, if there are any. */
+  private optionalConstants(needed: ReadonlySet<object>): readonly (readonly [string, Doc])[] {
+    const { constants, constantOperators } = this.module;
+    const optional = [...constants, ...constantOperators].filter((constant) => !needed.has(constant));
+    return optional.length === 0 ? [] : [['optionalConstantNames', stringList(optional.map(({ name }) => name))]];
   }
 
   /**
@@ -276,7 +285,7 @@ class ModuleEmitter {
     const value = module.useType('Value');
     const iface = `iface: ${module.useType('ArchetypeInterface')}`;
     const bound = (constant: ConstantSymbol, place: string, type: string): string =>
-      this.needed.has(constant)
+      [this.needed, ...this.neededBy.values()].every((needed) => needed.has(constant))
         ? `(${place} as ${type})`
         : `(${place} ?? ${module.use('fail')}('no-value', ${quote(`the constant ${constant.name} has no value`)}))`;
     const values = module.constants.map((constant, index) => ({
@@ -468,6 +477,7 @@ class ModuleEmitter {
       );
     const first = body.sections[0]?.label ?? '';
     const { bindingSchemas } = this.exported;
+    const needed = this.neededBy.get(body) ?? this.needed;
     return [
       `export const ${this.archetypeName(body)}: ${module.useType('MPCalArchetype')} = `,
       objectOf([
@@ -476,6 +486,7 @@ class ModuleEmitter {
         ['requiredRefParams', paramNames(true)],
         ['requiredValParams', paramNames(false)],
         ['module', 'mpcalModule'],
+        ...(needed.size < this.needed.size ? this.optionalConstants(needed) : []),
         ['jumpTable', 'jumpTable'],
         ['procTable', 'procTable'],
         ...(bindingSchemas === undefined ? [] : [['schemas', bindingSchemas] as const]),
@@ -509,26 +520,6 @@ function isOfResources({ definition }: LoweredOperator['symbol'], { outline }: L
   return [...outline.libraries].some(
     ([symbol, module]) => module === 'Resources' && symbol.definition === definition,
   );
-}
-
-function neededConstants(spec: LoweredSpec, types: SpecTypes): ReadonlySet<object> {
-  const read = constantsIn(archetypeExpressions(spec), spec);
-  const checked = types.annotations.filter(({ target }) =>
-    target.kind === 'constant' ? read.has(target.symbol) : !isReference(target),
-  );
-  return new Set([...read, ...constantsIn(expressionsOf(checked.map(({ type }) => type)), spec)]);
-}
-
-/** The constants that expressions read, directly or through operators. */
-function constantsIn(cores: readonly CoreArgument[], { operators }: LoweredSpec): ReadonlySet<object> {
-  if (cores.length === 0) return new Set();
-  const bodies = reachableOperators(cores, operators).flatMap(({ definition }) =>
-    definitionChildren(definition),
-  );
-  const symbols = coreNodes([...cores, ...bodies]).map((node) =>
-    node.kind === 'name' ? node.symbol : operatorUsedBy(node),
-  );
-  return new Set(symbols.filter((symbol) => symbol?.kind === 'constant'));
 }
 
 function objectOf(properties: readonly (readonly [name: string, value: Doc])[]): Doc {

@@ -39,7 +39,7 @@ export class ExportedTypes implements TypeNames {
     this.module = emitter.module;
     this.dependent = types.named.filter((type) => readsConstants(expressionsOf([type])));
     const isTaken = (name: string): boolean =>
-      isPromised(name) || /^Readonly(Array|Set|Map)$|^Partial$/.test(name);
+      isPromised(name) || /^Readonly(Array|Set|Map)$|^Partial$|^Pick$/.test(name);
     for (const type of types.named)
       this.names.set(type, this.module.declare(uniqueName(identifierFor(capitalised(type.name)), isTaken)));
   }

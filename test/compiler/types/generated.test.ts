@@ -191,6 +191,42 @@ ${[right, ...mistakes.map(([from, to]) => marked(from, to))].map((text) => `{\n$
   });
 });
 
+describe('a factory requires only the constants that its archetype reads', () => {
+  const text = spec(
+    `procedure P() { p: print InProcedure; return }
+archetype A() variables n = 0; { a: n := Own; call P() }
+archetype B() { b: print Other }
+archetype C() { c: skip }`,
+    {
+      before: `CONSTANTS Own, InProcedure, OfLocal, OfOwn, OfThat, Other
+\\* @values A.n: 0..OfLocal
+\\* @values Own: 0..OfOwn
+\\* @values OfOwn: 0..OfThat`,
+    },
+  );
+  const constants = { Own: 1, InProcedure: 1, OfLocal: 1, OfOwn: 1, OfThat: 1 };
+
+  it('at run time', () => {
+    const { newA, newB, newC } = load(text) as Record<'newA' | 'newB' | 'newC', Factory>;
+    expect(newA({ self: 1, constants }).constants).toEqual([1, 1, 1, 1, 1, undefined]);
+    expect(newB({ self: 1, constants: { Other: 2 } }).constants.at(-1)).toBe(2);
+    expect(() => newC({ self: 1 })).not.toThrow();
+    for (const name of Object.keys(constants))
+      expect(() => newA({ self: 1, constants: { ...constants, [name]: undefined } })).toThrow(`no value for constant ${name} `);
+  });
+
+  it('in its type', () => {
+    const program = `${typescriptOf(text)}
+const constants = ${JSON.stringify(constants)};
+newA({ self: 1, constants });
+newB({ self: 1, constants: { Other: 2, Own: 1 } });
+newC({ self: 1 });
+// @ts-expect-error
+newB({ self: 1, constants });`;
+    expect(typeErrorsOf(program)).toEqual([]);
+  });
+});
+
 it('a factory knows how each parameter is used, through procedures, macros and initial values', () => {
   const text = spec(`macro put(to) { to := 1 }
 procedure Inner(ref a[_], ref b) { i: put(b); call Outer(ref a[_], ref b); return }
