@@ -4,7 +4,7 @@
 import {
   BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
   elementCount, emptySet, emptyTuple, equals, fail, fromValue, interval, makeFunction, makeRecord,
-  makeTuple, newBoundContext, recordShape, setMapMany, site, toValue, withConstants,
+  makeTuple, newBoundContext, recordShape, schema, setMapMany, site, toValue, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -234,12 +234,18 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const schemas = {};
   return {
     operators: {
-      ProducerSet: (): Plain => fromValue(producerSet(iface)),
-      ConsumerSet: (): Plain => fromValue(consumerSet(iface)),
+      ProducerSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(producerSet(iface), 'the result of ProducerSet'),
+      ConsumerSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(consumerSet(iface), 'the result of ConsumerSet'),
       ItemsOf: (p: Plain): Plain => fromValue(itemsOf(iface, toValue(p, 'p of ItemsOf'))),
-      AllItems: (): Plain => fromValue(allItems(iface)),
-      SumOver: (f: Plain, S: Plain): Plain =>
-        fromValue(sumOver(iface, toValue(f, 'f of SumOver'), toValue(S, 'S of SumOver'))),
+      AllItems: (): ReadonlySet<readonly [number, number]> =>
+        schema.subset(schema.tuple(schema.integer, schema.integer)).fromValue(
+          allItems(iface),
+          'the result of AllItems'
+        ),
+      SumOver: (f: Plain, S: Plain): number =>
+        fromValue(sumOver(iface, toValue(f, 'f of SumOver'), toValue(S, 'S of SumOver'))) as number,
     },
     initial: {
       get network(): Plain {

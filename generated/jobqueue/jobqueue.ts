@@ -561,9 +561,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   return {
     operators: {
       Broker: (): string => fromValue(broker(iface)) as string,
-      Waiting: (): Plain => fromValue(waiting(iface)),
-      Running: (): Plain => fromValue(running(iface)),
-      Outcome: (result: Plain): Plain => fromValue(outcome(iface, toValue(result, 'result of Outcome'))),
+      Waiting: (): { readonly state: 'waiting' } =>
+        schema.record({ state: schema.oneOf('waiting') }).fromValue(waiting(iface), 'the result of Waiting'),
+      Running: (): { readonly state: 'running' } =>
+        schema.record({ state: schema.oneOf('running') }).fromValue(running(iface), 'the result of Running'),
+      Outcome: (result: Plain): { readonly state: 'done'; readonly output: Plain }
+        | { readonly state: 'failed'; readonly error: Plain } =>
+        schema.union(
+          schema.record({ state: schema.oneOf('done'), output: schema.any }),
+          schema.record({ state: schema.oneOf('failed'), error: schema.any })
+        ).fromValue(outcome(iface, toValue(result, 'result of Outcome')), 'the result of Outcome'),
       StatusIn: (jobs: Plain, id: Plain): Plain =>
         fromValue(statusIn(iface, toValue(jobs, 'jobs of StatusIn'), toValue(id, 'id of StatusIn'))),
       IsFinished: (status_2: Plain): boolean =>

@@ -308,13 +308,17 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   return {
     operators: {
       ServerId: (): number => fromValue(serverId(iface)) as number,
-      ClientSet: (): Plain => fromValue(clientSet(iface)),
-      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      ClientSet: (): ReadonlySet<ClientSet> =>
+        schema.subset(schemas['ClientSet']).fromValue(clientSet(iface), 'the result of ClientSet'),
+      NodeSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
       LockRequest: (): string => fromValue(lockRequest(iface)) as string,
       UnlockRequest: (): string => fromValue(unlockRequest(iface)) as string,
       LockGranted: (): string => fromValue(lockGranted(iface)) as string,
-      ToServer: (): Plain => fromValue(toServer(iface)),
-      ToClient: (): Plain => fromValue(toClient(iface)),
+      ToServer: (): ReadonlySet<ToServer> =>
+        schema.subset(schemas['ToServer']).fromValue(toServer(iface), 'the result of ToServer'),
+      ToClient: (): ReadonlySet<ToClient> =>
+        schema.subset(ToClient).fromValue(toClient(iface), 'the result of ToClient'),
     },
     initial: {
       get network(): Plain {

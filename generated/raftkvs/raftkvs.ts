@@ -360,7 +360,7 @@ const label$AServerCrasher_detectCrash = 17;
 
 /** The constant NumServers. */
 function numServers(iface: ArchetypeInterface): Value {
-  return iface.constants[0] as Value;
+  return iface.constants[0] ?? fail('no-value', 'the constant NumServers has no value');
 }
 
 /** The constant NumClients. */
@@ -375,87 +375,87 @@ function numGuests(iface: ArchetypeInterface): Value {
 
 /** The constant AddedServers. */
 function addedServers(iface: ArchetypeInterface): Value {
-  return iface.constants[3] as Value;
+  return iface.constants[3] ?? fail('no-value', 'the constant AddedServers has no value');
 }
 
 /** The constant MaxAppendEntries. */
 function maxAppendEntries(iface: ArchetypeInterface): Value {
-  return iface.constants[4] as Value;
+  return iface.constants[4] ?? fail('no-value', 'the constant MaxAppendEntries has no value');
 }
 
 /** The constant MaxApply. */
 function maxApply(iface: ArchetypeInterface): Value {
-  return iface.constants[5] as Value;
+  return iface.constants[5] ?? fail('no-value', 'the constant MaxApply has no value');
 }
 
 /** The constant MaxSessions. */
 function maxSessions(iface: ArchetypeInterface): Value {
-  return iface.constants[6] as Value;
+  return iface.constants[6] ?? fail('no-value', 'the constant MaxSessions has no value');
 }
 
 /** The constant SendPulses. */
 function sendPulses(iface: ArchetypeInterface): Value {
-  return iface.constants[7] as Value;
+  return iface.constants[7] ?? fail('no-value', 'the constant SendPulses has no value');
 }
 
 /** The constant Thrifty. */
 function thrifty(iface: ArchetypeInterface): Value {
-  return iface.constants[8] as Value;
+  return iface.constants[8] ?? fail('no-value', 'the constant Thrifty has no value');
 }
 
 /** The constant ExploreFail. */
 function exploreFail(iface: ArchetypeInterface): Value {
-  return iface.constants[9] as Value;
+  return iface.constants[9] ?? fail('no-value', 'the constant ExploreFail has no value');
 }
 
 /** The constant Debug. */
 function debug(iface: ArchetypeInterface): Value {
-  return iface.constants[10] as Value;
+  return iface.constants[10] ?? fail('no-value', 'the constant Debug has no value');
 }
 
 /** The constant LeaderTimeoutReset. */
 function leaderTimeoutReset(iface: ArchetypeInterface): Value {
-  return iface.constants[11] as Value;
+  return iface.constants[11] ?? fail('no-value', 'the constant LeaderTimeoutReset has no value');
 }
 
 /** The constant LogConcat. */
 function logConcat(iface: ArchetypeInterface): Value {
-  return iface.constants[12] as Value;
+  return iface.constants[12] ?? fail('no-value', 'the constant LogConcat has no value');
 }
 
 /** The constant LogPop. */
 function logPop(iface: ArchetypeInterface): Value {
-  return iface.constants[13] as Value;
+  return iface.constants[13] ?? fail('no-value', 'the constant LogPop has no value');
 }
 
 /** The constant LogDrop. */
 function logDrop(iface: ArchetypeInterface): Value {
-  return iface.constants[14] as Value;
+  return iface.constants[14] ?? fail('no-value', 'the constant LogDrop has no value');
 }
 
 /** The constant LogReset. */
 function logReset(iface: ArchetypeInterface): Value {
-  return iface.constants[15] as Value;
+  return iface.constants[15] ?? fail('no-value', 'the constant LogReset has no value');
 }
 
 /** The constant Fitting. */
 function fitting(iface: ArchetypeInterface, ...args: Value[]): Value {
-  return (iface.constantOperators[0] as (...args: Value[]) => Value)(...args);
+  return (iface.constantOperators[0] ?? fail('no-value', 'the constant Fitting has no value'))(...args);
 }
 
 /** The constant SnapshotPart. */
 function snapshotPart(iface: ArchetypeInterface, ...args: Value[]): Value {
-  return (iface.constantOperators[1] as (...args: Value[]) => Value)(...args);
+  return (iface.constantOperators[1] ?? fail('no-value', 'the constant SnapshotPart has no value'))(...args);
 }
 
 /** The constant Listing. */
 function listing(iface: ArchetypeInterface, ...args: Value[]): Value {
-  return (iface.constantOperators[2] as (...args: Value[]) => Value)(...args);
+  return (iface.constantOperators[2] ?? fail('no-value', 'the constant Listing has no value'))(...args);
 }
 
 /** The constant WithoutKey. */
 function withoutKey(iface: ArchetypeInterface, ...args: Value[]): Value {
-  return (iface.constantOperators[3] as (...args: Value[]) => Value)(...args);
+  return (iface.constantOperators[3] ?? fail('no-value', 'the constant WithoutKey has no value'))(...args);
 }
 
 /** Follower, RaftBase.tla:5 */
@@ -8658,6 +8658,32 @@ export const AServerRequestVote: MPCalArchetype = {
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'Thrifty',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: ['idx', 'term', 'isPreVote'],
@@ -8699,6 +8725,33 @@ export const AServerBecomeLeader: MPCalArchetype = {
   ],
   requiredValParams: ['AServerBecomeLeader.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -8740,6 +8793,32 @@ export const AServerAppendEntries: MPCalArchetype = {
   ],
   requiredValParams: ['AServerAppendEntries.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumServers',
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxApply',
+    'MaxSessions',
+    'Thrifty',
+    'Debug',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: ['idx', 'isOwing', 'inBulk', 'heartbeat'],
@@ -8778,6 +8857,31 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
   ],
   requiredValParams: ['AServerAdvanceCommitIndex.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxSessions',
+    'SendPulses',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart'
+  ],
   jumpTable,
   procTable,
   locals: ['newCommitIndex'],
@@ -8800,6 +8904,37 @@ export const AClient: MPCalArchetype = {
   ],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumServers',
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: ['leader', 'req', 'resp', 'reqIdx', 'isInDoubt', 'session'],
@@ -8826,6 +8961,35 @@ export const AServerTakeSnapshot: MPCalArchetype = {
   ],
   requiredValParams: ['AServerTakeSnapshot.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumServers',
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxAppendEntries',
+    'MaxApply',
+    'SendPulses',
+    'Thrifty',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -8856,6 +9020,35 @@ export const AServerReconfigure: MPCalArchetype = {
   ],
   requiredValParams: ['AServerReconfigure.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -8890,6 +9083,32 @@ export const AServerJoin: MPCalArchetype = {
   ],
   requiredValParams: ['AServerJoin.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'Debug',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing'
+  ],
   jumpTable,
   procTable,
   locals: ['greeted'],
@@ -8940,6 +9159,23 @@ export const AServer: MPCalArchetype = {
   ],
   requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'SendPulses',
+    'Thrifty',
+    'LogDrop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: ['idx', 'm', 'reply', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
@@ -8953,6 +9189,38 @@ export const AServerCrasher: MPCalArchetype = {
   requiredRefParams: ['AServerCrasher.netEnabled', 'AServerCrasher.fd'],
   requiredValParams: ['AServerCrasher.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumServers',
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'ExploreFail',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'LogReset',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -9915,7 +10183,10 @@ export type AServerRequestVoteLabel =
 
 export interface AServerRequestVoteBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'AddedServers' | 'SendPulses' | 'ExploreFail' | 'Debug' | 'LeaderTimeoutReset'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -9963,7 +10234,10 @@ export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLo
 
 export interface AServerBecomeLeaderBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'AddedServers' | 'ExploreFail' | 'Debug' | 'LeaderTimeoutReset'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Resource;
@@ -10008,7 +10282,10 @@ export type AServerAppendEntriesLabel =
 
 export interface AServerAppendEntriesBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'MaxAppendEntries' | 'SendPulses' | 'ExploreFail' | 'LeaderTimeoutReset' | 'LogConcat' | 'Fitting'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -10053,7 +10330,10 @@ export type AServerAdvanceCommitIndexLabel =
 
 export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'MaxAppendEntries' | 'MaxApply' | 'Thrifty' | 'ExploreFail' | 'Listing' | 'WithoutKey'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -10093,7 +10373,7 @@ export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClie
 
 export interface AClientBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<Constants<Data$>, 'ExploreFail'>;
   readonly params: {
     readonly net: Indexed<never, Readable<MessageToClient> & Writable>;
     readonly netLen: Indexed<never, Readable>;
@@ -10116,7 +10396,10 @@ export type AServerTakeSnapshotLabel = 'AServerTakeSnapshot.serverTakeSnapshotLo
 
 export interface AServerTakeSnapshotBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'MaxSessions' | 'ExploreFail' | 'LogDrop'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Readable>;
@@ -10144,7 +10427,10 @@ export type AServerReconfigureLabel = 'AServerReconfigure.serverReconfigureLoop'
 
 export interface AServerReconfigureBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'MaxAppendEntries' | 'ExploreFail'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Readable>;
@@ -10176,7 +10462,10 @@ export type AServerJoinLabel = 'AServerJoin.serverJoinLoop';
 
 export interface AServerJoinBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'AddedServers' | 'ExploreFail' | 'LeaderTimeoutReset' | 'LogReset' | 'WithoutKey'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -10212,7 +10501,24 @@ export type AServerLabel = 'AServer.serverLoop' | 'AServer.askLoop' | 'AServer.a
 
 export interface AServerBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers'
+    | 'AddedServers'
+    | 'MaxAppendEntries'
+    | 'MaxApply'
+    | 'MaxSessions'
+    | 'ExploreFail'
+    | 'Debug'
+    | 'LeaderTimeoutReset'
+    | 'LogConcat'
+    | 'LogPop'
+    | 'LogReset'
+    | 'Fitting'
+    | 'SnapshotPart'
+    | 'Listing'
+    | 'WithoutKey'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Readable<MessageToServer> & Writable>;
@@ -10264,7 +10570,7 @@ export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher
 
 export interface AServerCrasherBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Writable>;
@@ -10328,15 +10634,48 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsRead: (cmd: Plain): boolean => fromValue(isRead(iface, toValue(cmd, 'cmd of IsRead'))) as boolean,
       IsVersion1Command: (cmd: Plain): boolean =>
         fromValue(isVersion1Command(iface, toValue(cmd, 'cmd of IsVersion1Command'))) as boolean,
-      Command: (type_: Plain): Plain => fromValue(command(iface, toValue(type_, 'type of Command'))),
-      NoOpCommand: (): Plain => fromValue(noOpCommand(iface)),
-      InternalEntry: (term: Plain, cmd: Plain): Plain =>
-        fromValue(internalEntry(
-          iface,
-          toValue(term, 'term of InternalEntry'),
-          toValue(cmd, 'cmd of InternalEntry')
-        )),
-      EmptyLog: (): Plain => fromValue(emptyLog(iface)),
+      Command: (type_: Plain): {
+        readonly session: 0;
+        readonly idx: 0;
+        readonly type: Plain;
+        readonly key: '';
+        readonly value: ''
+      } =>
+        schema.record({
+          session: schema.oneOf(0),
+          idx: schema.oneOf(0),
+          type: schema.any,
+          key: schema.oneOf(''),
+          value: schema.oneOf('')
+        }).fromValue(command(iface, toValue(type_, 'type of Command')), 'the result of Command'),
+      NoOpCommand: (): {
+        readonly session: 0;
+        readonly idx: 0;
+        readonly type: Plain;
+        readonly key: '';
+        readonly value: ''
+      } =>
+        schema.record({
+          session: schema.oneOf(0),
+          idx: schema.oneOf(0),
+          type: schema.any,
+          key: schema.oneOf(''),
+          value: schema.oneOf('')
+        }).fromValue(noOpCommand(iface), 'the result of NoOpCommand'),
+      InternalEntry: (term: Plain, cmd: Plain): {
+        readonly term: Plain;
+        readonly client: 0;
+        readonly cmd: Plain
+      } =>
+        schema.record({ term: schema.any, client: schema.oneOf(0), cmd: schema.any }).fromValue(
+          internalEntry(iface, toValue(term, 'term of InternalEntry'), toValue(cmd, 'cmd of InternalEntry')),
+          'the result of InternalEntry'
+        ),
+      EmptyLog: (): { readonly index: 0; readonly term: 0; readonly entries: readonly [] } =>
+        schema.record({ index: schema.oneOf(0), term: schema.oneOf(0), entries: schema.tuple() }).fromValue(
+          emptyLog(iface),
+          'the result of EmptyLog'
+        ),
       LastIndex: (xlog: Plain): number =>
         fromValue(lastIndex(iface, toValue(xlog, 'xlog of LastIndex'))) as number,
       EntryAt: (xlog: Plain, index: Plain): Plain =>
@@ -10364,8 +10703,15 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(last, 'last of TruncateAndAppend'),
           toValue(entries, 'entries of TruncateAndAppend')
         )),
-      Compact: (xlog: Plain, index: Plain): Plain =>
-        fromValue(compact(iface, toValue(xlog, 'xlog of Compact'), toValue(index, 'index of Compact'))),
+      Compact: (xlog: Plain, index: Plain): {
+        readonly index: Plain;
+        readonly term: Plain;
+        readonly entries: Plain
+      } =>
+        schema.record({ index: schema.any, term: schema.any, entries: schema.any }).fromValue(
+          compact(iface, toValue(xlog, 'xlog of Compact'), toValue(index, 'index of Compact')),
+          'the result of Compact'
+        ),
       IsUpToDate: (request: Plain, xlog: Plain): boolean =>
         fromValue(isUpToDate(
           iface,
@@ -10379,13 +10725,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(index, 'index of HasEntry'),
           toValue(term, 'term of HasEntry')
         )) as boolean,
-      CommonIndices: (a: Plain, b: Plain, last: Plain): Plain =>
-        fromValue(commonIndices(
-          iface,
-          toValue(a, 'a of CommonIndices'),
-          toValue(b, 'b of CommonIndices'),
-          toValue(last, 'last of CommonIndices')
-        )),
+      CommonIndices: (a: Plain, b: Plain, last: Plain): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          commonIndices(
+            iface,
+            toValue(a, 'a of CommonIndices'),
+            toValue(b, 'b of CommonIndices'),
+            toValue(last, 'last of CommonIndices')
+          ),
+          'the result of CommonIndices'
+        ),
       SameUpTo: (a: Plain, b: Plain, last: Plain): boolean =>
         fromValue(sameUpTo(
           iface,
@@ -10411,9 +10760,21 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       InstallSnapshotResponse: (): string => fromValue(installSnapshotResponse(iface)) as string,
       JoinRequest: (): string => fromValue(joinRequest(iface)) as string,
       JoinResponse: (): string => fromValue(joinResponse(iface)) as string,
-      ClientRequests: (): Plain => fromValue(clientRequests(iface)),
-      LeaderRequests: (): Plain => fromValue(leaderRequests(iface)),
-      FollowerResponses: (): Plain => fromValue(followerResponses(iface)),
+      ClientRequests: (): ReadonlySet<'cpq' | 'cgq' | 'ccq'> =>
+        schema.subset(schema.oneOf('cpq', 'cgq', 'ccq')).fromValue(
+          clientRequests(iface),
+          'the result of ClientRequests'
+        ),
+      LeaderRequests: (): ReadonlySet<'apq' | 'riq' | 'isq'> =>
+        schema.subset(schema.oneOf('apq', 'riq', 'isq')).fromValue(
+          leaderRequests(iface),
+          'the result of LeaderRequests'
+        ),
+      FollowerResponses: (): ReadonlySet<'app' | 'rip' | 'isp'> =>
+        schema.subset(schema.oneOf('app', 'rip', 'isp')).fromValue(
+          followerResponses(iface),
+          'the result of FollowerResponses'
+        ),
       WithIdentity: (message: Plain, cluster: Plain, learner: Plain): Plain =>
         fromValue(withIdentity(
           iface,
@@ -10431,39 +10792,105 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(message, 'message of IsForeign'),
           toValue(cluster, 'cluster of IsForeign')
         )) as boolean,
-      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(requestVote(
-          iface,
-          toValue(term, 'term of RequestVote'),
-          toValue(xlog, 'xlog of RequestVote'),
-          toValue(source, 'source of RequestVote'),
-          toValue(dest, 'dest of RequestVote')
-        )),
-      RequestVoteReply: (term: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(requestVoteReply(
-          iface,
-          toValue(term, 'term of RequestVoteReply'),
-          toValue(granted, 'granted of RequestVoteReply'),
-          toValue(source, 'source of RequestVoteReply'),
-          toValue(dest, 'dest of RequestVoteReply')
-        )),
-      PreVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(preVote(
-          iface,
-          toValue(term, 'term of PreVote'),
-          toValue(xlog, 'xlog of PreVote'),
-          toValue(source, 'source of PreVote'),
-          toValue(dest, 'dest of PreVote')
-        )),
-      PreVoteReply: (term: Plain, asked: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(preVoteReply(
-          iface,
-          toValue(term, 'term of PreVoteReply'),
-          toValue(asked, 'asked of PreVoteReply'),
-          toValue(granted, 'granted of PreVoteReply'),
-          toValue(source, 'source of PreVoteReply'),
-          toValue(dest, 'dest of PreVoteReply')
-        )),
+      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rvq';
+        readonly mterm: Plain;
+        readonly mlastLogTerm: Plain;
+        readonly mlastLogIndex: number;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rvq'),
+          mterm: schema.any,
+          mlastLogTerm: schema.any,
+          mlastLogIndex: schema.integer,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          requestVote(
+            iface,
+            toValue(term, 'term of RequestVote'),
+            toValue(xlog, 'xlog of RequestVote'),
+            toValue(source, 'source of RequestVote'),
+            toValue(dest, 'dest of RequestVote')
+          ),
+          'the result of RequestVote'
+        ),
+      RequestVoteReply: (term: Plain, granted: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rvp';
+        readonly mterm: Plain;
+        readonly mvoteGranted: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rvp'),
+          mterm: schema.any,
+          mvoteGranted: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          requestVoteReply(
+            iface,
+            toValue(term, 'term of RequestVoteReply'),
+            toValue(granted, 'granted of RequestVoteReply'),
+            toValue(source, 'source of RequestVoteReply'),
+            toValue(dest, 'dest of RequestVoteReply')
+          ),
+          'the result of RequestVoteReply'
+        ),
+      PreVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'pvq';
+        readonly mterm: Plain;
+        readonly mlastLogTerm: Plain;
+        readonly mlastLogIndex: number;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('pvq'),
+          mterm: schema.any,
+          mlastLogTerm: schema.any,
+          mlastLogIndex: schema.integer,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          preVote(
+            iface,
+            toValue(term, 'term of PreVote'),
+            toValue(xlog, 'xlog of PreVote'),
+            toValue(source, 'source of PreVote'),
+            toValue(dest, 'dest of PreVote')
+          ),
+          'the result of PreVote'
+        ),
+      PreVoteReply: (term: Plain, asked: Plain, granted: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'pvp';
+        readonly mterm: Plain;
+        readonly masked: Plain;
+        readonly mvoteGranted: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('pvp'),
+          mterm: schema.any,
+          masked: schema.any,
+          mvoteGranted: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          preVoteReply(
+            iface,
+            toValue(term, 'term of PreVoteReply'),
+            toValue(asked, 'asked of PreVoteReply'),
+            toValue(granted, 'granted of PreVoteReply'),
+            toValue(source, 'source of PreVoteReply'),
+            toValue(dest, 'dest of PreVoteReply')
+          ),
+          'the result of PreVoteReply'
+        ),
       AppendEntries: (
         term: Plain,
         xlog: Plain,
@@ -10472,94 +10899,275 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         committed: Plain,
         source: Plain,
         dest: Plain
-      ): Plain =>
-        fromValue(appendEntries(
-          iface,
-          toValue(term, 'term of AppendEntries'),
-          toValue(xlog, 'xlog of AppendEntries'),
-          toValue(prev, 'prev of AppendEntries'),
-          toValue(entries, 'entries of AppendEntries'),
-          toValue(committed, 'committed of AppendEntries'),
-          toValue(source, 'source of AppendEntries'),
-          toValue(dest, 'dest of AppendEntries')
-        )),
-      AppendEntriesReply: (term: Plain, success: Plain, match: Plain, prev: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(appendEntriesReply(
-          iface,
-          toValue(term, 'term of AppendEntriesReply'),
-          toValue(success, 'success of AppendEntriesReply'),
-          toValue(match, 'match of AppendEntriesReply'),
-          toValue(prev, 'prev of AppendEntriesReply'),
-          toValue(source, 'source of AppendEntriesReply'),
-          toValue(dest, 'dest of AppendEntriesReply')
-        )),
-      InstallSnapshot: (term: Plain, snapshot: Plain, part: Plain, content: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(installSnapshot(
-          iface,
-          toValue(term, 'term of InstallSnapshot'),
-          toValue(snapshot, 'snapshot of InstallSnapshot'),
-          toValue(part, 'part of InstallSnapshot'),
-          toValue(content, 'content of InstallSnapshot'),
-          toValue(source, 'source of InstallSnapshot'),
-          toValue(dest, 'dest of InstallSnapshot')
-        )),
-      InstallSnapshotReply: (term: Plain, request: Plain, part: Plain): Plain =>
-        fromValue(installSnapshotReply(
-          iface,
-          toValue(term, 'term of InstallSnapshotReply'),
-          toValue(request, 'request of InstallSnapshotReply'),
-          toValue(part, 'part of InstallSnapshotReply')
-        )),
-      Join: (source: Plain, dest: Plain): Plain =>
-        fromValue(join(iface, toValue(source, 'source of Join'), toValue(dest, 'dest of Join'))),
-      JoinReply: (term: Plain, incarnation: Plain, isEmpty: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(joinReply(
-          iface,
-          toValue(term, 'term of JoinReply'),
-          toValue(incarnation, 'incarnation of JoinReply'),
-          toValue(isEmpty, 'isEmpty of JoinReply'),
-          toValue(source, 'source of JoinReply'),
-          toValue(dest, 'dest of JoinReply')
-        )),
-      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(readIndex(
-          iface,
-          toValue(term, 'term of ReadIndex'),
-          toValue(round, 'round of ReadIndex'),
-          toValue(source, 'source of ReadIndex'),
-          toValue(dest, 'dest of ReadIndex')
-        )),
-      ReadIndexReply: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(readIndexReply(
-          iface,
-          toValue(term, 'term of ReadIndexReply'),
-          toValue(round, 'round of ReadIndexReply'),
-          toValue(source, 'source of ReadIndexReply'),
-          toValue(dest, 'dest of ReadIndexReply')
-        )),
-      ServerSet: (): Plain => fromValue(serverSet(iface)),
-      ServerRequestVoteSet: (): Plain => fromValue(serverRequestVoteSet(iface)),
-      ServerAppendEntriesSet: (): Plain => fromValue(serverAppendEntriesSet(iface)),
-      ServerAdvanceCommitIndexSet: (): Plain => fromValue(serverAdvanceCommitIndexSet(iface)),
-      ServerBecomeLeaderSet: (): Plain => fromValue(serverBecomeLeaderSet(iface)),
-      ServerCrasherSet: (): Plain => fromValue(serverCrasherSet(iface)),
-      ClientSet: (): Plain => fromValue(clientSet(iface)),
-      GuestSet: (): Plain => fromValue(guestSet(iface)),
-      ServerReconfigureSet: (): Plain => fromValue(serverReconfigureSet(iface)),
-      ServerTakeSnapshotSet: (): Plain => fromValue(serverTakeSnapshotSet(iface)),
-      ServerJoinSet: (): Plain => fromValue(serverJoinSet(iface)),
-      Founders: (): Plain => fromValue(founders(iface)),
+      ): {
+        readonly mtype: 'apq';
+        readonly mterm: Plain;
+        readonly mprevLogIndex: Plain;
+        readonly mprevLogTerm: Plain;
+        readonly mentries: Plain;
+        readonly mcommitIndex: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('apq'),
+          mterm: schema.any,
+          mprevLogIndex: schema.any,
+          mprevLogTerm: schema.any,
+          mentries: schema.any,
+          mcommitIndex: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          appendEntries(
+            iface,
+            toValue(term, 'term of AppendEntries'),
+            toValue(xlog, 'xlog of AppendEntries'),
+            toValue(prev, 'prev of AppendEntries'),
+            toValue(entries, 'entries of AppendEntries'),
+            toValue(committed, 'committed of AppendEntries'),
+            toValue(source, 'source of AppendEntries'),
+            toValue(dest, 'dest of AppendEntries')
+          ),
+          'the result of AppendEntries'
+        ),
+      AppendEntriesReply: (term: Plain, success: Plain, match: Plain, prev: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'app';
+        readonly mterm: Plain;
+        readonly msuccess: Plain;
+        readonly mmatchIndex: Plain;
+        readonly mprevLogIndex: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('app'),
+          mterm: schema.any,
+          msuccess: schema.any,
+          mmatchIndex: schema.any,
+          mprevLogIndex: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          appendEntriesReply(
+            iface,
+            toValue(term, 'term of AppendEntriesReply'),
+            toValue(success, 'success of AppendEntriesReply'),
+            toValue(match, 'match of AppendEntriesReply'),
+            toValue(prev, 'prev of AppendEntriesReply'),
+            toValue(source, 'source of AppendEntriesReply'),
+            toValue(dest, 'dest of AppendEntriesReply')
+          ),
+          'the result of AppendEntriesReply'
+        ),
+      InstallSnapshot: (term: Plain, snapshot: Plain, part: Plain, content: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'isq';
+        readonly mterm: Plain;
+        readonly mindex: Plain;
+        readonly mindexTerm: Plain;
+        readonly mmembers: Plain;
+        readonly mopened: Plain;
+        readonly mpart: Plain;
+        readonly mcontent: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('isq'),
+          mterm: schema.any,
+          mindex: schema.any,
+          mindexTerm: schema.any,
+          mmembers: schema.any,
+          mopened: schema.any,
+          mpart: schema.any,
+          mcontent: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          installSnapshot(
+            iface,
+            toValue(term, 'term of InstallSnapshot'),
+            toValue(snapshot, 'snapshot of InstallSnapshot'),
+            toValue(part, 'part of InstallSnapshot'),
+            toValue(content, 'content of InstallSnapshot'),
+            toValue(source, 'source of InstallSnapshot'),
+            toValue(dest, 'dest of InstallSnapshot')
+          ),
+          'the result of InstallSnapshot'
+        ),
+      InstallSnapshotReply: (term: Plain, request: Plain, part: Plain): {
+        readonly mtype: 'isp';
+        readonly mterm: Plain;
+        readonly mindex: Plain;
+        readonly mpart: Plain;
+        readonly masked: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('isp'),
+          mterm: schema.any,
+          mindex: schema.any,
+          mpart: schema.any,
+          masked: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          installSnapshotReply(
+            iface,
+            toValue(term, 'term of InstallSnapshotReply'),
+            toValue(request, 'request of InstallSnapshotReply'),
+            toValue(part, 'part of InstallSnapshotReply')
+          ),
+          'the result of InstallSnapshotReply'
+        ),
+      Join: (source: Plain, dest: Plain): {
+        readonly mtype: 'jnq';
+        readonly mterm: 0;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('jnq'),
+          mterm: schema.oneOf(0),
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          join(iface, toValue(source, 'source of Join'), toValue(dest, 'dest of Join')),
+          'the result of Join'
+        ),
+      JoinReply: (term: Plain, incarnation: Plain, isEmpty: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'jnp';
+        readonly mterm: Plain;
+        readonly mincarnation: Plain;
+        readonly misEmpty: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('jnp'),
+          mterm: schema.any,
+          mincarnation: schema.any,
+          misEmpty: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          joinReply(
+            iface,
+            toValue(term, 'term of JoinReply'),
+            toValue(incarnation, 'incarnation of JoinReply'),
+            toValue(isEmpty, 'isEmpty of JoinReply'),
+            toValue(source, 'source of JoinReply'),
+            toValue(dest, 'dest of JoinReply')
+          ),
+          'the result of JoinReply'
+        ),
+      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'riq';
+        readonly mterm: Plain;
+        readonly mround: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('riq'),
+          mterm: schema.any,
+          mround: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          readIndex(
+            iface,
+            toValue(term, 'term of ReadIndex'),
+            toValue(round, 'round of ReadIndex'),
+            toValue(source, 'source of ReadIndex'),
+            toValue(dest, 'dest of ReadIndex')
+          ),
+          'the result of ReadIndex'
+        ),
+      ReadIndexReply: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rip';
+        readonly mterm: Plain;
+        readonly mround: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rip'),
+          mterm: schema.any,
+          mround: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          readIndexReply(
+            iface,
+            toValue(term, 'term of ReadIndexReply'),
+            toValue(round, 'round of ReadIndexReply'),
+            toValue(source, 'source of ReadIndexReply'),
+            toValue(dest, 'dest of ReadIndexReply')
+          ),
+          'the result of ReadIndexReply'
+        ),
+      ServerSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(serverSet(iface), 'the result of ServerSet'),
+      ServerRequestVoteSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverRequestVoteSet(iface),
+          'the result of ServerRequestVoteSet'
+        ),
+      ServerAppendEntriesSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverAppendEntriesSet(iface),
+          'the result of ServerAppendEntriesSet'
+        ),
+      ServerAdvanceCommitIndexSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverAdvanceCommitIndexSet(iface),
+          'the result of ServerAdvanceCommitIndexSet'
+        ),
+      ServerBecomeLeaderSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverBecomeLeaderSet(iface),
+          'the result of ServerBecomeLeaderSet'
+        ),
+      ServerCrasherSet: (): ReadonlySet<number> | ReadonlySet<never> =>
+        schema.union(schema.subset(schema.integer), schema.subset(schema.oneOf())).fromValue(
+          serverCrasherSet(iface),
+          'the result of ServerCrasherSet'
+        ),
+      ClientSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(clientSet(iface), 'the result of ClientSet'),
+      GuestSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(guestSet(iface), 'the result of GuestSet'),
+      ServerReconfigureSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverReconfigureSet(iface),
+          'the result of ServerReconfigureSet'
+        ),
+      ServerTakeSnapshotSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverTakeSnapshotSet(iface),
+          'the result of ServerTakeSnapshotSet'
+        ),
+      ServerJoinSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(serverJoinSet(iface), 'the result of ServerJoinSet'),
+      Founders: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(founders(iface), 'the result of Founders'),
       Contacts: (): Plain => fromValue(contacts(iface)),
       MaxServerId: (): number => fromValue(maxServerId(iface)) as number,
-      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      NodeSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
       NextBatch: (xlog: Plain, prev: Plain): Plain =>
         fromValue(nextBatch(iface, toValue(xlog, 'xlog of NextBatch'), toValue(prev, 'prev of NextBatch'))),
-      PersistAfter: (xlog: Plain, written: Plain): Plain =>
-        fromValue(persistAfter(
-          iface,
-          toValue(xlog, 'xlog of PersistAfter'),
-          toValue(written, 'written of PersistAfter')
-        )),
+      PersistAfter: (xlog: Plain, written: Plain): { readonly cmd: Plain; readonly entries: Plain } =>
+        schema.record({ cmd: schema.any, entries: schema.any }).fromValue(
+          persistAfter(
+            iface,
+            toValue(xlog, 'xlog of PersistAfter'),
+            toValue(written, 'written of PersistAfter')
+          ),
+          'the result of PersistAfter'
+        ),
       IsPending: (request: Plain, xlog: Plain, committed: Plain, term: Plain): boolean =>
         fromValue(isPending(
           iface,
@@ -10616,8 +11224,27 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
         )),
       Removed: (): string => fromValue(removed(iface)) as string,
-      NoIncarnation: (): Plain => fromValue(noIncarnation(iface)),
-      InitialMembers: (): Plain => fromValue(initialMembers(iface)),
+      NoIncarnation: (): { readonly name: ''; readonly index: 0 } =>
+        schema.record({ name: schema.oneOf(''), index: schema.oneOf(0) }).fromValue(
+          noIncarnation(iface),
+          'the result of NoIncarnation'
+        ),
+      InitialMembers: (): {
+        readonly index: 0;
+        readonly cluster: '';
+        readonly servers: Plain;
+        readonly incarnations: Plain;
+        readonly voters: ReadonlySet<number>;
+        readonly leaving: ReadonlySet<never>
+      } =>
+        schema.record({
+          index: schema.oneOf(0),
+          cluster: schema.oneOf(''),
+          servers: schema.any,
+          incarnations: schema.any,
+          voters: schema.subset(schema.integer),
+          leaving: schema.subset(schema.oneOf())
+        }).fromValue(initialMembers(iface), 'the result of InitialMembers'),
       IsMembersEntry: (entry: Plain): boolean =>
         fromValue(isMembersEntry(iface, toValue(entry, 'entry of IsMembersEntry'))) as boolean,
       HasMembers: (entries: Plain): boolean =>
@@ -10674,21 +11301,29 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(learners, 'learners of Working'),
           toValue(live, 'live of Working')
         )),
-      Refusal: (members_2: Plain, server: Plain, address: Plain, working_2: Plain): Plain =>
+      Refusal: (members_2: Plain, server: Plain, address: Plain, working_2: Plain): string =>
         fromValue(refusal(
           iface,
           toValue(members_2, 'members of Refusal'),
           toValue(server, 'server of Refusal'),
           toValue(address, 'address of Refusal'),
           toValue(working_2, 'working of Refusal')
-        )),
+        )) as string,
       IsUpgraded: (versions: Plain, server: Plain): boolean =>
         fromValue(isUpgraded(
           iface,
           toValue(versions, 'versions of IsUpgraded'),
           toValue(server, 'server of IsUpgraded')
         )) as boolean,
-      EmptyStateMachine: (): Plain => fromValue(emptyStateMachine(iface)),
+      EmptyStateMachine: (): {
+        readonly data: readonly [];
+        readonly sessions: readonly [];
+        readonly opened: 0
+      } =>
+        schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) }).fromValue(
+          emptyStateMachine(iface),
+          'the result of EmptyStateMachine'
+        ),
       IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
         fromValue(isNewRequest(
           iface,
@@ -10717,14 +11352,21 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(unused, 'unused of WithoutSessions'),
           toValue(xsm, 'xsm of WithoutSessions')
         )),
-      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): Plain =>
-        fromValue(afterRequest(
-          iface,
-          toValue(xentry, 'xentry of AfterRequest'),
-          toValue(xsm, 'xsm of AfterRequest'),
-          toValue(data, 'data of AfterRequest'),
-          toValue(ok, 'ok of AfterRequest')
-        )),
+      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): {
+        readonly data: Plain;
+        readonly sessions: Plain;
+        readonly opened: Plain
+      } =>
+        schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }).fromValue(
+          afterRequest(
+            iface,
+            toValue(xentry, 'xentry of AfterRequest'),
+            toValue(xsm, 'xsm of AfterRequest'),
+            toValue(data, 'data of AfterRequest'),
+            toValue(ok, 'ok of AfterRequest')
+          ),
+          'the result of AfterRequest'
+        ),
       IsAsExpected: (cmd: Plain, data: Plain): boolean =>
         fromValue(isAsExpected(
           iface,
@@ -10738,13 +11380,37 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(client, 'client of NeedsRoom'),
           toValue(xsm, 'xsm of NeedsRoom')
         )) as boolean,
-      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(applyLogEntry(
-          iface,
-          toValue(xentry, 'xentry of ApplyLogEntry'),
-          toValue(xsm, 'xsm of ApplyLogEntry'),
-          toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
-        )),
+      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain]
+        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain]
+        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain] =>
+        schema.union(
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(
+            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
+            schema.any
+          ),
+          schema.tuple(
+            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
+            schema.any
+          ),
+          schema.tuple(
+            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
+            schema.any
+          )
+        ).fromValue(
+          applyLogEntry(
+            iface,
+            toValue(xentry, 'xentry of ApplyLogEntry'),
+            toValue(xsm, 'xsm of ApplyLogEntry'),
+            toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
+          ),
+          'the result of ApplyLogEntry'
+        ),
       ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
         fromValue(applyLog(
           iface,
@@ -10754,18 +11420,75 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(xsm, 'xsm of ApplyLog'),
           toValue(xsmDomain, 'xsmDomain of ApplyLog')
         )),
-      NewSnapshot: (xlog: Plain, index: Plain, start: Plain, members_2: Plain, xsm: Plain): Plain =>
-        fromValue(newSnapshot(
-          iface,
-          toValue(xlog, 'xlog of NewSnapshot'),
-          toValue(index, 'index of NewSnapshot'),
-          toValue(start, 'start of NewSnapshot'),
-          toValue(members_2, 'members of NewSnapshot'),
-          toValue(xsm, 'xsm of NewSnapshot')
-        )),
-      EmptySnapshot: (): Plain => fromValue(emptySnapshot(iface)),
-      NewTransfer: (snapshot: Plain): Plain =>
-        fromValue(newTransfer(iface, toValue(snapshot, 'snapshot of NewTransfer'))),
+      NewSnapshot: (xlog: Plain, index: Plain, start: Plain, members_2: Plain, xsm: Plain): {
+        readonly index: Plain;
+        readonly term: Plain;
+        readonly start: { readonly index: Plain; readonly term: Plain };
+        readonly members: Plain;
+        readonly sm: Plain
+      } =>
+        schema.record({
+          index: schema.any,
+          term: schema.any,
+          start: schema.record({ index: schema.any, term: schema.any }),
+          members: schema.any,
+          sm: schema.any
+        }).fromValue(
+          newSnapshot(
+            iface,
+            toValue(xlog, 'xlog of NewSnapshot'),
+            toValue(index, 'index of NewSnapshot'),
+            toValue(start, 'start of NewSnapshot'),
+            toValue(members_2, 'members of NewSnapshot'),
+            toValue(xsm, 'xsm of NewSnapshot')
+          ),
+          'the result of NewSnapshot'
+        ),
+      EmptySnapshot: (): {
+        readonly index: 0;
+        readonly term: 0;
+        readonly start: { readonly index: 0; readonly term: 0 };
+        readonly members: {
+          readonly index: 0;
+          readonly cluster: '';
+          readonly servers: Plain;
+          readonly incarnations: Plain;
+          readonly voters: ReadonlySet<number>;
+          readonly leaving: ReadonlySet<never>
+        };
+        readonly sm: { readonly data: readonly []; readonly sessions: readonly []; readonly opened: 0 }
+      } =>
+        schema.record({
+          index: schema.oneOf(0),
+          term: schema.oneOf(0),
+          start: schema.record({ index: schema.oneOf(0), term: schema.oneOf(0) }),
+          members: schema.record({
+            index: schema.oneOf(0),
+            cluster: schema.oneOf(''),
+            servers: schema.any,
+            incarnations: schema.any,
+            voters: schema.subset(schema.integer),
+            leaving: schema.subset(schema.oneOf())
+          }),
+          sm: schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) })
+        }).fromValue(emptySnapshot(iface), 'the result of EmptySnapshot'),
+      NewTransfer: (snapshot: Plain): {
+        readonly snapshot: Plain;
+        readonly part: 0;
+        readonly from: readonly [];
+        readonly to: readonly [];
+        readonly isLast: false
+      } =>
+        schema.record({
+          snapshot: schema.any,
+          part: schema.oneOf(0),
+          from: schema.tuple(),
+          to: schema.tuple(),
+          isLast: schema.oneOf(false)
+        }).fromValue(
+          newTransfer(iface, toValue(snapshot, 'snapshot of NewTransfer')),
+          'the result of NewTransfer'
+        ),
       Acknowledged: (transfer: Plain, part: Plain, fresh: Plain): Plain =>
         fromValue(acknowledged(
           iface,
@@ -10779,33 +11502,79 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(transfer, 'transfer of AfterSending'),
           toValue(content, 'content of AfterSending')
         )),
-      NoParts: (index: Plain, term: Plain): Plain =>
-        fromValue(noParts(iface, toValue(index, 'index of NoParts'), toValue(term, 'term of NoParts'))),
+      NoParts: (index: Plain, term: Plain): {
+        readonly index: Plain;
+        readonly term: Plain;
+        readonly part: 0;
+        readonly data: readonly [];
+        readonly sessions: readonly []
+      } =>
+        schema.record({
+          index: schema.any,
+          term: schema.any,
+          part: schema.oneOf(0),
+          data: schema.tuple(),
+          sessions: schema.tuple()
+        }).fromValue(
+          noParts(iface, toValue(index, 'index of NoParts'), toValue(term, 'term of NoParts')),
+          'the result of NoParts'
+        ),
       PartsSoFar: (incoming: Plain, request: Plain): Plain =>
         fromValue(partsSoFar(
           iface,
           toValue(incoming, 'incoming of PartsSoFar'),
           toValue(request, 'request of PartsSoFar')
         )),
-      WithPart: (had: Plain, content: Plain, opened: Plain): Plain =>
-        fromValue(withPart(
-          iface,
-          toValue(had, 'had of WithPart'),
-          toValue(content, 'content of WithPart'),
-          toValue(opened, 'opened of WithPart')
-        )),
-      ClientRequest: (req: Plain, session: Plain, idx: Plain, cluster: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(clientRequest(
-          iface,
-          toValue(req, 'req of ClientRequest'),
-          toValue(session, 'session of ClientRequest'),
-          toValue(idx, 'idx of ClientRequest'),
-          toValue(cluster, 'cluster of ClientRequest'),
-          toValue(source, 'source of ClientRequest'),
-          toValue(dest, 'dest of ClientRequest')
-        )),
-      ResponseTag: (type_: Plain): Plain =>
-        fromValue(responseTag(iface, toValue(type_, 'type of ResponseTag'))),
+      WithPart: (had: Plain, content: Plain, opened: Plain): {
+        readonly data: Plain;
+        readonly sessions: Plain;
+        readonly opened: Plain
+      } =>
+        schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }).fromValue(
+          withPart(
+            iface,
+            toValue(had, 'had of WithPart'),
+            toValue(content, 'content of WithPart'),
+            toValue(opened, 'opened of WithPart')
+          ),
+          'the result of WithPart'
+        ),
+      ClientRequest: (req: Plain, session: Plain, idx: Plain, cluster: Plain, source: Plain, dest: Plain): {
+          readonly mtype: Plain;
+          readonly mcmd: Plain;
+          readonly msource: Plain;
+          readonly mdest: Plain
+        }
+        | {
+          readonly mtype: Plain;
+          readonly mcmd: Plain;
+          readonly mcluster: Plain;
+          readonly msource: Plain;
+          readonly mdest: Plain
+        } =>
+        schema.union(
+          schema.record({ mtype: schema.any, mcmd: schema.any, msource: schema.any, mdest: schema.any }),
+          schema.record({
+            mtype: schema.any,
+            mcmd: schema.any,
+            mcluster: schema.any,
+            msource: schema.any,
+            mdest: schema.any
+          })
+        ).fromValue(
+          clientRequest(
+            iface,
+            toValue(req, 'req of ClientRequest'),
+            toValue(session, 'session of ClientRequest'),
+            toValue(idx, 'idx of ClientRequest'),
+            toValue(cluster, 'cluster of ClientRequest'),
+            toValue(source, 'source of ClientRequest'),
+            toValue(dest, 'dest of ClientRequest')
+          ),
+          'the result of ClientRequest'
+        ),
+      ResponseTag: (type_: Plain): string =>
+        fromValue(responseTag(iface, toValue(type_, 'type of ResponseTag'))) as string,
       ClientResponse: (
         cmd: Plain,
         success: Plain,
@@ -10814,17 +11583,46 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         hint: Plain,
         source: Plain,
         dest: Plain
-      ): Plain =>
-        fromValue(clientResponse(
-          iface,
-          toValue(cmd, 'cmd of ClientResponse'),
-          toValue(success, 'success of ClientResponse'),
-          toValue(value, 'value of ClientResponse'),
-          toValue(ok, 'ok of ClientResponse'),
-          toValue(hint, 'hint of ClientResponse'),
-          toValue(source, 'source of ClientResponse'),
-          toValue(dest, 'dest of ClientResponse')
-        )),
+      ): {
+        readonly mtype: 'cpp' | 'cgp' | 'ccp';
+        readonly msuccess: Plain;
+        readonly mresponse: {
+          readonly session: Plain;
+          readonly idx: Plain;
+          readonly key: Plain;
+          readonly value: Plain;
+          readonly ok: Plain
+        };
+        readonly mleaderHint: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
+          msuccess: schema.any,
+          mresponse: schema.record({
+            session: schema.any,
+            idx: schema.any,
+            key: schema.any,
+            value: schema.any,
+            ok: schema.any
+          }),
+          mleaderHint: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          clientResponse(
+            iface,
+            toValue(cmd, 'cmd of ClientResponse'),
+            toValue(success, 'success of ClientResponse'),
+            toValue(value, 'value of ClientResponse'),
+            toValue(ok, 'ok of ClientResponse'),
+            toValue(hint, 'hint of ClientResponse'),
+            toValue(source, 'source of ClientResponse'),
+            toValue(dest, 'dest of ClientResponse')
+          ),
+          'the result of ClientResponse'
+        ),
       ReadResponse: (cmd: Plain, xsm: Plain, xsmDomain: Plain, source: Plain, dest: Plain): Plain =>
         fromValue(readResponse(
           iface,
@@ -10880,17 +11678,26 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       StoreFull: (): string => fromValue(storeFull(iface)) as string,
       SessionEnded: (): string => fromValue(sessionEnded(iface)) as string,
       Abandoned: (): string => fromValue(abandoned(iface)) as string,
-      Failure: (client: Plain, idx: Plain, cause: Plain, isInDoubt: Plain): Plain =>
-        fromValue(failure(
-          iface,
-          toValue(client, 'client of Failure'),
-          toValue(idx, 'idx of Failure'),
-          toValue(cause, 'cause of Failure'),
-          toValue(isInDoubt, 'isInDoubt of Failure')
-        )),
+      Failure: (client: Plain, idx: Plain, cause: Plain, isInDoubt: Plain): {
+        readonly client: Plain;
+        readonly idx: Plain;
+        readonly failure: Plain;
+        readonly isInDoubt: Plain
+      } =>
+        schema.record({ client: schema.any, idx: schema.any, failure: schema.any, isInDoubt: schema.any }).fromValue(
+          failure(
+            iface,
+            toValue(client, 'client of Failure'),
+            toValue(idx, 'idx of Failure'),
+            toValue(cause, 'cause of Failure'),
+            toValue(isInDoubt, 'isInDoubt of Failure')
+          ),
+          'the result of Failure'
+        ),
       IsFailure: (answer_2: Plain): boolean =>
         fromValue(isFailure(iface, toValue(answer_2, 'answer of IsFailure'))) as boolean,
-      ServerId: (): Plain => fromValue(serverId(iface)),
+      ServerId: (): ReadonlySet<ServerId> =>
+        schema.subset(schemas['ServerId']).fromValue(serverId(iface), 'the result of ServerId'),
       AtMostOne: (S: Plain): Plain => fromValue(atMostOne(iface, toValue(S, 'S of AtMostOne'))),
       FiniteMap: (Keys: Plain, S: Plain): Plain =>
         fromValue(finiteMap(iface, toValue(Keys, 'Keys of FiniteMap'), toValue(S, 'S of FiniteMap'))),
@@ -10912,21 +11719,31 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       AllAreNew: (): boolean => fromValue(allAreNew(iface)) as boolean,
       CompactUpTo: (): number => fromValue(compactUpTo(iface)) as number,
       RequestsMayFail: (): boolean => fromValue(requestsMayFail(iface)) as boolean,
-      EmptiedServers: (): Plain => fromValue(emptiedServers(iface)),
+      EmptiedServers: (): ReadonlySet<never> =>
+        schema.subset(schema.oneOf()).fromValue(emptiedServers(iface), 'the result of EmptiedServers'),
       InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
       InitialLogs: (): Plain => fromValue(initialLogs(iface)),
       Always: (): boolean => fromValue(always(iface)) as boolean,
-      FirstServer: (): Plain => fromValue(firstServer(iface)),
-      SecondServer: (): Plain => fromValue(secondServer(iface)),
-      AllServers: (): Plain => fromValue(allServers(iface)),
+      FirstServer: (): ReadonlySet<1> =>
+        schema.subset(schema.oneOf(1)).fromValue(firstServer(iface), 'the result of FirstServer'),
+      SecondServer: (): ReadonlySet<2> =>
+        schema.subset(schema.oneOf(2)).fromValue(secondServer(iface), 'the result of SecondServer'),
+      AllServers: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(allServers(iface), 'the result of AllServers'),
       InitialPersistentLogs: (): Plain => fromValue(initialPersistentLogs(iface)),
       InitialConfigurations: (): Plain => fromValue(initialConfigurations(iface)),
       InitialIncarnations: (): Plain => fromValue(initialIncarnations(iface)),
-      InitialVersions: (): Plain => fromValue(initialVersions(iface)),
+      InitialVersions: (): { readonly old: ReadonlySet<never>; readonly new: ReadonlySet<number> }
+        | { readonly old: ReadonlySet<number>; readonly new: ReadonlySet<never> } =>
+        schema.union(
+          schema.record({ old: schema.subset(schema.oneOf()), new: schema.subset(schema.integer) }),
+          schema.record({ old: schema.subset(schema.integer), new: schema.subset(schema.oneOf()) })
+        ).fromValue(initialVersions(iface), 'the result of InitialVersions'),
       InitialKnownServers: (): Plain => fromValue(initialKnownServers(iface)),
       Key1: (): string => fromValue(key1(iface)) as string,
       Key2: (): string => fromValue(key2(iface)) as string,
-      KeySet: (): Plain => fromValue(keySet(iface)),
+      KeySet: (): ReadonlySet<'key1' | 'key2'> =>
+        schema.subset(schema.oneOf('key1', 'key2')).fromValue(keySet(iface), 'the result of KeySet'),
       Value1: (): string => fromValue(value1(iface)) as string,
       ModelRequest: (type_: Plain, key: Plain, n: Plain): Plain =>
         fromValue(modelRequest(
@@ -10948,8 +11765,35 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         )),
       ModelFitting: (entries: Plain): number =>
         fromValue(modelFitting(iface, toValue(entries, 'entries of ModelFitting'))) as number,
-      ModelPart: (xsm: Plain, after: Plain): Plain =>
-        fromValue(modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart'))),
+      ModelPart: (xsm: Plain, after: Plain): {
+          readonly data: Plain;
+          readonly sessions: readonly [];
+          readonly last: readonly ['data'];
+          readonly isLast: false
+        }
+        | {
+          readonly data: readonly [];
+          readonly sessions: Plain;
+          readonly last: readonly ['sessions'];
+          readonly isLast: true
+        } =>
+        schema.union(
+          schema.record({
+            data: schema.any,
+            sessions: schema.tuple(),
+            last: schema.tuple(schema.oneOf('data')),
+            isLast: schema.oneOf(false)
+          }),
+          schema.record({
+            data: schema.tuple(),
+            sessions: schema.any,
+            last: schema.tuple(schema.oneOf('sessions')),
+            isLast: schema.oneOf(true)
+          })
+        ).fromValue(
+          modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart')),
+          'the result of ModelPart'
+        ),
       ModelListing: (cmd: Plain, data: Plain, xsmDomain: Plain): Plain =>
         fromValue(modelListing(
           iface,

@@ -29,7 +29,9 @@ export class AnyType extends CheckedType<Plain> {
 
   protected override convertPlain(input: unknown, depth: number): Value | Mismatch {
     // Below the top, the enclosing type requires this part, so it cannot be left out.
-    return depth > 0 && (input === null || input === undefined) ? this.mismatch(input) : convertAny(input, depth);
+    return depth > 0 && (input === null || input === undefined)
+      ? this.mismatch(input)
+      : convertAny(input, depth);
   }
 }
 

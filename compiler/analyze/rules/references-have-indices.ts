@@ -44,9 +44,14 @@ function tooFew(
   );
 }
 
-function tooMany({ span, path }: AssignmentTarget, { name, arity, span: declared }: ArchetypeParameterSymbol): Diagnostic {
+function tooMany(
+  { span, path }: AssignmentTarget,
+  { name, arity, span: declared }: ArchetypeParameterSymbol,
+): Diagnostic {
   const steps = path.map((step) =>
-    step.kind === 'fieldStep' ? `.${step.name.text}` : `[${step.args.map((index) => spanText(index.span)).join(', ')}]`,
+    step.kind === 'fieldStep'
+      ? `.${step.name.text}`
+      : `[${step.args.map((index) => spanText(index.span)).join(', ')}]`,
   );
   const whole = name + steps.slice(0, arity).join('');
   const update = `${whole} := [${whole} EXCEPT !${steps.slice(arity).join('')} = ...]`;

@@ -74,7 +74,10 @@ class ModuleEmitter {
     const unavailable = unavailableOperators(spec.operators);
     this.needed = neededConstants([...this.archetypes, ...this.procedures], spec, types);
     this.neededBy = new Map(
-      this.archetypes.map((body) => [body, neededConstants([...withCalled([body], this.procedures)], spec, types)]),
+      this.archetypes.map((body) => [
+        body,
+        neededConstants([...withCalled([body], this.procedures)], spec, types),
+      ]),
     );
     this.initialValues = initialValuesOf(spec, unavailable);
     const expressions = [
@@ -249,7 +252,9 @@ class ModuleEmitter {
   private optionalConstants(needed: ReadonlySet<object>): readonly (readonly [string, Doc])[] {
     const { constants, constantOperators } = this.module;
     const optional = [...constants, ...constantOperators].filter((constant) => !needed.has(constant));
-    return optional.length === 0 ? [] : [['optionalConstantNames', stringList(optional.map(({ name }) => name))]];
+    return optional.length === 0
+      ? []
+      : [['optionalConstantNames', stringList(optional.map(({ name }) => name))]];
   }
 
   /**

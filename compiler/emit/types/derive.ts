@@ -95,7 +95,9 @@ export class SpecTypes {
   }
 
   private ofConstant(symbol: object): SpecType | undefined {
-    const annotation = this.given.find(({ target }) => target.kind === 'constant' && target.symbol === symbol);
+    const annotation = this.given.find(
+      ({ target }) => target.kind === 'constant' && target.symbol === symbol,
+    );
     return annotation && this.ofAnnotation(annotation);
   }
 

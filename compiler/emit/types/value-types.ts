@@ -1,5 +1,12 @@
 /** Infers the type of an expression from its literals and from the annotations of its constants. */
-import type { Core, CoreApply, CoreBound, CoreDefinition, CorePattern, CorePrimitive } from '../../lower/index.ts';
+import type {
+  Core,
+  CoreApply,
+  CoreBound,
+  CoreDefinition,
+  CorePattern,
+  CorePrimitive,
+} from '../../lower/index.ts';
 import { boundSymbols, isPatternTuple } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 import { StaticTypes } from '../expressions/types.ts';
@@ -67,13 +74,18 @@ export class ValueTypes {
         return valuesOf(this.of(core.record), core.name);
       case 'functionApplication': {
         const key = core.args.length === 1 ? this.of(core.args[0] as Core) : any;
-        return valuesOf(this.of(core.function), key.kind === 'oneOf' && key.values.length === 1 ? key.values[0] : undefined);
+        return valuesOf(
+          this.of(core.function),
+          key.kind === 'oneOf' && key.values.length === 1 ? key.values[0] : undefined,
+        );
       }
       case 'function': {
         // A function on other keys may be a sequence, whose plain form is not a Map.
         const { set } = core.bounds[0] as CoreBound;
         const key = boundSymbols(core.bounds).length === 1 ? elementsOf(this.of(set)) : any;
-        return primitiveOf(key) === 'string' ? { kind: 'function', key, result: this.under(core.bounds, core.body) } : any;
+        return primitiveOf(key) === 'string'
+          ? { kind: 'function', key, result: this.under(core.bounds, core.body) }
+          : any;
       }
       case 'if':
         return this.ofEach([core.then, core.else]);
@@ -96,7 +108,9 @@ export class ValueTypes {
 
   /** The type of a body under its bounds. Copies of a definition share their bound names, so the old types return. */
   private under(bounds: readonly CoreBound[], body: Core): SpecType {
-    const before = boundSymbols(bounds).map((symbol) => [symbol, this.boundNames.get(symbol) ?? any] as const);
+    const before = boundSymbols(bounds).map(
+      (symbol) => [symbol, this.boundNames.get(symbol) ?? any] as const,
+    );
     for (const { patterns, set } of bounds) {
       const element = elementsOf(this.of(set));
       for (const pattern of patterns) this.bind(pattern, element);
@@ -181,7 +195,8 @@ function keysOf(type: SpecType): SpecType {
 /** The results of the functions that have this type, at one key or at all. */
 function valuesOf(type: SpecType, key?: unknown): SpecType {
   return partsIn(type, (shape) => {
-    if (shape.kind === 'record') return shape.fields.flatMap(([name, field]) => ((key ?? name) === name ? [field] : []));
+    if (shape.kind === 'record')
+      return shape.fields.flatMap(([name, field]) => ((key ?? name) === name ? [field] : []));
     if (shape.kind === 'tuple') return shape.parts.filter((_, at) => (key ?? at + 1) === at + 1);
     if (shape.kind === 'function') return [shape.result];
     return shape.kind === 'sequence' ? [shape.element] : [];

@@ -6,7 +6,7 @@ import {
   defaultInitValue, differenceWith, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
   except, exists, fail, failAssertion, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain,
   interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
-  mergeFunctions, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape,
+  mergeFunctions, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape, schema,
   setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, toValue, union,
   unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
@@ -186,7 +186,7 @@ const label$AClient_receiveResponse = 14;
 
 /** The constant NumServers. */
 function numServers(iface: ArchetypeInterface): Value {
-  return iface.constants[0] as Value;
+  return iface.constants[0] ?? fail('no-value', 'the constant NumServers has no value');
 }
 
 /** The constant NumClients. */
@@ -196,37 +196,37 @@ function numClients(iface: ArchetypeInterface): Value {
 
 /** The constant MaxAppendEntries. */
 function maxAppendEntries(iface: ArchetypeInterface): Value {
-  return iface.constants[2] as Value;
+  return iface.constants[2] ?? fail('no-value', 'the constant MaxAppendEntries has no value');
 }
 
 /** The constant MaxApply. */
 function maxApply(iface: ArchetypeInterface): Value {
-  return iface.constants[3] as Value;
+  return iface.constants[3] ?? fail('no-value', 'the constant MaxApply has no value');
 }
 
 /** The constant Debug. */
 function debug(iface: ArchetypeInterface): Value {
-  return iface.constants[4] as Value;
+  return iface.constants[4] ?? fail('no-value', 'the constant Debug has no value');
 }
 
 /** The constant LeaderTimeoutReset. */
 function leaderTimeoutReset(iface: ArchetypeInterface): Value {
-  return iface.constants[5] as Value;
+  return iface.constants[5] ?? fail('no-value', 'the constant LeaderTimeoutReset has no value');
 }
 
 /** The constant LogConcat. */
 function logConcat(iface: ArchetypeInterface): Value {
-  return iface.constants[6] as Value;
+  return iface.constants[6] ?? fail('no-value', 'the constant LogConcat has no value');
 }
 
 /** The constant LogPop. */
 function logPop(iface: ArchetypeInterface): Value {
-  return iface.constants[7] as Value;
+  return iface.constants[7] ?? fail('no-value', 'the constant LogPop has no value');
 }
 
 /** The constant ExploreFail. */
 function exploreFail(iface: ArchetypeInterface): Value {
-  return iface.constants[8] as Value;
+  return iface.constants[8] ?? fail('no-value', 'the constant ExploreFail has no value');
 }
 
 /** Nil, raftkvs1.tla:37 */
@@ -3096,6 +3096,23 @@ export const AServerRequestVote: MPCalArchetype = {
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'MaxAppendEntries',
+    'MaxApply',
+    'LogConcat',
+    'LogPop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: ['idx', 'term'],
@@ -3130,6 +3147,23 @@ export const AServerAppendEntries: MPCalArchetype = {
   ],
   requiredValParams: ['AServerAppendEntries.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'MaxApply',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogPop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: ['idx', 'heartbeat'],
@@ -3164,6 +3198,24 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
   ],
   requiredValParams: ['AServerAdvanceCommitIndex.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'MaxAppendEntries',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: ['newCommitIndex'],
@@ -3198,6 +3250,24 @@ export const AServerBecomeLeader: MPCalArchetype = {
   ],
   requiredValParams: ['AServerBecomeLeader.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'MaxAppendEntries',
+    'MaxApply',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -3211,6 +3281,27 @@ export const AServerCrasher: MPCalArchetype = {
   requiredRefParams: ['AServerCrasher.netEnabled', 'AServerCrasher.fd'],
   requiredValParams: ['AServerCrasher.srvId'],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumServers',
+    'NumClients',
+    'MaxAppendEntries',
+    'MaxApply',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'ExploreFail',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: [],
@@ -3231,6 +3322,26 @@ export const AClient: MPCalArchetype = {
   ],
   requiredValParams: [],
   module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'MaxAppendEntries',
+    'MaxApply',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'ExploreFail',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize'
+  ],
   jumpTable,
   procTable,
   locals: ['leader', 'req', 'resp', 'reqIdx'],
@@ -3306,7 +3417,10 @@ export type AServerRequestVoteLabel =
 
 export interface AServerRequestVoteBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'Debug' | 'LeaderTimeoutReset' | 'ExploreFail'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -3344,7 +3458,10 @@ export type AServerAppendEntriesLabel =
 
 export interface AServerAppendEntriesBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'MaxAppendEntries' | 'LogConcat' | 'ExploreFail'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -3382,7 +3499,10 @@ export type AServerAdvanceCommitIndexLabel =
 
 export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'MaxApply' | 'ExploreFail'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Indexed<never, Writable>;
@@ -3418,7 +3538,10 @@ export type AServerBecomeLeaderLabel = 'AServerBecomeLeader.serverBecomeLeaderLo
 
 export interface AServerBecomeLeaderBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<
+    Constants<Data$>,
+    'NumServers' | 'Debug' | 'ExploreFail'
+  >;
   readonly params: {
     readonly srvId: Data$;
     readonly net: Resource;
@@ -3454,7 +3577,7 @@ export type AServerCrasherLabel = 'AServerCrasher.serverCrash' | 'AServerCrasher
 
 export interface AServerCrasherBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants?: Partial<Constants<Data$>>;
   readonly params: {
     readonly srvId: Data$;
     readonly netEnabled: Indexed<never, Writable>;
@@ -3472,7 +3595,7 @@ export type AClientLabel = 'AClient.clientLoop' | 'AClient.sendRequest' | 'AClie
 
 export interface AClientBindings<Data$ = Value> {
   readonly self: Data$;
-  readonly constants: Constants<Data$>;
+  readonly constants: Partial<Constants<Data$>> & Pick<Constants<Data$>, 'NumServers'>;
   readonly params: {
     readonly net: Indexed<never, Readable & Writable>;
     readonly netLen: Indexed<never, Readable>;
@@ -3495,14 +3618,37 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   return {
     operators: {
       Nil: (): number => fromValue(nil(iface)) as number,
-      ServerSet: (): Plain => fromValue(serverSet(iface)),
-      ServerRequestVoteSet: (): Plain => fromValue(serverRequestVoteSet(iface)),
-      ServerAppendEntriesSet: (): Plain => fromValue(serverAppendEntriesSet(iface)),
-      ServerAdvanceCommitIndexSet: (): Plain => fromValue(serverAdvanceCommitIndexSet(iface)),
-      ServerBecomeLeaderSet: (): Plain => fromValue(serverBecomeLeaderSet(iface)),
-      ServerCrasherSet: (): Plain => fromValue(serverCrasherSet(iface)),
-      ClientSet: (): Plain => fromValue(clientSet(iface)),
-      NodeSet: (): Plain => fromValue(nodeSet(iface)),
+      ServerSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(serverSet(iface), 'the result of ServerSet'),
+      ServerRequestVoteSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverRequestVoteSet(iface),
+          'the result of ServerRequestVoteSet'
+        ),
+      ServerAppendEntriesSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverAppendEntriesSet(iface),
+          'the result of ServerAppendEntriesSet'
+        ),
+      ServerAdvanceCommitIndexSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverAdvanceCommitIndexSet(iface),
+          'the result of ServerAdvanceCommitIndexSet'
+        ),
+      ServerBecomeLeaderSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(
+          serverBecomeLeaderSet(iface),
+          'the result of ServerBecomeLeaderSet'
+        ),
+      ServerCrasherSet: (): ReadonlySet<number> | ReadonlySet<never> =>
+        schema.union(schema.subset(schema.integer), schema.subset(schema.oneOf())).fromValue(
+          serverCrasherSet(iface),
+          'the result of ServerCrasherSet'
+        ),
+      ClientSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(clientSet(iface), 'the result of ClientSet'),
+      NodeSet: (): ReadonlySet<number> =>
+        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
       Follower: (): string => fromValue(follower(iface)) as string,
       Candidate: (): string => fromValue(candidate(iface)) as string,
       Leader: (): string => fromValue(leader(iface)) as string,
@@ -3520,7 +3666,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Put: (): string => fromValue(put(iface)) as string,
       Key1: (): string => fromValue(key1(iface)) as string,
       Key2: (): string => fromValue(key2(iface)) as string,
-      KeySet: (): Plain => fromValue(keySet(iface)),
+      KeySet: (): ReadonlySet<'key1' | 'key2'> =>
+        schema.subset(schema.oneOf('key1', 'key2')).fromValue(keySet(iface), 'the result of KeySet'),
       Value1: (): string => fromValue(value1(iface)) as string,
       NoValue: (): string => fromValue(noValue(iface)) as string,
       Lesser: (a: Plain, b: Plain): Plain =>
@@ -3583,7 +3730,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(i, 'i of FindMaxAgreeIndex'),
           toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
         )),
-      EmptyStateMachine: (): Plain => fromValue(emptyStateMachine(iface)),
+      EmptyStateMachine: (): { readonly data: readonly []; readonly sessions: readonly [] } =>
+        schema.record({ data: schema.tuple(), sessions: schema.tuple() }).fromValue(
+          emptyStateMachine(iface),
+          'the result of EmptyStateMachine'
+        ),
       IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
         fromValue(isNewRequest(
           iface,
@@ -3591,13 +3742,22 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(client, 'client of IsNewRequest'),
           toValue(sessions, 'sessions of IsNewRequest')
         )) as boolean,
-      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(applyLogEntry(
-          iface,
-          toValue(xentry, 'xentry of ApplyLogEntry'),
-          toValue(xsm, 'xsm of ApplyLogEntry'),
-          toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
-        )),
+      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): readonly [Plain, Plain]
+        | readonly [{ readonly data: Plain; readonly sessions: Plain }, Plain]
+        | readonly [{ readonly data: Plain; readonly sessions: Plain }, Plain] =>
+        schema.union(
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any),
+          schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any)
+        ).fromValue(
+          applyLogEntry(
+            iface,
+            toValue(xentry, 'xentry of ApplyLogEntry'),
+            toValue(xsm, 'xsm of ApplyLogEntry'),
+            toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
+          ),
+          'the result of ApplyLogEntry'
+        ),
       ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
         fromValue(applyLog(
           iface,
@@ -3614,22 +3774,54 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(xsm, 'xsm of ValueOf'),
           toValue(xsmDomain, 'xsmDomain of ValueOf')
         )),
-      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(requestVote(
-          iface,
-          toValue(term, 'term of RequestVote'),
-          toValue(xlog, 'xlog of RequestVote'),
-          toValue(source, 'source of RequestVote'),
-          toValue(dest, 'dest of RequestVote')
-        )),
-      Vote: (term: Plain, granted: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(vote(
-          iface,
-          toValue(term, 'term of Vote'),
-          toValue(granted, 'granted of Vote'),
-          toValue(source, 'source of Vote'),
-          toValue(dest, 'dest of Vote')
-        )),
+      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rvq';
+        readonly mterm: Plain;
+        readonly mlastLogTerm: Plain;
+        readonly mlastLogIndex: number;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rvq'),
+          mterm: schema.any,
+          mlastLogTerm: schema.any,
+          mlastLogIndex: schema.integer,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          requestVote(
+            iface,
+            toValue(term, 'term of RequestVote'),
+            toValue(xlog, 'xlog of RequestVote'),
+            toValue(source, 'source of RequestVote'),
+            toValue(dest, 'dest of RequestVote')
+          ),
+          'the result of RequestVote'
+        ),
+      Vote: (term: Plain, granted: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rvp';
+        readonly mterm: Plain;
+        readonly mvoteGranted: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rvp'),
+          mterm: schema.any,
+          mvoteGranted: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          vote(
+            iface,
+            toValue(term, 'term of Vote'),
+            toValue(granted, 'granted of Vote'),
+            toValue(source, 'source of Vote'),
+            toValue(dest, 'dest of Vote')
+          ),
+          'the result of Vote'
+        ),
       AppendEntries: (
         term: Plain,
         xlog: Plain,
@@ -3638,17 +3830,38 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         committed: Plain,
         source: Plain,
         dest: Plain
-      ): Plain =>
-        fromValue(appendEntries(
-          iface,
-          toValue(term, 'term of AppendEntries'),
-          toValue(xlog, 'xlog of AppendEntries'),
-          toValue(prev, 'prev of AppendEntries'),
-          toValue(entries, 'entries of AppendEntries'),
-          toValue(committed, 'committed of AppendEntries'),
-          toValue(source, 'source of AppendEntries'),
-          toValue(dest, 'dest of AppendEntries')
-        )),
+      ): {
+        readonly mtype: 'apq';
+        readonly mterm: Plain;
+        readonly mprevLogIndex: Plain;
+        readonly mprevLogTerm: Plain;
+        readonly mentries: Plain;
+        readonly mcommitIndex: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('apq'),
+          mterm: schema.any,
+          mprevLogIndex: schema.any,
+          mprevLogTerm: schema.any,
+          mentries: schema.any,
+          mcommitIndex: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          appendEntries(
+            iface,
+            toValue(term, 'term of AppendEntries'),
+            toValue(xlog, 'xlog of AppendEntries'),
+            toValue(prev, 'prev of AppendEntries'),
+            toValue(entries, 'entries of AppendEntries'),
+            toValue(committed, 'committed of AppendEntries'),
+            toValue(source, 'source of AppendEntries'),
+            toValue(dest, 'dest of AppendEntries')
+          ),
+          'the result of AppendEntries'
+        ),
       AppendEntriesAnswer: (
         term: Plain,
         success: Plain,
@@ -3656,40 +3869,114 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         prev: Plain,
         source: Plain,
         dest: Plain
-      ): Plain =>
-        fromValue(appendEntriesAnswer(
-          iface,
-          toValue(term, 'term of AppendEntriesAnswer'),
-          toValue(success, 'success of AppendEntriesAnswer'),
-          toValue(match, 'match of AppendEntriesAnswer'),
-          toValue(prev, 'prev of AppendEntriesAnswer'),
-          toValue(source, 'source of AppendEntriesAnswer'),
-          toValue(dest, 'dest of AppendEntriesAnswer')
-        )),
-      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(readIndex(
-          iface,
-          toValue(term, 'term of ReadIndex'),
-          toValue(round, 'round of ReadIndex'),
-          toValue(source, 'source of ReadIndex'),
-          toValue(dest, 'dest of ReadIndex')
-        )),
-      ReadIndexAnswer: (term: Plain, round: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(readIndexAnswer(
-          iface,
-          toValue(term, 'term of ReadIndexAnswer'),
-          toValue(round, 'round of ReadIndexAnswer'),
-          toValue(source, 'source of ReadIndexAnswer'),
-          toValue(dest, 'dest of ReadIndexAnswer')
-        )),
-      ClientRequest: (req: Plain, idx: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(clientRequest(
-          iface,
-          toValue(req, 'req of ClientRequest'),
-          toValue(idx, 'idx of ClientRequest'),
-          toValue(source, 'source of ClientRequest'),
-          toValue(dest, 'dest of ClientRequest')
-        )),
+      ): {
+        readonly mtype: 'app';
+        readonly mterm: Plain;
+        readonly msuccess: Plain;
+        readonly mmatchIndex: Plain;
+        readonly mprevLogIndex: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('app'),
+          mterm: schema.any,
+          msuccess: schema.any,
+          mmatchIndex: schema.any,
+          mprevLogIndex: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          appendEntriesAnswer(
+            iface,
+            toValue(term, 'term of AppendEntriesAnswer'),
+            toValue(success, 'success of AppendEntriesAnswer'),
+            toValue(match, 'match of AppendEntriesAnswer'),
+            toValue(prev, 'prev of AppendEntriesAnswer'),
+            toValue(source, 'source of AppendEntriesAnswer'),
+            toValue(dest, 'dest of AppendEntriesAnswer')
+          ),
+          'the result of AppendEntriesAnswer'
+        ),
+      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'riq';
+        readonly mterm: Plain;
+        readonly mround: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('riq'),
+          mterm: schema.any,
+          mround: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          readIndex(
+            iface,
+            toValue(term, 'term of ReadIndex'),
+            toValue(round, 'round of ReadIndex'),
+            toValue(source, 'source of ReadIndex'),
+            toValue(dest, 'dest of ReadIndex')
+          ),
+          'the result of ReadIndex'
+        ),
+      ReadIndexAnswer: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'rip';
+        readonly mterm: Plain;
+        readonly mround: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('rip'),
+          mterm: schema.any,
+          mround: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          readIndexAnswer(
+            iface,
+            toValue(term, 'term of ReadIndexAnswer'),
+            toValue(round, 'round of ReadIndexAnswer'),
+            toValue(source, 'source of ReadIndexAnswer'),
+            toValue(dest, 'dest of ReadIndexAnswer')
+          ),
+          'the result of ReadIndexAnswer'
+        ),
+      ClientRequest: (req: Plain, idx: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'cpq' | 'cgq';
+        readonly mcmd: {
+          readonly session: Plain;
+          readonly idx: Plain;
+          readonly type: Plain;
+          readonly key: Plain;
+          readonly value: Plain
+        };
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('cpq', 'cgq'),
+          mcmd: schema.record({
+            session: schema.any,
+            idx: schema.any,
+            type: schema.any,
+            key: schema.any,
+            value: schema.any
+          }),
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          clientRequest(
+            iface,
+            toValue(req, 'req of ClientRequest'),
+            toValue(idx, 'idx of ClientRequest'),
+            toValue(source, 'source of ClientRequest'),
+            toValue(dest, 'dest of ClientRequest')
+          ),
+          'the result of ClientRequest'
+        ),
       ClientResponse: (
         cmd: Plain,
         success: Plain,
@@ -3698,17 +3985,46 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         hint: Plain,
         source: Plain,
         dest: Plain
-      ): Plain =>
-        fromValue(clientResponse(
-          iface,
-          toValue(cmd, 'cmd of ClientResponse'),
-          toValue(success, 'success of ClientResponse'),
-          toValue(value, 'value of ClientResponse'),
-          toValue(ok, 'ok of ClientResponse'),
-          toValue(hint, 'hint of ClientResponse'),
-          toValue(source, 'source of ClientResponse'),
-          toValue(dest, 'dest of ClientResponse')
-        )),
+      ): {
+        readonly mtype: 'cpp' | 'cgp';
+        readonly msuccess: Plain;
+        readonly mresponse: {
+          readonly session: Plain;
+          readonly idx: Plain;
+          readonly key: Plain;
+          readonly value: Plain;
+          readonly ok: Plain
+        };
+        readonly mleaderHint: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('cpp', 'cgp'),
+          msuccess: schema.any,
+          mresponse: schema.record({
+            session: schema.any,
+            idx: schema.any,
+            key: schema.any,
+            value: schema.any,
+            ok: schema.any
+          }),
+          mleaderHint: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          clientResponse(
+            iface,
+            toValue(cmd, 'cmd of ClientResponse'),
+            toValue(success, 'success of ClientResponse'),
+            toValue(value, 'value of ClientResponse'),
+            toValue(ok, 'ok of ClientResponse'),
+            toValue(hint, 'hint of ClientResponse'),
+            toValue(source, 'source of ClientResponse'),
+            toValue(dest, 'dest of ClientResponse')
+          ),
+          'the result of ClientResponse'
+        ),
       DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
       DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
     },

@@ -35,7 +35,10 @@ describe('accesses to references', () => {
     ['f[k, 1].g', 'f[k, 1] := [f[k, 1] EXCEPT !.g = ...]', 'ref f[_][_]'],
   ])('the hint for %s names both remedies', (target, update, declaration) => {
     const text = spec(`archetype A(ref x, ref f[_], k) { a: ${target} := x + f[k] }`);
-    const { diagnostics } = compile(new Source('Spec.tla', text), { fileName: 'Spec.ts', findModule: () => undefined });
+    const { diagnostics } = compile(new Source('Spec.tla', text), {
+      fileName: 'Spec.ts',
+      findModule: () => undefined,
+    });
     expect(diagnostics.map(({ hint }) => hint)).toEqual([
       `Write \`${update}\` to read it and write it back. Or declare \`${declaration}\` to make each element a resource.`,
     ]);

@@ -80,7 +80,13 @@ ${sets.map(([set], row) => `${nameOf(row)} == ${set}`).join('\n')}
 });
 
 describe('a type set', () => {
-  const constants = { N: 3, Ids: ['a', 'b'], Other: new Set([1]), Nil: parseTlaValue('Nil'), Of: { a: { at: 'east', ports: [80] } } };
+  const constants = {
+    N: 3,
+    Ids: ['a', 'b'],
+    Other: new Set([1]),
+    Nil: parseTlaValue('Nil'),
+    Of: { a: { at: 'east', ports: [80] } },
+  };
   const exports = load(table);
   // The operator `model` was released under that name.
   const { schemas } = (exports['model_2'] as Model)(constants);
@@ -212,7 +218,9 @@ archetype C() { c: skip }`,
     expect(newB({ self: 1, constants: { Other: 2 } }).constants.at(-1)).toBe(2);
     expect(() => newC({ self: 1 })).not.toThrow();
     for (const name of Object.keys(constants))
-      expect(() => newA({ self: 1, constants: { ...constants, [name]: undefined } })).toThrow(`no value for constant ${name} `);
+      expect(() => newA({ self: 1, constants: { ...constants, [name]: undefined } })).toThrow(
+        `no value for constant ${name} `,
+      );
   });
 
   it('in its type', () => {
