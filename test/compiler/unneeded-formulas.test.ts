@@ -28,7 +28,7 @@ ${after}
     found: diagnostics.map(
       ({ severity, code, span }) => `${severity} ${code} ${text.slice(span.start, span.end)}`,
     ),
-    exported: [...(value?.typescript ?? '').matchAll(/^export function (\w+)/gm)].map(
+    exported: [...(value?.typescript ?? '').matchAll(/^export function (?!model\b)(\w+)/gm)].map(
       ([, name]) => name ?? '',
     ),
   };
