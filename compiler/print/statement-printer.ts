@@ -46,6 +46,7 @@ export class StatementPrinter {
     }
     const start = startOf(statement);
     writer.leading(indent, start);
+    if (statement.isFair === true && writer.trivia === undefined) writer.put(indent, '\\* @fair');
     switch (statement.kind) {
       case 'if':
         this.ifStatement(statement, indent);
@@ -103,6 +104,7 @@ export class StatementPrinter {
   ): string | undefined {
     const [only] = branch;
     if (!this.braces || only === undefined || branch.length > 1 || only.label !== undefined) return undefined;
+    if (only.isFair === true) return undefined;
     switch (only.kind) {
       case 'if':
       case 'while':
