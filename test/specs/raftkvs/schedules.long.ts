@@ -15,7 +15,7 @@ import {
 } from './profiles.ts';
 import { Simulation } from './simulation.ts';
 
-/** A longer campaign: COUNT=500 SEED=1000 npx vitest run test/specs/raftkvs/simulation.test.ts */
+/** A longer campaign: COUNT=500 SEED=1000 npx vitest run --config vitest.long.config.ts schedules.long */
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Number(process.env['COUNT'] ?? 4);
 

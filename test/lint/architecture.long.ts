@@ -25,7 +25,7 @@ describe('the architecture lint', () => {
     ['runtime/node/x.ts', '../../simulation/index.ts'],
     ['systems/locksvc/x.ts', '../raftkvs/errors.ts'],
     ['cli/checking/x.ts', '../commands/check/tlc/messages.ts'],
-    ['runtime/kernel/x.ts', '../../test/lint/architecture.test.ts'],
+    ['runtime/kernel/x.ts', '../../test/lint/architecture.long.ts'],
   ])('%s must not import %s', async (path, target) => {
     const broken = await rulesBrokenBy(
       path,
