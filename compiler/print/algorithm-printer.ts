@@ -36,11 +36,16 @@ export interface AlgorithmLayout {
    * standard order.
    */
   readonly trivia?: Trivia;
+  /** Writes the comment `@fair` above each marked statement. With `trivia`, it is there already. */
+  readonly showsFair?: boolean;
 }
 
 /** An algorithm from `--` to its last bracket or word. The first line is not indented. */
-export function algorithmText(algorithm: Algorithm, { column, trivia }: AlgorithmLayout): string {
-  return new AlgorithmPrinter(algorithm, new Writer(algorithm.span.source, column, trivia))
+export function algorithmText(
+  algorithm: Algorithm,
+  { column, trivia, showsFair = false }: AlgorithmLayout,
+): string {
+  return new AlgorithmPrinter(algorithm, new Writer(algorithm.span.source, column, trivia), showsFair)
     .print()
     .trimStart();
 }
@@ -53,11 +58,11 @@ class AlgorithmPrinter {
   /** The indentation of sections. */
   private readonly indent: number;
 
-  constructor(algorithm: Algorithm, writer: Writer) {
+  constructor(algorithm: Algorithm, writer: Writer, showsFair: boolean) {
     this.algorithm = algorithm;
     this.writer = writer;
     this.braces = algorithm.syntax === 'c';
-    this.statements = new StatementPrinter(writer, this.braces);
+    this.statements = new StatementPrinter(writer, this.braces, showsFair);
     this.indent = this.braces ? step : 0;
   }
 

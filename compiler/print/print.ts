@@ -21,7 +21,7 @@ export function print(tree: Module | Algorithm | Expression): string {
     case 'module':
       return moduleText(tree);
     case 'algorithm':
-      return `${algorithmText(tree, { column: 0 })}\n`;
+      return `${algorithmText(tree, { column: 0, showsFair: true })}\n`;
     default:
       return docText(expressionDoc(tree));
   }
@@ -64,7 +64,7 @@ function unitText(unit: Unit): string {
       const { algorithm } = unit;
       const options = algorithm.options.map((word) => `-${word}`).join(' ');
       const above = options === '' ? '' : `PlusCal options (${options})\n`;
-      return `(*\n${above}${algorithmText(algorithm, { column: 0 })}\n*)`;
+      return `(*\n${above}${algorithmText(algorithm, { column: 0, showsFair: true })}\n*)`;
     }
   }
 }

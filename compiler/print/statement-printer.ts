@@ -26,8 +26,10 @@ type Simple = Exclude<Statement, { kind: 'if' | 'while' | 'either' | 'with' | 'b
 export class StatementPrinter {
   private readonly writer: Writer;
   private readonly braces: boolean;
+  private readonly showsFair: boolean;
 
-  constructor(writer: Writer, braces: boolean) {
+  constructor(writer: Writer, braces: boolean, showsFair: boolean) {
+    this.showsFair = showsFair;
     this.writer = writer;
     this.braces = braces;
   }
@@ -46,7 +48,7 @@ export class StatementPrinter {
     }
     const start = startOf(statement);
     writer.leading(indent, start);
-    if (statement.isFair === true && writer.trivia === undefined) writer.put(indent, '\\* @fair');
+    if (statement.isFair === true && this.showsFair) writer.put(indent, '\\* @fair');
     switch (statement.kind) {
       case 'if':
         this.ifStatement(statement, indent);
@@ -104,7 +106,7 @@ export class StatementPrinter {
   ): string | undefined {
     const [only] = branch;
     if (!this.braces || only === undefined || branch.length > 1 || only.label !== undefined) return undefined;
-    if (only.isFair === true) return undefined;
+    if (only.isFair === true && this.showsFair) return undefined;
     switch (only.kind) {
       case 'if':
       case 'while':
