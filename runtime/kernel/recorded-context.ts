@@ -2,9 +2,10 @@ import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
 import { Disruption, Recorder, tracingFault } from '../tracing/index.ts';
 import type { Clock, Listener, TracingOptions, VariableText, Witness } from '../tracing/index.ts';
+import { referencesIn, valuesIn } from './activations.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
-import { boundValue, durableResources } from './binding.ts';
+import { boundValue, durableResources, shortName } from './binding.ts';
 import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
@@ -48,7 +49,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
             boundValue(archetype, `the constant ${name}`, given),
           ]),
         ),
-        params: this.valuesOf(archetype.requiredValParams.map((name) => name.slice(name.indexOf('.') + 1))),
+        params: this.valuesOf(archetype.requiredValParams.map(shortName)),
         spec: archetype.module,
         isDurable: this.isDurable,
         isResumed: [...settings.refParams.values(), settings.durableState?.variable ?? []]
@@ -62,7 +63,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
       options,
       this.scheduler,
     );
-    const fields = this.frame as unknown as Record<string, Resource>;
+    const fields = referencesIn(this.frame);
     for (const [name, resource] of settings.refParams)
       fields[archetype.fieldNames?.[name] ?? name] = new NamedResource(resource, `${archetype.name}.${name}`);
   }
@@ -79,7 +80,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     const { name: owner, fieldNames } = this.archetype;
     let { frame } = this;
     while (frame.caller !== undefined) frame = frame.caller;
-    const fields = frame as unknown as Record<string, Value>;
+    const fields = valuesIn(frame);
     return new Map(names.map((name) => [`${owner}.${name}`, fields[fieldNames?.[name] ?? name] as Value]));
   }
 
