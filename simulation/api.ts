@@ -1,6 +1,6 @@
 import type { FaultKind } from './faults.ts';
 
-/** What a scenario can do. All its times are virtual. */
+/** The operations of a scenario. All its times are virtual. */
 export interface World {
   readonly seed: number;
   /** The time since the start of the run. */
@@ -48,7 +48,7 @@ export interface StartOptions {
 }
 
 export interface FaultOptions {
-  /** How long the fault lasts. With `Infinity`, it lasts until `heal`. Default: drawn from the seed. */
+  /** The duration of the fault. With `Infinity`, it lasts until `heal`. Default: drawn from the seed. */
   readonly milliseconds?: number;
 }
 

@@ -52,7 +52,7 @@ export class SimulatedConnection implements Connection {
   private lastArrivalMilliseconds = 0;
   private isSending = false;
   private isFull = false;
-  /** What the other end learns after the last byte. */
+  /** The event that the other end receives after the last byte. */
   private ending: 'ended' | 'reset' | undefined = undefined;
 
   constructor(medium: Medium, host: Host, address: string) {

@@ -21,7 +21,7 @@ export class SimulatedDisk {
   private readonly random: () => number;
   private directories = new Map<string, Directory>();
   private readonly open = new Map<string, MemoryStorage>();
-  /** What a forgetful disk has really stored. */
+  /** The data that a forgetful disk has really stored. */
   private remembered: ReadonlyMap<string, Directory> | undefined = undefined;
 
   constructor(random: () => number) {

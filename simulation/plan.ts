@@ -9,7 +9,7 @@ export interface PlannedFault {
   readonly afterSections: number;
   readonly kind: FaultKind;
   readonly seed: number;
-  /** When it struck, and the nodes that it chose from. A shortened run keeps both, whatever the other faults did. */
+  /** The time of the fault, and the nodes that it chose from. A shortened run keeps both, whatever the other faults did. */
   readonly struck?: { readonly milliseconds: number; readonly candidates: readonly string[] };
 }
 

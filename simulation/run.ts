@@ -18,7 +18,7 @@ export interface SimulatedRun {
   readonly seed: number;
   /** The faults, one per line. */
   readonly schedule: readonly string[];
-  /** What the nodes printed, and their warnings. */
+  /** The output and the warnings of the nodes. */
   readonly output: readonly string[];
   /** The recording of each archetype, by file name. */
   readonly logs: Readonly<Record<string, string>>;

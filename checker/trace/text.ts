@@ -75,7 +75,7 @@ function faultLine(step: TraceStep, { kind, processes }: TraceFault, painter: Pa
   return `${node} ${painter.bad(faultVerbs[kind])}`;
 }
 
-/** Where a crash hit each process of its node, and what was lost. */
+/** Lists each crashed process with its label, and then the lost state. */
 export function faultDetails({ kind, processes, lost }: TraceFault): readonly (readonly [string, string])[] {
   if (kind === 'backup' || processes.length === 0) return [];
   return [

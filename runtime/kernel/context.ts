@@ -88,7 +88,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   private readonly effects: Effect[] = [];
   private vetoes = 0;
-  /** When the current section first parked, or NaN. */
+  /** The time at which the current section first parked, or NaN. */
   private blockedSinceMilliseconds = NaN;
   /** Set if the host has supplied a wrong value since the last commit. */
   private refusal: ArchetypeError | undefined = undefined;

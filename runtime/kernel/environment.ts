@@ -45,7 +45,7 @@ export interface Environment {
   readonly simulation?: SimulationHooks;
 }
 
-/** What the runtime takes from a simulated process, besides its time, randomness and network. */
+/** The runtime's hooks into a simulated process, other than time, randomness and the network. */
 export interface SimulationHooks extends RecordingTarget {
   /** For contexts that are given none. */
   readonly scheduler: Scheduler;

@@ -8,7 +8,7 @@ import { FairChooser } from './chooser.ts';
 import { resourceBehind } from './named-resource.ts';
 import type { Attempt, Resource } from './resource.ts';
 
-/** Where an archetype or a procedure stands. */
+/** The label and the variables of an archetype or a procedure. */
 export interface InspectedFrame {
   /** `AServer.serverLoop`, or `AServer.Done`. */
   readonly label: string;

@@ -1,4 +1,4 @@
-/** What a restart does to the variables of a node. The checker and log validation share it. */
+/** Resets and recovers the variables of a node after a crash. The checker and log validation share it. */
 import type { ModelLayout } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
 import {

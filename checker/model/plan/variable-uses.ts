@@ -21,7 +21,7 @@ export interface VariableUse {
 
 type Target = Pick<VariableUse, 'variable' | 'macro'>;
 
-/** What is known about the names in one body. */
+/** The known facts about the names in one body. */
 interface Scope {
   /** The variables behind the ref parameters. */
   readonly targets: Map<object, Target>;

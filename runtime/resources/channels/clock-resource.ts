@@ -5,7 +5,7 @@ import { closedError, requireNumber } from '../errors.ts';
 import { Alarm } from './alarm.ts';
 
 export interface ClockOptions {
-  /** How often a blocked section that has read the clock looks again. Default: 20. */
+  /** The interval at which a blocked section reads the clock again. Default: 20. */
   readonly tickMilliseconds?: number;
   /** Default: Node's. */
   readonly environment?: Environment;
