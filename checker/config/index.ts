@@ -9,4 +9,4 @@ export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
 export { hasOwnConfig } from './block.ts';
-export { misspeltKeyword, parseConfig, parseConstant } from './parse.ts';
+export { keywords as configKeywords, misspeltKeyword, parseConfig, parseConstant } from './parse.ts';

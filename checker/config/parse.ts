@@ -36,7 +36,7 @@ export function parseConstant(source: Source): PhaseResult<Pick<Config, 'values'
   return { value, diagnostics: inSourceOrder([...diagnostics, ...parser.diagnostics]) };
 }
 
-const keywords = [
+export const keywords = [
   'CONSTANT', 'CONSTANTS', 'SPECIFICATION', 'INIT', 'NEXT', 'INVARIANT', 'INVARIANTS', 'PROPERTY', 'PROPERTIES', 'CONSTRAINT',
   'CONSTRAINTS', 'ACTION_CONSTRAINT', 'ACTION_CONSTRAINTS', 'SYMMETRY', 'VIEW', 'ALIAS', 'POSTCONDITION', 'POSTCONDITIONS',
   'CHECK_DEADLOCK', 'TYPE', 'TYPE_CONSTRAINT', '_POSSIBLE', '_POSSIBLES', '_PERIODIC', '_RL_REWARD',

@@ -22,7 +22,8 @@ export {
 export { numberLiteral } from './literals.ts';
 export { byName, mappingAt, plainDefinition } from './named.ts';
 export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
-export { statementSpellings } from './tokens.ts';
+export { symbolSpellings } from './operators.ts';
+export { keywordType, moduleSpellings, statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';
 export type { AlgorithmFairness } from './translation-options.ts';
 export { accessChain, bare, isBooleanLiteral, nodesIn, walk } from './walk.ts';
