@@ -26,7 +26,7 @@ import {
 import type { ConformanceReport } from './report/report.ts';
 import { reportOf } from './report/report.ts';
 import { Tally } from './report/tally.ts';
-import { failureInSpec, missingDurability } from './report/violations.ts';
+import { failureInSpec, missingDurability, volatileWrite } from './report/violations.ts';
 import type { Violation } from './report/warnings.ts';
 import { Warnings } from './report/warnings.ts';
 import type { IdSource } from './run-time-ids.ts';
@@ -111,9 +111,11 @@ export function validateLogs(
   const invariants = Invariants.of(spec.config, spec.compiled, (text) => spec.expression(text), warnings);
   const runner = new StepRunner(spec);
   const bound = bindLogs(logs, spec, runner, options);
-  const unsafe = missingDurability(bound.histories, options.restarts);
   const restarts = new Restarts(spec, bound, runner, options.restarts);
   runner.restarts = restarts;
+  const unsafe =
+    missingDurability(bound.histories, options.restarts) ??
+    volatileWrite(bound, (process, variable) => restarts.isListed(process, variable));
   const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');

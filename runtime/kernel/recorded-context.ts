@@ -39,6 +39,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     super(self, archetype, { ...settings, chooser });
     this.disruption = disruption;
     this.isDurable = settings.durableState !== undefined;
+    const parametersWith = (test: (resource: Resource) => boolean): string[] =>
+      [...settings.refParams].flatMap(([name, resource]) =>
+        test(resource) ? `${archetype.name}.${name}` : [],
+      );
     this.recorder = new Recorder(
       {
         archetype: archetype.name,
@@ -56,9 +60,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
           .flat()
           .flatMap((resource) => [...durableResources(resource)])
           .some((resource) => 'wasOnDisk' in resource && resource.wasOnDisk === true),
-        stored: [...settings.refParams]
-          .filter(([, resource]) => durableResources(resource).next().done !== true)
-          .map(([name]) => `${archetype.name}.${name}`),
+        stored: parametersWith((resource) => durableResources(resource).next().done !== true),
+        volatile: parametersWith((resource) => resource.isVolatile),
       },
       options,
       this.scheduler,

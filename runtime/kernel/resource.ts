@@ -119,6 +119,12 @@ export abstract class Resource {
     return undefined;
   }
 
+  /** True if a restart certainly loses what was written. Log validation compares that with its assumptions. */
+  get isVolatile(): boolean {
+    const parts = [...this.innerResources()];
+    return this.durableStorage === undefined && parts.length > 0 && parts.every((part) => part.isVolatile);
+  }
+
   /** The resources that this one is made of, such as the elements of a map. */
   innerResources(): Iterable<Resource> {
     return [];

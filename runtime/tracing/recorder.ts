@@ -55,6 +55,8 @@ export interface RecordedProcess {
   readonly spec?: { readonly name: string; readonly digest?: string };
   /** The parameters whose resources are on disk. */
   readonly stored?: readonly string[];
+  /** The parameters whose resources are only in memory. */
+  readonly volatile?: readonly string[];
   /** The context resumes with its label and variables after a restart. */
   readonly isDurable?: boolean;
   /** It starts from state that an earlier process has stored. */
@@ -95,6 +97,7 @@ export class Recorder {
       params = new Map(),
       spec,
       stored = [],
+      volatile = [],
       isDurable,
       isResumed,
     }: RecordedProcess,
@@ -115,6 +118,7 @@ export class Recorder {
       ...(isDurable === true && { durable: true }),
       ...(isResumed === true && { resumed: true }),
       ...(stored.length > 0 && { stored }),
+      ...(volatile.length > 0 && { volatile }),
       origin: this.target.originMilliseconds,
       start: this.target.nowMicroseconds(),
       constants: textsOf(constants),

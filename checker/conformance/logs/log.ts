@@ -107,6 +107,8 @@ export interface LoggedStart {
   readonly isResumed?: boolean;
   /** The parameters whose resources are on disk: `ABroker.jobs`. */
   readonly stored?: readonly string[];
+  /** The parameters whose resources are only in memory. */
+  readonly volatile?: readonly string[];
   /** The number of the last event whose messages or outputs have left, according to this file. */
   released?: number;
 }

@@ -1,6 +1,8 @@
 import type { RestartRules } from '../../config/assumptions.ts';
 import type { History } from '../logs/histories.ts';
 import { splitName } from '../logs/log.ts';
+import type { LoggedContext } from '../logs/log.ts';
+import type { BoundLogs } from '../search/bind-logs.ts';
 import type { Violation } from './warnings.ts';
 
 const plain = { place: undefined, condition: undefined, choices: [] };
@@ -46,4 +48,31 @@ export function missingDurability(
     explained: 0,
     reasons: [{ ...plain, message }],
   };
+}
+
+/** The first write to a resource in memory, for a variable that the assumptions call durable. */
+export function volatileWrite(
+  { lives, timeline }: BoundLogs,
+  isDurable: (process: number, variable: string) => boolean,
+): Violation | undefined {
+  const unsafe = new Map<LoggedContext, readonly string[]>();
+  for (const [process, histories] of lives)
+    for (const { context, start } of histories)
+      unsafe.set(context, start?.volatile?.filter((variable) => isDurable(process, variable)) ?? []);
+  for (const { logged, shared } of timeline) {
+    const variables = unsafe.get(logged.context);
+    const write = shared.find(({ kind, variable }) => kind === 'write' && variables?.includes(variable));
+    if (write === undefined) continue;
+    const message =
+      'a restart loses its value. Bind a persistent variable, or remove it from restarts.durable';
+    return {
+      ...logged.place,
+      summary: `the assumptions call ${write.variable} durable, but the program keeps it in memory`,
+      process: logged.context.name,
+      label: '(start)',
+      explained: 0,
+      reasons: [{ ...plain, message }],
+    };
+  }
+  return undefined;
 }

@@ -35,6 +35,8 @@ export class Restarts {
   private readonly bound: BoundLogs;
   private readonly runner: StepRunner;
   private readonly recovery: ((state: SlotValues) => Value) | undefined;
+  /** The slots that the assumptions call durable. */
+  private readonly listed: readonly number[];
   private readonly fates: MessageFates;
   private readonly plans = new Map<BoundEvent, Plan>();
   /** The state before each losable event, on the current path of the search. */
@@ -47,7 +49,7 @@ export class Restarts {
     this.bound = bound;
     this.runner = runner;
     this.fates = new MessageFates(bound);
-    const listed = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
+    this.listed = rules?.durable?.flatMap((name) => this.slotsOf(name)) ?? [];
     this.recovery = rules?.recovery === undefined ? undefined : this.compiled(rules.recovery);
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
@@ -55,7 +57,7 @@ export class Restarts {
     for (const [index, restart] of timeline.entries()) {
       const node = restart.restarted;
       if (node === undefined) continue;
-      const plan = this.planOf(restart, users, listed, rules !== undefined);
+      const plan = this.planOf(restart, users, rules !== undefined);
       const writes = timeline
         .slice(0, index)
         // The restart of another node also touches the mailboxes that only this node uses.
@@ -78,14 +80,13 @@ export class Restarts {
   private planOf(
     restart: BoundEvent,
     users: readonly ReadonlySet<number>[],
-    listed: readonly number[],
     hasRules: boolean,
   ): Omit<Plan, 'losable'> & { readonly stored: ReadonlySet<number> } {
     const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
     const { parts, lives } = this.bound;
     const resumed = new Map<number, BoundEvent | undefined>();
-    const stored = new Set(listed);
+    const stored = new Set(this.listed);
     for (const process of node) {
       const own = lives.get(process) ?? [];
       const index = own.findIndex(({ context }) => context.life === logged.context.life);
@@ -113,6 +114,11 @@ export class Restarts {
     );
     const volatile = own.filter((part) => !survives(part));
     return { durable: new Set(own.filter(survives)), volatile, crashes, resumed, stored };
+  }
+
+  /** True if the assumptions call this parameter of a process durable. */
+  isListed(process: number, variable: string): boolean {
+    return this.listed.includes(this.runner.variables[process]?.get(variable)?.slot ?? -1);
   }
 
   /** Call this with the state in which an event is tried. */

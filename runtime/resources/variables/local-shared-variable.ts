@@ -25,6 +25,11 @@ export class LocalSharedVariable extends Resource {
     return this.committed;
   }
 
+  /** A subclass may store its value somewhere. */
+  override get isVolatile(): boolean {
+    return this.constructor === LocalSharedVariable;
+  }
+
   // These accessors are the hottest code in a running system, so they inline the base class's dispatch.
 
   override read(attempt: Attempt): Value | undefined {

@@ -58,14 +58,18 @@ const tickets: Scenario = {
   },
 };
 
+/** The calls of `shout` in the current run. */
+let shouts = 0;
+
 export async function shout(node: SystemNode, { payload }: jobqueue.Job): Promise<string> {
+  shouts += 1;
   await node.sleep(30);
   if (payload === '') throw new Error('there is nothing to shout');
   return payload.toUpperCase();
 }
 
 const jobs: Scenario = {
-  description: 'two workers run four jobs, and one job fails',
+  description: 'two workers run four jobs, and one job fails; without faults, each job runs once',
   options: {
     spec: pathOf('specs/jobqueue/jobqueue.tla'),
     constants: ['LeaseTime = 300', 'Workers = {"worker1", "worker2"}'],
@@ -82,6 +86,7 @@ const jobs: Scenario = {
       void node.run(newABroker, { durable: true, params });
       return api;
     });
+    shouts = 0;
     for (const self of ['worker1', 'worker2'])
       world.start(self, async () => {
         const node = await openNode({ self, peers: { broker: 'broker:7500' } });
@@ -105,6 +110,7 @@ const jobs: Scenario = {
       { state: 'done', output: 'THREE' },
       { state: 'done', output: 'ONE MORE JOB' },
     ]);
+    if (world.seed === 0) assert.equal(shouts, 4);
   },
 };
 
@@ -175,7 +181,8 @@ const dqueue: Scenario = {
 const [raftOptions, runCluster] = steadyClusterWith({ interpose });
 
 const raftkvs: Scenario = {
-  description: 'three real servers answer 20 requests of two real clients, linearizably',
+  description:
+    'three real servers answer 20 requests of two real clients, linearizably; then the leader fails, and a client must find the next one without a timeout',
   options: { ...raftOptions, spec: raftOptions.spec as string, seeds: 8, maxSteps: 4 * maxSteps },
   run: runCluster,
 };

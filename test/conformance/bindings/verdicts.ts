@@ -6,8 +6,6 @@ import type { Check } from './trial.ts';
 /** A check that must catch the fault, or a sentence that says why none does. */
 type Expectation = Check | `${string}.`;
 
-const anyDetector = 'The spec allows any answer of a detector, and timeouts keep the clients going.';
-
 const expectations: Readonly<Record<SystemName, Readonly<Record<string, Expectation>>>> = {
   tickets: {
     '`durable` is left out': 'invariant',
@@ -40,7 +38,7 @@ const expectations: Readonly<Record<SystemName, Readonly<Record<string, Expectat
     'a call is read again after its answer': 'validation',
     'a failure is reported as a success': 'assertion',
     'a failure is never reported': 'progress',
-    'each call runs twice': 'No log shows what a task does, and a job may run more than once anyway.',
+    'each call runs twice': 'assertion',
     'a read gives the previous result instead of waiting': 'assertion',
     'an old build leaves a job in the queue after a late report': 'stale code',
   },
@@ -62,13 +60,12 @@ const expectations: Readonly<Record<SystemName, Readonly<Record<string, Expectat
     'the storage confirms a write before the sync': 'validation',
     'a crash can leave half a batch':
       'A crash must fall inside one of the few batches with several records. These seeds show no harm.',
-    '`votedFor` is not persistent':
-      'A restarted server must read its vote before a new term resets it. These seeds show no such read.',
+    '`votedFor` is not persistent': 'validation',
     '`currentTerm` is not persistent': 'validation',
     'heartbeats do not restart the election timer': 'step limit',
-    'the detector suspects everyone': anyDetector,
-    'the detector suspects nobody': anyDetector,
-    'the detector says TRUE for a live server': anyDetector,
+    'the detector suspects everyone': 'assertion',
+    'the detector suspects nobody': 'assertion',
+    'the detector says TRUE for a live server': 'assertion',
   },
 };
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
 import { SimulationError } from 'mpcal-ts/testing';
@@ -87,6 +88,26 @@ class Site {
     }
   }
 
+  /** Once a new leader is elected, failure detectors must spare a client its timeout. Ends the random faults. */
+  async requireFailover(client: SimulatedNode<RaftkvsClient>): Promise<void> {
+    const { world } = this;
+    const timeout = this.config.clientRequestTimeout;
+    world.heal();
+    await world.sleep(timeout);
+    await this.work(client, 1);
+    for (const server of this.servers.values()) {
+      const { role } = await server.retry((running) => running.status());
+      if (role === 'leader') await server.crash({ milliseconds: Infinity });
+    }
+    await world.sleep(2 * timeout);
+    const start = world.nowMilliseconds;
+    await this.work(client, 1);
+    assert.ok(
+      world.nowMilliseconds - start < timeout,
+      'the client waited for its timeout to find the leader',
+    );
+  }
+
   async requireOneCluster(): Promise<void> {
     const statuses = await Promise.all(
       [...this.servers.values()].map((one) => one.retry((running) => running.status())),
@@ -139,7 +160,9 @@ export const steadyClusterWith = (hooks: Site['hooks']): Trial => [
   { spec: specFile('recorded.tla'), assumptions: specFile('recorded.json'), faults },
   async (world) => {
     const site = new Site(world, [1, 2, 3], hooks);
-    await Promise.all([1, 2].map((id) => site.work(site.startClient(`client${id}`, id), 10)));
+    const [first, second] = [site.startClient('client1', 1), site.startClient('client2', 2)];
+    await Promise.all([site.work(first, 10), site.work(second, 10)]);
+    await site.requireFailover(first);
     site.history.assertLinearizable(keyValueModel);
   },
 ];

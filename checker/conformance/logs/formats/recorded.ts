@@ -24,6 +24,7 @@ export class RecordedLines {
       durable,
       resumed,
       stored = [],
+      volatile = [],
     } = header;
     if (typeof version !== 'number') throw badField('version', 'a number', place);
     if (version !== traceFormat.version)
@@ -47,6 +48,7 @@ export class RecordedLines {
       isDurable: durable === true,
       isResumed: resumed === true,
       stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
+      volatile: listIn(volatile, 'volatile', place).map((name) => textIn(name, 'volatile', place)),
     };
   }
 

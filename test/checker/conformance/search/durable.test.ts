@@ -35,6 +35,8 @@ beforeAll(async () => {
 
 interface Run {
   readonly durable?: boolean;
+  /** The sum is only in memory. */
+  readonly isVolatile?: boolean;
   /** The disk still holds the batch of the second call at the crash. */
   readonly isSyncLate?: boolean;
   /** The disk forgets the second call, although it has been answered. */
@@ -42,11 +44,17 @@ interface Run {
 }
 
 /** Two calls, a crash, and a third call. */
-function recordRun({ durable = true, isSyncLate = false, forgets = false }: Run): Promise<readonly Log[]> {
+function recordRun({
+  durable = true,
+  isVolatile = false,
+  isSyncLate = false,
+  forgets = false,
+}: Run): Promise<readonly Log[]> {
   const start = async (storage: rt.MemoryStorage): Promise<(request: number) => Promise<void>> => {
     const node = await rt.openNode({ self: 1, storage });
     const api = node.endpoint();
-    void node.run(module.newACounter, { durable, params: { api, sum: await node.persistent('sum', 0) } });
+    const sum = isVolatile ? rt.newLocalSharedVariable(0) : await node.persistent('sum', 0);
+    void node.run(module.newACounter, { durable, params: { api, sum } });
     return async (request) => {
       void api.call(request);
       for (let turn = 0; turn < 12; turn += 1) await setImmediate();
@@ -93,6 +101,14 @@ describe('a run of library models with a crash', () => {
     expect(validateRun(spec, await recordRun({}), options).result).toBe('conforms');
     expect(validateRun(spec, await recordRun({ durable: false }), options).message).toContain(
       'the assumptions call ACounter durable, but the program did not run it so',
+    );
+  });
+
+  it('is reported if it writes a variable in memory that the assumptions call durable', async () => {
+    const options = { restarts: { durable: ['stored'] } };
+    expect(validateRun(spec, await recordRun({}), options).result).toBe('conforms');
+    expect(validateRun(spec, await recordRun({ isVolatile: true }), options).message).toContain(
+      'the assumptions call ACounter.sum durable, but the program keeps it in memory',
     );
   });
 
