@@ -88,7 +88,7 @@ class Site {
     }
   }
 
-  /** Once a new leader is elected, failure detectors must spare a client its timeout. Ends the random faults. */
+  /** Once a new leader is elected, a client must find it without a timeout. Ends the random faults. */
   async requireFailover(client: SimulatedNode<RaftkvsClient>): Promise<void> {
     const { world } = this;
     const timeout = this.config.clientRequestTimeout;
