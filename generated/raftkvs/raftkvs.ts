@@ -21,7 +21,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '7dfb5120',
+  digest: '29f59811',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -65,7 +65,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 51,
+  memoSize: 56,
 };
 
 const shape$1 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -217,69 +217,79 @@ const record$17 = (
   voters: Value,
   leaving: Value
 ): Value => makeRecord(shape$17, [cluster, incarnations, index, leaving, servers, voters]);
-const literal$3 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
-const shape$18 = recordShape(['idx', 'nonce', 'ok', 'session']);
-const record$18 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
-  shape$18,
+const literal$3 = recordMaker(['count', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
+const shape$18 = recordShape(['receipts']);
+const record$18 = (receipts: Value): Value => makeRecord(shape$18, [receipts]);
+const shape$19 = recordShape(['digest', 'ok']);
+const record$19 = (digest: Value, ok: Value): Value => makeRecord(shape$19, [digest, ok]);
+const shape$20 = recordShape(['count', 'earlier', 'recent']);
+const record$20 = (count: Value, recent: Value, earlier: Value): Value => makeRecord(
+  shape$20,
+  [count, earlier, recent]
+);
+const literal$4 = recordMaker(['data', 'sessions', 'opened'])([emptyTuple, emptyTuple, 0]);
+const shape$21 = recordShape(['idx', 'nonce', 'ok', 'session']);
+const record$21 = (session: Value, idx: Value, ok: Value, nonce: Value): Value => makeRecord(
+  shape$21,
   [idx, nonce, ok, session]
 );
-const shape$19 = recordShape(['unused']);
-const record$19 = (unused: Value): Value => makeRecord(shape$19, [unused]);
-const shape$20 = recordShape(['data', 'opened', 'sessions']);
-const record$20 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
-  shape$20,
-  [data, opened, sessions]
-);
-const shape$21 = recordShape(['index', 'members', 'sm', 'start', 'term']);
-const record$21 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$21,
+const shape$22 = recordShape(['unused']);
+const record$22 = (unused: Value): Value => makeRecord(shape$22, [unused]);
+const shape$23 = recordShape(['index', 'members', 'sm', 'start', 'term']);
+const record$23 = (index: Value, term: Value, start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$23,
   [index, members_2, sm, start, term]
 );
-const shape$22 = recordShape(['index', 'term']);
-const record$22 = (index: Value, term: Value): Value => makeRecord(shape$22, [index, term]);
-const literal$4 = recordMaker(['index', 'term'])([0, 0]);
-const shape$23 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
-const record$23 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
-  shape$23,
+const shape$24 = recordShape(['index', 'term']);
+const record$24 = (index: Value, term: Value): Value => makeRecord(shape$24, [index, term]);
+const literal$5 = recordMaker(['index', 'term'])([0, 0]);
+const shape$25 = recordShape(['from', 'isLast', 'part', 'snapshot', 'to']);
+const record$25 = (snapshot: Value, part: Value, from_: Value, to: Value, isLast: Value): Value => makeRecord(
+  shape$25,
   [from_, isLast, part, snapshot, to]
 );
-const shape$24 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
-const record$24 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
-  shape$24,
+const shape$26 = recordShape(['data', 'index', 'part', 'sessions', 'term']);
+const record$26 = (index: Value, term: Value, part: Value, data: Value, sessions: Value): Value => makeRecord(
+  shape$26,
   [data, index, part, sessions, term]
 );
-const shape$25 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
-const record$25 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$25,
+const shape$27 = recordShape(['data', 'opened', 'sessions']);
+const record$27 = (data: Value, sessions: Value, opened: Value): Value => makeRecord(
+  shape$27,
+  [data, opened, sessions]
+);
+const shape$28 = recordShape(['mcmd', 'mdest', 'msource', 'mtype']);
+const record$28 = (mtype: Value, mcmd: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$28,
   [mcmd, mdest, msource, mtype]
 );
-const shape$26 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
-const record$26 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$26,
+const shape$29 = recordShape(['mcluster', 'mcmd', 'mdest', 'msource', 'mtype']);
+const record$29 = (mtype: Value, mcmd: Value, mcluster: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$29,
   [mcluster, mcmd, mdest, msource, mtype]
 );
-const shape$27 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
-const record$27 = (
+const shape$30 = recordShape(['mdest', 'mleaderHint', 'mresponse', 'msource', 'msuccess', 'mtype']);
+const record$30 = (
   mtype: Value,
   msuccess: Value,
   mresponse: Value,
   mleaderHint: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$27, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
-const shape$28 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
-const record$28 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
-  shape$28,
+): Value => makeRecord(shape$30, [mdest, mleaderHint, mresponse, msource, msuccess, mtype]);
+const shape$31 = recordShape(['idx', 'key', 'ok', 'session', 'value']);
+const record$31 = (session: Value, idx: Value, key: Value, value: Value, ok: Value): Value => makeRecord(
+  shape$31,
   [idx, key, ok, session, value]
 );
-const shape$29 = recordShape(['found']);
-const record$29 = (found: Value): Value => makeRecord(shape$29, [found]);
-const shape$30 = recordShape(['opened']);
-const record$30 = (opened: Value): Value => makeRecord(shape$30, [opened]);
-const shape$31 = recordShape(['mservers']);
-const record$31 = (mservers: Value): Value => makeRecord(shape$31, [mservers]);
-const shape$32 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
-const record$32 = (
+const shape$32 = recordShape(['found']);
+const record$32 = (found: Value): Value => makeRecord(shape$32, [found]);
+const shape$33 = recordShape(['opened']);
+const record$33 = (opened: Value): Value => makeRecord(shape$33, [opened]);
+const shape$34 = recordShape(['mservers']);
+const record$34 = (mservers: Value): Value => makeRecord(shape$34, [mservers]);
+const shape$35 = recordShape(['client', 'idx', 'key', 'ok', 'session', 'type', 'value']);
+const record$35 = (
   client: Value,
   session: Value,
   idx: Value,
@@ -287,58 +297,71 @@ const record$32 = (
   key: Value,
   ok: Value,
   value: Value
-): Value => makeRecord(shape$32, [client, idx, key, ok, session, type_, value]);
-const shape$33 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
-const record$33 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
-  shape$33,
+): Value => makeRecord(shape$35, [client, idx, key, ok, session, type_, value]);
+const shape$36 = recordShape(['client', 'failure', 'idx', 'isInDoubt']);
+const record$36 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value): Value => makeRecord(
+  shape$36,
   [client, failure_2, idx, isInDoubt]
 );
-const literal$5 = makeSet([1]);
-const literal$6 = makeSet([2]);
-const shape$34 = recordShape(['dropped', 'entries']);
-const record$34 = (dropped: Value, entries: Value): Value => makeRecord(shape$34, [dropped, entries]);
-const shape$35 = recordShape(['new', 'old']);
-const record$35 = (old: Value, new_: Value): Value => makeRecord(shape$35, [new_, old]);
-const shape$36 = recordShape(['cluster', 'isMember', 'isOld']);
-const record$36 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
-  shape$36,
+const literal$6 = makeSet([1]);
+const literal$7 = makeSet([2]);
+const literal$8 = makeSet(['a', 'b']);
+const shape$37 = recordShape(['dropped', 'entries']);
+const record$37 = (dropped: Value, entries: Value): Value => makeRecord(shape$37, [dropped, entries]);
+const shape$38 = recordShape(['current', 'new', 'old']);
+const record$38 = (old: Value, new_: Value, current: Value): Value => makeRecord(
+  shape$38,
+  [current, new_, old]
+);
+const shape$39 = recordShape(['cluster', 'isMember', 'isOld']);
+const record$39 = (isMember_2: Value, isOld: Value, cluster: Value): Value => makeRecord(
+  shape$39,
   [cluster, isMember_2, isOld]
 );
-const shape$37 = recordShape(['server', 'value']);
-const record$37 = (value: Value, server: Value): Value => makeRecord(shape$37, [server, value]);
-const shape$38 = recordShape(['from', 'limit']);
-const record$38 = (from_: Value, limit: Value): Value => makeRecord(shape$38, [from_, limit]);
-const literal$7 = recordMaker(['expected'])([emptyTuple]);
-const shape$39 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
-const record$39 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
-  shape$39,
+const shape$40 = recordShape(['server', 'value']);
+const record$40 = (value: Value, server: Value): Value => makeRecord(shape$40, [server, value]);
+const shape$41 = recordShape(['from', 'limit']);
+const record$41 = (from_: Value, limit: Value): Value => makeRecord(shape$41, [from_, limit]);
+const literal$9 = recordMaker(['expected'])([emptyTuple]);
+const shape$42 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
+const record$42 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
+  shape$42,
   [key, nonce, session, type_, value]
 );
-const shape$40 = recordShape(['data', 'isLast', 'last', 'sessions']);
-const record$40 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
-  shape$40,
+const shape$43 = recordShape(['once', 'value']);
+const record$43 = (value: Value, once_2: Value): Value => makeRecord(shape$43, [once_2, value]);
+const shape$44 = recordShape(['digest', 'key']);
+const record$44 = (key: Value, digest: Value): Value => makeRecord(shape$44, [digest, key]);
+const shape$45 = recordShape(['data', 'isLast', 'last', 'sessions']);
+const record$45 = (data: Value, sessions: Value, last: Value, isLast: Value): Value => makeRecord(
+  shape$45,
   [data, isLast, last, sessions]
 );
-const literal$8 = makeTuple('data');
-const literal$9 = makeTuple('sessions');
-const shape$41 = recordShape(['members']);
-const record$41 = (members_2: Value): Value => makeRecord(shape$41, [members_2]);
-const shape$42 = recordShape(['cmd', 'cnt']);
-const record$42 = (cmd: Value, cnt: Value): Value => makeRecord(shape$42, [cmd, cnt]);
-const shape$43 = recordShape(['refusal']);
-const record$43 = (refusal_2: Value): Value => makeRecord(shape$43, [refusal_2]);
-const shape$44 = recordShape(['cmd', 'dropped']);
-const record$44 = (cmd: Value, dropped: Value): Value => makeRecord(shape$44, [cmd, dropped]);
-const literal$10 = recordMaker(['entries'])([emptyTuple]);
-const shape$45 = recordShape(['members', 'sm', 'start']);
-const record$45 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$45,
+const literal$10 = makeTuple('data');
+const literal$11 = makeTuple('sessions');
+const shape$46 = recordShape(['members']);
+const record$46 = (members_2: Value): Value => makeRecord(shape$46, [members_2]);
+const shape$47 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
+const record$47 = (session: Value, idx: Value, type_: Value, key: Value, value: Value, once_2: Value): Value => makeRecord(
+  shape$47,
+  [idx, key, once_2, session, type_, value]
+);
+const shape$48 = recordShape(['cmd', 'cnt']);
+const record$48 = (cmd: Value, cnt: Value): Value => makeRecord(shape$48, [cmd, cnt]);
+const shape$49 = recordShape(['refusal']);
+const record$49 = (refusal_2: Value): Value => makeRecord(shape$49, [refusal_2]);
+const shape$50 = recordShape(['cmd', 'dropped']);
+const record$50 = (cmd: Value, dropped: Value): Value => makeRecord(shape$50, [cmd, dropped]);
+const literal$12 = recordMaker(['entries'])([emptyTuple]);
+const shape$51 = recordShape(['members', 'sm', 'start']);
+const record$51 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$51,
   [members_2, sm, start]
 );
-const shape$46 = recordShape(['name', 'since']);
-const record$46 = (name: Value, since: Value): Value => makeRecord(shape$46, [name, since]);
-const shape$47 = recordShape(['bag', 'enabled']);
-const record$47 = (bag: Value, enabled: Value): Value => makeRecord(shape$47, [bag, enabled]);
+const shape$52 = recordShape(['name', 'since']);
+const record$52 = (name: Value, since: Value): Value => makeRecord(shape$52, [name, since]);
+const shape$53 = recordShape(['bag', 'enabled']);
+const record$53 = (bag: Value, enabled: Value): Value => makeRecord(shape$53, [bag, enabled]);
 
 const label$AServerRequestVote_serverRequestVoteLoop = 0;
 const label$AServerRequestVote_requestVoteLoop = 1;
@@ -632,19 +655,27 @@ export function endSessions(_iface: ArchetypeInterface): Value {
   return 'end';
 }
 
-/** IsRead, RaftLog.tla:21 */
+/**
+ * IsKeyed, RaftLog.tla:22
+ * A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
+ */
+export function isKeyed(_iface: ArchetypeInterface, cmd: Value): boolean {
+  return inDomain('once', cmd, $RaftLog_22_28, $RaftLog_22_17);
+}
+
+/** IsRead, RaftLog.tla:24 */
 export function isRead(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $RaftLog_21_27), get_(iface), $RaftLog_21_27b) ||
-    equals(fieldOf(cmd, 'type', $RaftLog_21_45), list(iface), $RaftLog_21_45b);
+  return equals(fieldOf(cmd, 'type', $RaftLog_24_27), get_(iface), $RaftLog_24_27b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_24_45), list(iface), $RaftLog_24_45b);
 }
 
-/** IsVersion1Command, RaftLog.tla:22 */
+/** IsVersion1Command, RaftLog.tla:25 */
 export function isVersion1Command(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $RaftLog_22_27), get_(iface), $RaftLog_22_27b) ||
-    equals(fieldOf(cmd, 'type', $RaftLog_22_45), put(iface), $RaftLog_22_45b);
+  return equals(fieldOf(cmd, 'type', $RaftLog_25_27), get_(iface), $RaftLog_25_27b) ||
+    (equals(fieldOf(cmd, 'type', $RaftLog_25_46), put(iface), $RaftLog_25_46b) && !isKeyed(iface, cmd));
 }
 
-/** Command, RaftLog.tla:24 */
+/** Command, RaftLog.tla:27 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$1(
     /* session: */ 0,
@@ -655,13 +686,13 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOpCommand, RaftLog.tla:26 */
+/** NoOpCommand, RaftLog.tla:29 */
 export function noOpCommand(iface: ArchetypeInterface): Value {
   return (iface.memo[0] ??= command(iface, noOperation(iface)));
 }
 
 /**
- * InternalEntry, RaftLog.tla:29
+ * InternalEntry, RaftLog.tla:32
  * An entry is [term, client, cmd]. An internal one has no client.
  */
 export function internalEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
@@ -669,71 +700,71 @@ export function internalEntry(iface: ArchetypeInterface, term: Value, cmd: Value
 }
 
 /**
- * EmptyLog, RaftLog.tla:32
+ * EmptyLog, RaftLog.tla:35
  * A log holds the entries after `index`. A snapshot covers the earlier ones, the last of which had the given `term`.
  */
 export function emptyLog(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** LastIndex, RaftLog.tla:34 */
+/** LastIndex, RaftLog.tla:37 */
 export function lastIndex(_iface: ArchetypeInterface, xlog: Value): Value {
   return add(
-    fieldOf(xlog, 'index', $RaftLog_34_20),
-    len(fieldOf(xlog, 'entries', $RaftLog_34_37), $RaftLog_34_33),
-    $RaftLog_34_20b
+    fieldOf(xlog, 'index', $RaftLog_37_20),
+    len(fieldOf(xlog, 'entries', $RaftLog_37_37), $RaftLog_37_33),
+    $RaftLog_37_20b
   );
 }
 
-/** EntryAt, RaftLog.tla:36 */
+/** EntryAt, RaftLog.tla:39 */
 export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return applyFunction(
-    fieldOf(xlog, 'entries', $RaftLog_36_25),
-    subtract(index, fieldOf(xlog, 'index', $RaftLog_36_46), $RaftLog_36_38),
-    $RaftLog_36_25b
+    fieldOf(xlog, 'entries', $RaftLog_39_25),
+    subtract(index, fieldOf(xlog, 'index', $RaftLog_39_46), $RaftLog_39_38),
+    $RaftLog_39_25b
   );
 }
 
-/** TermAt, RaftLog.tla:38 */
+/** TermAt, RaftLog.tla:41 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, fieldOf(xlog, 'index', $RaftLog_38_35), $RaftLog_38_27)
-    ? fieldOf(xlog, 'term', $RaftLog_38_51)
+  return equals(index, fieldOf(xlog, 'index', $RaftLog_41_35), $RaftLog_41_27)
+    ? fieldOf(xlog, 'term', $RaftLog_41_51)
     : fieldOf(
       applyFunction(
-        fieldOf(xlog, 'entries', $RaftLog_38_66),
-        subtract(index, fieldOf(xlog, 'index', $RaftLog_38_87), $RaftLog_38_79),
-        $RaftLog_38_66b
+        fieldOf(xlog, 'entries', $RaftLog_41_66),
+        subtract(index, fieldOf(xlog, 'index', $RaftLog_41_87), $RaftLog_41_79),
+        $RaftLog_41_66b
       ),
       'term',
-      $RaftLog_38_66c
+      $RaftLog_41_66c
     );
 }
 
-/** LastTerm, RaftLog.tla:40 */
+/** LastTerm, RaftLog.tla:43 */
 export function lastTerm(iface: ArchetypeInterface, xlog: Value): Value {
   return termAt(iface, xlog, lastIndex(iface, xlog));
 }
 
 /**
- * EntriesFrom, RaftLog.tla:43
+ * EntriesFrom, RaftLog.tla:46
  * The entries from index `first` to index `last`, both included.
  */
 export function entriesFrom(_iface: ArchetypeInterface, xlog: Value, first: Value, last: Value): Value {
   return subSeq(
-    fieldOf(xlog, 'entries', $RaftLog_43_42),
-    subtract(first, fieldOf(xlog, 'index', $RaftLog_43_64), $RaftLog_43_56),
-    subtract(last, fieldOf(xlog, 'index', $RaftLog_43_83), $RaftLog_43_76),
-    $RaftLog_43_35
+    fieldOf(xlog, 'entries', $RaftLog_46_42),
+    subtract(first, fieldOf(xlog, 'index', $RaftLog_46_64), $RaftLog_46_56),
+    subtract(last, fieldOf(xlog, 'index', $RaftLog_46_83), $RaftLog_46_76),
+    $RaftLog_46_35
   );
 }
 
-/** AppendToLog, RaftLog.tla:45 */
+/** AppendToLog, RaftLog.tla:48 */
 export function appendToLog(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry, $RaftLog_45_54), $RaftLog_45_29);
+  return except(xlog, 'entries', (old) => append(old, entry, $RaftLog_48_54), $RaftLog_48_29);
 }
 
 /**
- * TruncateAndAppend, RaftLog.tla:48
+ * TruncateAndAppend, RaftLog.tla:51
  * Keeps the log up to index `last`, and appends `entries`.
  */
 export function truncateAndAppend(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
@@ -741,76 +772,76 @@ export function truncateAndAppend(_iface: ArchetypeInterface, xlog: Value, last:
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $RaftLog_48_88), $RaftLog_48_81), $RaftLog_48_68),
+      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $RaftLog_51_88), $RaftLog_51_81), $RaftLog_51_68),
       entries,
-      $RaftLog_48_68b
+      $RaftLog_51_68b
     ),
-    $RaftLog_48_43
+    $RaftLog_51_43
   );
 }
 
 /**
- * Compact, RaftLog.tla:51
+ * Compact, RaftLog.tla:54
  * Discards the entries up to an index.
  */
 export function compact(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return record$3(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $RaftLog_52_81), lastIndex(iface, xlog))
+    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $RaftLog_55_81), lastIndex(iface, xlog))
   );
 }
 
 /**
- * IsUpToDate, RaftLog.tla:55
+ * IsUpToDate, RaftLog.tla:58
  * Section 5.4.1, the election restriction: the candidate's log is at least as up to date as the voter's.
  */
 export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
-  return greaterThan(fieldOf(request, 'mlastLogTerm', $RaftLog_56_6), lastTerm(iface, xlog), $RaftLog_56_6b) ||
-    (equals(fieldOf(request, 'mlastLogTerm', $RaftLog_57_6), lastTerm(iface, xlog), $RaftLog_57_6b) &&
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $RaftLog_59_6), lastTerm(iface, xlog), $RaftLog_59_6b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $RaftLog_60_6), lastTerm(iface, xlog), $RaftLog_60_6b) &&
       greaterOrEqual(
-        fieldOf(request, 'mlastLogIndex', $RaftLog_57_47),
+        fieldOf(request, 'mlastLogIndex', $RaftLog_60_47),
         lastIndex(iface, xlog),
-        $RaftLog_57_47b
+        $RaftLog_60_47b
       ));
 }
 
 /**
- * HasEntry, RaftLog.tla:61
+ * HasEntry, RaftLog.tla:64
  * Section 5.3, the consistency check: the log has the leader's entry with this index and term. A compacted entry is
  * committed, so it is the same in every log.
  */
 export function hasEntry(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_61_32) &&
-    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_61_69), $RaftLog_61_61) ||
-      equals(termAt(iface, xlog, index), term, $RaftLog_61_83));
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_64_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_64_69), $RaftLog_64_61) ||
+      equals(termAt(iface, xlog, index), term, $RaftLog_64_83));
 }
 
 /**
- * CommonIndices, RaftLog.tla:64
+ * CommonIndices, RaftLog.tla:67
  * The indices up to `last` that neither log has compacted.
  */
 export function commonIndices(iface: ArchetypeInterface, a: Value, b: Value, last: Value): Value {
   return interval(
     add(
-      greater(iface, fieldOf(a, 'index', $RaftLog_64_39), fieldOf(b, 'index', $RaftLog_64_48)),
+      greater(iface, fieldOf(a, 'index', $RaftLog_67_39), fieldOf(b, 'index', $RaftLog_67_48)),
       1,
-      $RaftLog_64_31
+      $RaftLog_67_31
     ),
     last,
-    $RaftLog_64_30
+    $RaftLog_67_30
   );
 }
 
 /**
- * SameUpTo, RaftLog.tla:67
+ * SameUpTo, RaftLog.tla:70
  * Two logs have the same entries up to index `last`, apart from compacted ones. SnapshotsOK checks those.
  */
 export function sameUpTo(iface: ArchetypeInterface, a: Value, b: Value, last: Value): boolean {
   return forAll(
     commonIndices(iface, a, b, last),
-    (k) => equals(entryAt(iface, a, k), entryAt(iface, b, k), $RaftLog_67_62),
-    $RaftLog_67_25
+    (k) => equals(entryAt(iface, a, k), entryAt(iface, b, k), $RaftLog_70_62),
+    $RaftLog_70_25
   );
 }
 
@@ -1855,11 +1886,114 @@ export function isUpgraded(iface: ArchetypeInterface, versions: Value, server: V
 }
 
 /**
+ * AllAreCurrent, RaftMembership.tla:73
+ * versions.current are the servers known to run this version. Earlier ones would drop an entry with a keyed write.
+ */
+export function allAreCurrent(iface: ArchetypeInterface, versions: Value, members_2: Value): boolean {
+  return forAll(
+    domain(fieldOf(members_2, 'servers', $RaftMembership_73_53), $RaftMembership_73_46),
+    (j) => !isMember(iface, members_2, j) ||
+      memberOf(j, fieldOf(versions, 'current', $RaftMembership_73_101), $RaftMembership_73_95),
+    $RaftMembership_73_37
+  );
+}
+
+/**
+ * MaxReceipts, RaftReceipts.tla:10
+ * A receipt outlasts this many later ones, and is gone after twice as many. No clock is involved.
+ */
+export function maxReceipts(_iface: ArchetypeInterface): Value {
+  return 100000;
+}
+
+/** HasReceipts, RaftReceipts.tla:12 */
+export function hasReceipts(_iface: ArchetypeInterface, xsm: Value): boolean {
+  return inDomain('receipts', xsm, $RaftReceipts_12_36, $RaftReceipts_12_21);
+}
+
+/**
+ * ReceiptsOf, RaftReceipts.tla:15
+ * There are two generations. `count` is the size of the recent one.
+ */
+export function receiptsOf(iface: ArchetypeInterface, xsm: Value): Value {
+  return hasReceipts(iface, xsm) ? fieldOf(xsm, 'receipts', $RaftReceipts_15_45) : literal$3;
+}
+
+/**
+ * ReceiptFor, RaftReceipts.tla:18
+ * <<the receipt>> under the key of a keyed command, or <<>> if there is none.
+ */
+export function receiptFor(iface: ArchetypeInterface, cmd: Value, xsm: Value): Value {
+  const receipts = receiptsOf(iface, xsm);
+  const key = fieldOf(fieldOf(cmd, 'once', $RaftReceipts_20_19), 'key', $RaftReceipts_20_19b);
+  return inDomain(
+    key,
+    fieldOf(receipts, 'recent', $RaftReceipts_21_24),
+    $RaftReceipts_21_17,
+    $RaftReceipts_21_9
+  )
+    ? makeTuple(applyFunction(fieldOf(receipts, 'recent', $RaftReceipts_21_47), key, $RaftReceipts_21_47b))
+    : inDomain(
+      key,
+      fieldOf(receipts, 'earlier', $RaftReceipts_22_29),
+      $RaftReceipts_22_22,
+      $RaftReceipts_22_14
+    )
+      ? makeTuple(applyFunction(fieldOf(receipts, 'earlier', $RaftReceipts_22_53), key, $RaftReceipts_22_53b))
+      : emptyTuple;
+}
+
+/** IsRepeated, RaftReceipts.tla:24 */
+export function isRepeated(iface: ArchetypeInterface, cmd: Value, xsm: Value): boolean {
+  return isKeyed(iface, cmd) && notEquals(receiptFor(iface, cmd, xsm), emptyTuple, $RaftReceipts_24_41);
+}
+
+/**
+ * WithReceipt, RaftReceipts.tla:27
+ * Records the result of a keyed write. A full generation first replaces the earlier one.
+ */
+export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xsm: Value): Value {
+  const had = receiptsOf(iface, xsm);
+  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_29_21), maxReceipts(iface), $RaftReceipts_29_21b)
+    ? had
+    : record$20(
+      /* count: */ 0,
+      /* recent: */ emptyTuple,
+      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_29_102)
+    );
+  const receipt = lazy(
+    () => record$19(
+      /* digest: */ fieldOf(fieldOf(cmd, 'once', $RaftReceipts_30_30), 'digest', $RaftReceipts_30_30b),
+      /* ok: */ ok
+    )
+  );
+  return mergeFunctions(
+    record$18(
+      /* receipts: */ except(
+        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_31_43), $RaftReceipts_31_20),
+        'recent',
+        (old) => mergeFunctions(
+          singletonFunction(
+            fieldOf(fieldOf(cmd, 'once', $RaftReceipts_31_62), 'key', $RaftReceipts_31_62b),
+            receipt()
+          ),
+          old,
+          $RaftReceipts_31_61
+        ),
+        $RaftReceipts_31_20
+      )
+    ),
+    xsm,
+    $RaftReceipts_31_6
+  );
+}
+
+/**
  * EmptyStateMachine, RaftStateMachine.tla:10
  * `opened` counts the sessions that the cluster has opened.
  */
 export function emptyStateMachine(_iface: ArchetypeInterface): Value {
-  return literal$3;
+  return literal$4;
 }
 
 /**
@@ -1931,7 +2065,7 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
         : 1
   );
   const session = lazy(
-    () => record$18(
+    () => record$21(
       /* session: */ number_(),
       /* idx: */ 0,
       /* ok: */ true,
@@ -1991,7 +2125,7 @@ export function endSessionsCommand(iface: ArchetypeInterface, before: Value, now
   );
   return mergeFunctions(
     command(iface, endSessions(iface)),
-    record$19(
+    record$22(
       /* unused: */ makeFunction(
         unused,
         (c) => fieldOf(
@@ -2041,43 +2175,40 @@ export function withoutSessions(_iface: ArchetypeInterface, unused: Value, xsm: 
 
 /**
  * AfterRequest, RaftStateMachine.tla:43
- * Sets the data, and records the request and its result in the client's session.
+ * Sets the data, and records the request and its result in the client's session, and in a receipt if one is due.
  */
 export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Value, data: Value, ok: Value): Value {
-  const client = fieldOf(xentry, 'client', $RaftStateMachine_44_17);
-  const nonce = inDomain(
-    client,
-    fieldOf(xsm, 'sessions', $RaftStateMachine_45_38),
-    $RaftStateMachine_45_31,
-    $RaftStateMachine_45_20
-  )
-    ? fieldOf(
-      applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_45_56), client, $RaftStateMachine_45_56b),
-      'nonce',
-      $RaftStateMachine_45_56c
+  const client = lazy(() => fieldOf(xentry, 'client', $RaftStateMachine_44_18));
+  const cmd = fieldOf(xentry, 'cmd', $RaftStateMachine_45_18);
+  const nonce = lazy(
+    () => inDomain(
+      client(),
+      fieldOf(xsm, 'sessions', $RaftStateMachine_46_39),
+      $RaftStateMachine_46_32,
+      $RaftStateMachine_46_21
     )
-    : nil(iface);
-  return record$20(
-    /* data: */ data,
-    /* sessions: */ mergeFunctions(
-      singletonFunction(
-        client,
-        record$18(
-          /* session: */ fieldOf(
-            fieldOf(xentry, 'cmd', $RaftStateMachine_47_44),
-            'session',
-            $RaftStateMachine_47_44b
-          ),
-          /* idx: */ fieldOf(fieldOf(xentry, 'cmd', $RaftStateMachine_47_72), 'idx', $RaftStateMachine_47_72b),
-          /* ok: */ ok,
-          /* nonce: */ nonce
-        )
-      ),
-      fieldOf(xsm, 'sessions', $RaftStateMachine_48_23),
-      $RaftStateMachine_47_20
-    ),
-    /* opened: */ fieldOf(xsm, 'opened', $RaftStateMachine_49_20)
+      ? fieldOf(
+        applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_46_57), client(), $RaftStateMachine_46_57b),
+        'nonce',
+        $RaftStateMachine_46_57c
+      )
+      : nil(iface)
   );
+  const session = lazy(
+    () => record$21(
+      /* session: */ fieldOf(cmd, 'session', $RaftStateMachine_47_31),
+      /* idx: */ fieldOf(cmd, 'idx', $RaftStateMachine_47_52),
+      /* ok: */ ok,
+      /* nonce: */ nonce()
+    )
+  );
+  const after = except(
+    except(xsm, 'data', data, $RaftStateMachine_48_18),
+    'sessions',
+    (old) => mergeFunctions(singletonFunction(client(), session()), old, $RaftStateMachine_48_58),
+    $RaftStateMachine_48_18
+  );
+  return isKeyed(iface, cmd) && !isRepeated(iface, cmd, xsm) ? withReceipt(iface, cmd, ok, after) : after;
 }
 
 /** IsAsExpected, RaftStateMachine.tla:51 */
@@ -2127,100 +2258,128 @@ export function needsRoom(iface: ArchetypeInterface, cmd: Value, client: Value, 
         fieldOf(xsm, 'sessions', $RaftStateMachine_57_70),
         $RaftStateMachine_57_63,
         $RaftStateMachine_57_49
-      ));
+      )) &&
+    !isRepeated(iface, cmd, xsm);
 }
 
 /**
- * ApplyLogEntry, RaftStateMachine.tla:60
+ * ApplyLogEntry, RaftStateMachine.tla:61
  * Applies one entry. Returns <<the state machine, its keys>>.
  */
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
-  const cmd = fieldOf(xentry, 'cmd', $RaftStateMachine_61_14);
-  return equals(fieldOf(xentry, 'client', $RaftStateMachine_62_9), nil(iface), $RaftStateMachine_62_9b)
+  const cmd = fieldOf(xentry, 'cmd', $RaftStateMachine_62_14);
+  return equals(fieldOf(xentry, 'client', $RaftStateMachine_63_9), nil(iface), $RaftStateMachine_63_9b)
     ? makeTuple(
-      equals(fieldOf(cmd, 'type', $RaftStateMachine_63_16), endSessions(iface), $RaftStateMachine_63_16b)
-        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $RaftStateMachine_63_60)), xsm)
+      equals(fieldOf(cmd, 'type', $RaftStateMachine_64_16), endSessions(iface), $RaftStateMachine_64_16b)
+        ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $RaftStateMachine_64_60)), xsm)
         : xsm,
       xsmDomain
     )
-    : equals(fieldOf(cmd, 'type', $RaftStateMachine_64_14), openSession(iface), $RaftStateMachine_64_14b)
-      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $RaftStateMachine_65_30), xsm), xsmDomain)
+    : equals(fieldOf(cmd, 'type', $RaftStateMachine_65_14), openSession(iface), $RaftStateMachine_65_14b)
+      ? makeTuple(withSession(iface, cmd, fieldOf(xentry, 'client', $RaftStateMachine_66_30), xsm), xsmDomain)
       : !isNewRequest(
         iface,
         cmd,
-        fieldOf(xentry, 'client', $RaftStateMachine_66_33),
-        fieldOf(xsm, 'sessions', $RaftStateMachine_66_48)
+        fieldOf(xentry, 'client', $RaftStateMachine_67_33),
+        fieldOf(xsm, 'sessions', $RaftStateMachine_67_48)
       )
         ? makeTuple(xsm, xsmDomain)
-        : equals(fieldOf(cmd, 'type', $RaftStateMachine_68_14), put(iface), $RaftStateMachine_68_14b) ||
-          (equals(
-            fieldOf(cmd, 'type', $RaftStateMachine_68_33),
-            compareAndSet(iface),
-            $RaftStateMachine_68_33b
-          ) &&
-            isAsExpected(iface, cmd, fieldOf(xsm, 'data', $RaftStateMachine_68_79)))
+        : isRepeated(iface, cmd, xsm)
           ? makeTuple(
-            afterRequest(
+            afterRequest$lazy(
               iface,
               xentry,
               xsm,
-              mergeFunctions(
-                singletonFunction(
-                  fieldOf(cmd, 'key', $RaftStateMachine_69_40),
-                  fieldOf(cmd, 'value', $RaftStateMachine_69_51)
-                ),
-                fieldOf(xsm, 'data', $RaftStateMachine_69_65),
-                $RaftStateMachine_69_39
-              ),
-              true
+              lazy(() => fieldOf(xsm, 'data', $RaftStateMachine_70_39)),
+              lazy(
+                () => fieldOf(
+                  applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftStateMachine_70_49),
+                  'ok',
+                  $RaftStateMachine_70_49b
+                )
+              )
             ),
-            inDomain(
-              fieldOf(cmd, 'key', $RaftStateMachine_70_16),
-              fieldOf(xsm, 'data', $RaftStateMachine_70_35),
-              $RaftStateMachine_70_28,
-              $RaftStateMachine_70_16b
-            )
-              ? xsmDomain
-              : unionWith(xsmDomain, fieldOf(cmd, 'key', $RaftStateMachine_70_80), $RaftStateMachine_70_64)
+            xsmDomain
           )
-          : equals(fieldOf(cmd, 'type', $RaftStateMachine_71_14), delete_(iface), $RaftStateMachine_71_14b) &&
-            memberOf(fieldOf(cmd, 'key', $RaftStateMachine_71_35), xsmDomain, $RaftStateMachine_71_35b)
+          : equals(fieldOf(cmd, 'type', $RaftStateMachine_71_14), put(iface), $RaftStateMachine_71_14b) ||
+            (equals(
+              fieldOf(cmd, 'type', $RaftStateMachine_71_33),
+              compareAndSet(iface),
+              $RaftStateMachine_71_33b
+            ) &&
+              isAsExpected(iface, cmd, fieldOf(xsm, 'data', $RaftStateMachine_71_79)))
             ? makeTuple(
-              afterRequest(
+              afterRequest$lazy(
                 iface,
                 xentry,
                 xsm,
-                withoutKey(
-                  iface,
-                  fieldOf(xsm, 'data', $RaftStateMachine_72_50),
-                  fieldOf(cmd, 'key', $RaftStateMachine_72_60)
-                ),
-                true
-              ),
-              differenceWith(xsmDomain, fieldOf(cmd, 'key', $RaftStateMachine_72_90), $RaftStateMachine_72_77)
-            )
-            : makeTuple(
-              afterRequest(
-                iface,
-                xentry,
-                xsm,
-                fieldOf(xsm, 'data', $RaftStateMachine_73_39),
-                equals(
-                  fieldOf(cmd, 'type', $RaftStateMachine_73_49),
-                  changeServer(iface),
-                  $RaftStateMachine_73_49b
-                ) &&
-                  equals(
-                    fieldOf(cmd, 'refusal', $RaftStateMachine_73_76),
-                    noValue(iface),
-                    $RaftStateMachine_73_76b
+                lazy(
+                  () => mergeFunctions(
+                    singletonFunction(
+                      fieldOf(cmd, 'key', $RaftStateMachine_72_40),
+                      fieldOf(cmd, 'value', $RaftStateMachine_72_51)
+                    ),
+                    fieldOf(xsm, 'data', $RaftStateMachine_72_65),
+                    $RaftStateMachine_72_39
                   )
+                ),
+                () => true
               ),
-              xsmDomain
-            );
+              inDomain(
+                fieldOf(cmd, 'key', $RaftStateMachine_73_16),
+                fieldOf(xsm, 'data', $RaftStateMachine_73_35),
+                $RaftStateMachine_73_28,
+                $RaftStateMachine_73_16b
+              )
+                ? xsmDomain
+                : unionWith(xsmDomain, fieldOf(cmd, 'key', $RaftStateMachine_73_80), $RaftStateMachine_73_64)
+            )
+            : equals(fieldOf(cmd, 'type', $RaftStateMachine_74_14), delete_(iface), $RaftStateMachine_74_14b) &&
+              memberOf(fieldOf(cmd, 'key', $RaftStateMachine_74_35), xsmDomain, $RaftStateMachine_74_35b)
+              ? makeTuple(
+                afterRequest$lazy(
+                  iface,
+                  xentry,
+                  xsm,
+                  lazy(
+                    () => withoutKey(
+                      iface,
+                      fieldOf(xsm, 'data', $RaftStateMachine_75_50),
+                      fieldOf(cmd, 'key', $RaftStateMachine_75_60)
+                    )
+                  ),
+                  () => true
+                ),
+                differenceWith(
+                  xsmDomain,
+                  fieldOf(cmd, 'key', $RaftStateMachine_75_90),
+                  $RaftStateMachine_75_77
+                )
+              )
+              : makeTuple(
+                afterRequest$lazy(
+                  iface,
+                  xentry,
+                  xsm,
+                  lazy(() => fieldOf(xsm, 'data', $RaftStateMachine_76_39)),
+                  lazy(
+                    () => equals(
+                      fieldOf(cmd, 'type', $RaftStateMachine_76_49),
+                      changeServer(iface),
+                      $RaftStateMachine_76_49b
+                    ) &&
+                      equals(
+                        fieldOf(cmd, 'refusal', $RaftStateMachine_76_76),
+                        noValue(iface),
+                        $RaftStateMachine_76_76b
+                      )
+                  )
+                ),
+                xsmDomain
+              );
 }
 
-/** ApplyLog, RaftStateMachine.tla:77 */
+/** ApplyLog, RaftStateMachine.tla:80 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -2236,13 +2395,13 @@ export function applyLog(
     const start = next_start;
     const xsm = next_xsm;
     const xsmDomain = next_xsmDomain;
-    if (greaterThan(start, end, $RaftStateMachine_78_6)) {
+    if (greaterThan(start, end, $RaftStateMachine_81_6)) {
       return makeTuple(xsm, xsmDomain);
     }
     const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
-    next_start = add(start, 1, $RaftStateMachine_80_26);
-    next_xsm = applyFunction(applied, 1, $RaftStateMachine_80_42);
-    next_xsmDomain = applyFunction(applied, 2, $RaftStateMachine_80_54);
+    next_start = add(start, 1, $RaftStateMachine_83_26);
+    next_xsm = applyFunction(applied, 1, $RaftStateMachine_83_42);
+    next_xsmDomain = applyFunction(applied, 2, $RaftStateMachine_83_54);
     continue;
   }
 }
@@ -2260,10 +2419,10 @@ export function newSnapshot(
   members_2: Value,
   xsm: Value
 ): Value {
-  return record$21(
+  return record$23(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* start: */ record$22(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
+    /* start: */ record$24(/* index: */ start, /* term: */ termAt(iface, xlog, start)),
     /* members: */ members_2,
     /* sm: */ xsm
   );
@@ -2271,10 +2430,10 @@ export function newSnapshot(
 
 /** EmptySnapshot, RaftSnapshots.tla:11 */
 export function emptySnapshot(iface: ArchetypeInterface): Value {
-  return (iface.memo[21] ??= record$21(
+  return (iface.memo[21] ??= record$23(
     /* index: */ 0,
     /* term: */ 0,
-    /* start: */ literal$4,
+    /* start: */ literal$5,
     /* members: */ initialMembers(iface),
     /* sm: */ emptyStateMachine(iface)
   ));
@@ -2285,7 +2444,7 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
  * A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
-  return record$23(
+  return record$25(
     /* snapshot: */ snapshot,
     /* part: */ 0,
     /* from: */ emptyTuple,
@@ -2343,7 +2502,7 @@ export function afterSending(_iface: ArchetypeInterface, transfer: Value, conten
  * A follower collects the parts, up to number `part`, of the snapshot at `index` from the leader of `term`.
  */
 export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): Value {
-  return record$24(
+  return record$26(
     /* index: */ index,
     /* term: */ term,
     /* part: */ 0,
@@ -2377,26 +2536,90 @@ export function partsSoFar(iface: ArchetypeInterface, incoming: Value, request: 
 
 /**
  * WithPart, RaftSnapshots.tla:40
- * The state machine that consists of the parts so far and one more.
+ * The state machine that consists of the parts so far and one more. If it has receipts, so has its last part.
  */
-export function withPart(_iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
-  return record$20(
+export function withPart(iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
+  const xsm = record$27(
     /* data: */ mergeFunctions(
-      fieldOf(had, 'data', $RaftSnapshots_41_13),
-      fieldOf(content, 'data', $RaftSnapshots_41_25),
-      $RaftSnapshots_41_13b
+      fieldOf(had, 'data', $RaftSnapshots_41_24),
+      fieldOf(content, 'data', $RaftSnapshots_41_36),
+      $RaftSnapshots_41_24b
     ),
     /* sessions: */ mergeFunctions(
-      fieldOf(had, 'sessions', $RaftSnapshots_41_52),
-      fieldOf(content, 'sessions', $RaftSnapshots_41_68),
-      $RaftSnapshots_41_52b
+      fieldOf(had, 'sessions', $RaftSnapshots_41_63),
+      fieldOf(content, 'sessions', $RaftSnapshots_41_79),
+      $RaftSnapshots_41_63b
     ),
     /* opened: */ opened
   );
+  const old = lazy(() => receiptsOf(iface, had));
+  return !hasReceipts(iface, content)
+    ? xsm
+    : mergeFunctions(
+      xsm,
+      record$18(
+        /* receipts: */ except(
+          except(
+            fieldOf(content, 'receipts', $RaftSnapshots_44_33),
+            'recent',
+            (old_2) => mergeFunctions(
+              fieldOf(old(), 'recent', $RaftSnapshots_44_68),
+              old_2,
+              $RaftSnapshots_44_68b
+            ),
+            $RaftSnapshots_44_32
+          ),
+          'earlier',
+          (old_2) => mergeFunctions(
+            fieldOf(old(), 'earlier', $RaftSnapshots_44_97),
+            old_2,
+            $RaftSnapshots_44_97b
+          ),
+          $RaftSnapshots_44_32
+        )
+      ),
+      $RaftSnapshots_44_11
+    );
+}
+
+/** StoreFull, RaftClients.tla:7 */
+export function storeFull(_iface: ArchetypeInterface): Value {
+  return 'full';
+}
+
+/** KeyReused, RaftClients.tla:8 */
+export function keyReused(_iface: ArchetypeInterface): Value {
+  return 'reused';
+}
+
+/** NotUpgraded, RaftClients.tla:9 */
+export function notUpgraded(_iface: ArchetypeInterface): Value {
+  return 'outdated';
+}
+
+/** SessionEnded, RaftClients.tla:10 */
+export function sessionEnded(_iface: ArchetypeInterface): Value {
+  return 'ended';
+}
+
+/** Abandoned, RaftClients.tla:11 */
+export function abandoned(_iface: ArchetypeInterface): Value {
+  return 'abandoned';
 }
 
 /**
- * ClientRequest, RaftClients.tla:6
+ * Refusals, RaftClients.tla:14
+ * A leader gives these as the value of a response without success.
+ */
+export function refusals(iface: ArchetypeInterface): Value {
+  return (iface.memo[22] ??= makeSet(
+    [storeFull(iface), keyReused(iface), notUpgraded(iface)],
+    $RaftClients_14_13
+  ));
+}
+
+/**
+ * ClientRequest, RaftClients.tla:17
  * A request names the client's cluster, unless that is Unknown.
  */
 export function clientRequest(
@@ -2411,21 +2634,21 @@ export function clientRequest(
   const common = record$1(
     /* session: */ session,
     /* idx: */ idx,
-    /* type: */ fieldOf(req, 'type', $RaftClients_7_61),
-    /* key: */ fieldOf(req, 'key', $RaftClients_7_79),
-    /* value: */ fieldOf(req, 'value', $RaftClients_7_98)
+    /* type: */ fieldOf(req, 'type', $RaftClients_18_61),
+    /* key: */ fieldOf(req, 'key', $RaftClients_18_79),
+    /* value: */ fieldOf(req, 'value', $RaftClients_18_98)
   );
-  const tag = equals(fieldOf(req, 'type', $RaftClients_8_22), put(iface), $RaftClients_8_22b)
+  const tag = equals(fieldOf(req, 'type', $RaftClients_19_22), put(iface), $RaftClients_19_22b)
     ? clientPutRequest(iface)
-    : equals(fieldOf(req, 'type', $RaftClients_9_22), get_(iface), $RaftClients_9_22b)
+    : equals(fieldOf(req, 'type', $RaftClients_20_22), get_(iface), $RaftClients_20_22b)
       ? clientGetRequest(iface)
       : clientCommandRequest(iface);
   const cmd = isVersion1Command(iface, req)
     ? common
-    : mergeFunctions(common, without(iface, req, 'nonce'), $RaftClients_11_60);
-  return equals(cluster, unknown_(iface), $RaftClients_12_9)
-    ? record$25(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
-    : record$26(
+    : mergeFunctions(common, without(iface, req, 'nonce'), $RaftClients_22_60);
+  return equals(cluster, unknown_(iface), $RaftClients_23_9)
+    ? record$28(/* mtype: */ tag, /* mcmd: */ cmd, /* msource: */ source, /* mdest: */ dest)
+    : record$29(
       /* mtype: */ tag,
       /* mcmd: */ cmd,
       /* mcluster: */ cluster,
@@ -2434,15 +2657,15 @@ export function clientRequest(
     );
 }
 
-/** ResponseTag, RaftClients.tla:15 */
+/** ResponseTag, RaftClients.tla:26 */
 export function responseTag(iface: ArchetypeInterface, type_: Value): Value {
-  return equals(type_, put(iface), $RaftClients_16_8)
+  return equals(type_, put(iface), $RaftClients_27_8)
     ? clientPutResponse(iface)
-    : equals(type_, get_(iface), $RaftClients_16_43) ? clientGetResponse(iface) : clientCommandResponse(iface);
+    : equals(type_, get_(iface), $RaftClients_27_43) ? clientGetResponse(iface) : clientCommandResponse(iface);
 }
 
 /**
- * ClientResponse, RaftClients.tla:19
+ * ClientResponse, RaftClients.tla:30
  * Without success, the client should try the server `hint`. If that is Nil, the request has failed.
  */
 export function clientResponse(
@@ -2455,13 +2678,13 @@ export function clientResponse(
   source: Value,
   dest: Value
 ): Value {
-  return record$27(
-    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $RaftClients_20_26)),
+  return record$30(
+    /* mtype: */ responseTag(iface, fieldOf(cmd, 'type', $RaftClients_31_26)),
     /* msuccess: */ success,
-    /* mresponse: */ record$28(
-      /* session: */ fieldOf(cmd, 'session', $RaftClients_21_31),
-      /* idx: */ fieldOf(cmd, 'idx', $RaftClients_21_52),
-      /* key: */ fieldOf(cmd, 'key', $RaftClients_21_69),
+    /* mresponse: */ record$31(
+      /* session: */ fieldOf(cmd, 'session', $RaftClients_32_31),
+      /* idx: */ fieldOf(cmd, 'idx', $RaftClients_32_52),
+      /* key: */ fieldOf(cmd, 'key', $RaftClients_32_69),
       /* value: */ value,
       /* ok: */ ok
     ),
@@ -2471,8 +2694,19 @@ export function clientResponse(
   );
 }
 
+/** FailureResponse, RaftClients.tla:35 */
+export function failureResponse(
+  iface: ArchetypeInterface,
+  cmd: Value,
+  cause: Value,
+  source: Value,
+  dest: Value
+): Value {
+  return clientResponse(iface, cmd, false, cause, false, nil(iface), source, dest);
+}
+
 /**
- * ReadResponse, RaftClients.tla:25
+ * ReadResponse, RaftClients.tla:38
  * The response to Get or List.
  */
 export function readResponse(
@@ -2483,12 +2717,12 @@ export function readResponse(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $RaftClients_26_19), get_(iface), $RaftClients_26_19b) &&
+  const found = equals(fieldOf(cmd, 'type', $RaftClients_39_19), get_(iface), $RaftClients_39_19b) &&
     inDomain(
-      fieldOf(cmd, 'key', $RaftClients_26_37),
-      fieldOf(xsm, 'data', $RaftClients_26_56),
-      $RaftClients_26_49,
-      $RaftClients_26_37b
+      fieldOf(cmd, 'key', $RaftClients_39_37),
+      fieldOf(xsm, 'data', $RaftClients_39_56),
+      $RaftClients_39_49,
+      $RaftClients_39_37b
     );
   const response = clientResponse(
     iface,
@@ -2496,9 +2730,9 @@ export function readResponse(
     true,
     found
       ? applyFunction(
-        fieldOf(xsm, 'data', $RaftClients_27_59),
-        fieldOf(cmd, 'key', $RaftClients_27_68),
-        $RaftClients_27_59b
+        fieldOf(xsm, 'data', $RaftClients_40_59),
+        fieldOf(cmd, 'key', $RaftClients_40_68),
+        $RaftClients_40_59b
       )
       : noValue(iface),
     found,
@@ -2506,22 +2740,22 @@ export function readResponse(
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $RaftClients_28_9), list(iface), $RaftClients_28_9b)
+  return equals(fieldOf(cmd, 'type', $RaftClients_41_9), list(iface), $RaftClients_41_9b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$29(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_28_90), xsmDomain)),
-        $RaftClients_28_61
+        record$32(/* found: */ listing(iface, cmd, fieldOf(xsm, 'data', $RaftClients_41_90), xsmDomain)),
+        $RaftClients_41_61
       ),
-      $RaftClients_28_30
+      $RaftClients_41_30
     )
     : response;
 }
 
 /**
- * OpenedResponse, RaftClients.tla:32
+ * OpenedResponse, RaftClients.tla:45
  * The response to OpenSession. `session` is Nil if the cluster cannot open sessions yet.
  */
 export function openedResponse(
@@ -2534,13 +2768,13 @@ export function openedResponse(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$30(/* opened: */ session), $RaftClients_33_88),
-    $RaftClients_33_3
+    (old) => mergeFunctions(old, record$33(/* opened: */ session), $RaftClients_46_88),
+    $RaftClients_46_3
   );
 }
 
 /**
- * AppliedResponse, RaftClients.tla:36
+ * AppliedResponse, RaftClients.tla:49
  * <<the response>> to an entry that was just applied, or <<>> if no client waits for it.
  */
 export function appliedResponse(
@@ -2550,168 +2784,164 @@ export function appliedResponse(
   xsmDomain: Value,
   source: Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_37_17));
-  const client = fieldOf(entry, 'client', $RaftClients_38_17);
-  const Ended = lazy(
-    () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source, client))
-  );
-  if (equals(client, nil(iface), $RaftClients_40_9)) {
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_50_17));
+  const client = fieldOf(entry, 'client', $RaftClients_51_17);
+  const Ended = lazy(() => makeTuple(failureResponse(iface, cmd(), noValue(iface), source, client)));
+  if (equals(client, nil(iface), $RaftClients_53_9)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
     return makeTuple(readResponse(iface, cmd(), xsm, xsmDomain, source, client));
   }
-  if (!inDomain(client, fieldOf(xsm, 'sessions', $RaftClients_42_35), $RaftClients_42_28, $RaftClients_42_14)) {
+  if (!inDomain(client, fieldOf(xsm, 'sessions', $RaftClients_55_35), $RaftClients_55_28, $RaftClients_55_14)) {
     return Ended();
   }
   const last = lazy(
-    () => applyFunction(fieldOf(xsm, 'sessions', $RaftClients_43_24), client, $RaftClients_43_24b)
+    () => applyFunction(fieldOf(xsm, 'sessions', $RaftClients_56_24), client, $RaftClients_56_24b)
   );
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $RaftClients_45_27), changeServer(iface), $RaftClients_45_27b)
-      ? fieldOf(cmd(), 'refusal', $RaftClients_45_56)
-      : equals(fieldOf(last(), 'nonce', $RaftClients_46_32), nil(iface), $RaftClients_46_32b) ||
+    () => equals(fieldOf(cmd(), 'type', $RaftClients_58_27), changeServer(iface), $RaftClients_58_27b)
+      ? fieldOf(cmd(), 'refusal', $RaftClients_58_56)
+      : equals(fieldOf(last(), 'nonce', $RaftClients_59_32), nil(iface), $RaftClients_59_32b) ||
         greaterThan(
-          fieldOf(cmd(), 'session', $RaftClients_46_52),
-          fieldOf(xsm, 'opened', $RaftClients_46_66),
-          $RaftClients_46_52b
+          fieldOf(cmd(), 'session', $RaftClients_59_52),
+          fieldOf(xsm, 'opened', $RaftClients_59_66),
+          $RaftClients_59_52b
         )
-        ? fieldOf(cmd(), 'value', $RaftClients_46_82)
+        ? fieldOf(cmd(), 'value', $RaftClients_59_82)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $RaftClients_47_17), openSession(iface), $RaftClients_47_17b)
+  return equals(fieldOf(cmd(), 'type', $RaftClients_60_17), openSession(iface), $RaftClients_60_17b)
     ? makeTuple(
       openedResponse$lazy(
         iface,
         cmd(),
-        lazy(() => fieldOf(last(), 'session', $RaftClients_47_67)),
+        lazy(() => fieldOf(last(), 'session', $RaftClients_60_67)),
         source,
         client
       )
     )
     : notEquals(
-      fieldOf(last(), 'session', $RaftClients_48_22),
-      fieldOf(cmd(), 'session', $RaftClients_48_37),
-      $RaftClients_48_22b
+      fieldOf(last(), 'session', $RaftClients_61_22),
+      fieldOf(cmd(), 'session', $RaftClients_61_37),
+      $RaftClients_61_22b
     )
-      ? greaterThan(fieldOf(xsm, 'opened', $RaftClients_48_58), 0, $RaftClients_48_58b) ? Ended() : emptyTuple
-      : equals(
-        fieldOf(last(), 'idx', $RaftClients_49_22),
-        fieldOf(cmd(), 'idx', $RaftClients_49_33),
-        $RaftClients_49_22b
+      ? greaterThan(fieldOf(xsm, 'opened', $RaftClients_61_58), 0, $RaftClients_61_58b) ? Ended() : emptyTuple
+      : notEquals(
+        fieldOf(last(), 'idx', $RaftClients_62_22),
+        fieldOf(cmd(), 'idx', $RaftClients_62_33),
+        $RaftClients_62_22b
       )
-        ? makeTuple(
-          clientResponse(
-            iface,
-            cmd(),
-            true,
-            value(),
-            fieldOf(last(), 'ok', $RaftClients_49_81),
-            source,
-            source,
-            client
-          )
-        )
-        : emptyTuple;
+        ? emptyTuple
+        : isKeyed(iface, cmd()) && !isRepeated(iface, cmd(), xsm)
+          ? Ended()
+          : isKeyed(iface, cmd()) &&
+            notEquals(
+              fieldOf(
+                applyFunction(receiptFor(iface, cmd(), xsm), 1, $RaftClients_65_38),
+                'digest',
+                $RaftClients_65_38b
+              ),
+              fieldOf(fieldOf(cmd(), 'once', $RaftClients_65_71), 'digest', $RaftClients_65_71b),
+              $RaftClients_65_38c
+            )
+            ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source, client))
+            : makeTuple(
+              clientResponse(
+                iface,
+                cmd(),
+                true,
+                value(),
+                fieldOf(last(), 'ok', $RaftClients_67_54),
+                source,
+                source,
+                client
+              )
+            );
 }
 
 /**
- * WithServers, RaftClients.tla:53
+ * WithServers, RaftClients.tla:70
  * Adds the servers' addresses to a response, if the client's configuration file may lack some.
  */
 export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
   return equals(
-    domain(fieldOf(members_2, 'servers', $RaftClients_54_13), $RaftClients_54_6),
+    domain(fieldOf(members_2, 'servers', $RaftClients_71_13), $RaftClients_71_6),
     founders(iface),
-    $RaftClients_54_6b
+    $RaftClients_71_6b
   )
     ? response
     : mergeFunctions(
       response,
-      record$31(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_54_85)),
-      $RaftClients_54_59
+      record$34(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_71_85)),
+      $RaftClients_71_59
     );
 }
 
 /**
- * LeaderHints, RaftClients.tla:57
+ * LeaderHints, RaftClients.tla:74
  * The servers to which a server may redirect clients. A removed server hears from no leader, so it names any voter.
  */
 export function leaderHints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
   return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $RaftClients_57_75)
-    : differenceWith(makeSet([known], $RaftClients_57_95), nil(iface), $RaftClients_57_95b);
+    ? fieldOf(members_2, 'voters', $RaftClients_74_75)
+    : differenceWith(makeSet([known], $RaftClients_74_95), nil(iface), $RaftClients_74_95b);
 }
 
-/** Redirection, RaftClients.tla:59 */
+/** Redirection, RaftClients.tla:76 */
 export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
   const response = clientResponse(
     iface,
-    fieldOf(request, 'mcmd', $RaftClients_60_34),
+    fieldOf(request, 'mcmd', $RaftClients_77_34),
     false,
     noValue(iface),
     false,
     hint,
-    fieldOf(request, 'mdest', $RaftClients_60_77),
-    fieldOf(request, 'msource', $RaftClients_60_92)
+    fieldOf(request, 'mdest', $RaftClients_77_77),
+    fieldOf(request, 'msource', $RaftClients_77_92)
   );
-  return memberOf(hint, founders(iface), $RaftClients_61_9)
+  return memberOf(hint, founders(iface), $RaftClients_78_9)
     ? response
     : withServers(iface, response, members_2);
 }
 
 /**
- * Answer, RaftClients.tla:64
+ * Answer, RaftClients.tla:81
  * The answer that a client gives its user after a successful response.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $RaftClients_65_17);
-  const common = record$32(
+  const result = fieldOf(response, 'mresponse', $RaftClients_82_17);
+  const common = record$35(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $RaftClients_66_49),
-    /* idx: */ fieldOf(result, 'idx', $RaftClients_66_73),
-    /* type: */ fieldOf(req, 'type', $RaftClients_67_27),
-    /* key: */ fieldOf(req, 'key', $RaftClients_67_45),
-    /* ok: */ fieldOf(result, 'ok', $RaftClients_67_61),
-    /* value: */ equals(fieldOf(req, 'type', $RaftClients_68_31), put(iface), $RaftClients_68_31b)
-      ? fieldOf(req, 'value', $RaftClients_68_51)
-      : fieldOf(result, 'value', $RaftClients_68_66)
+    /* session: */ fieldOf(result, 'session', $RaftClients_83_49),
+    /* idx: */ fieldOf(result, 'idx', $RaftClients_83_73),
+    /* type: */ fieldOf(req, 'type', $RaftClients_84_27),
+    /* key: */ fieldOf(req, 'key', $RaftClients_84_45),
+    /* ok: */ fieldOf(result, 'ok', $RaftClients_84_61),
+    /* value: */ equals(fieldOf(req, 'type', $RaftClients_85_31), put(iface), $RaftClients_85_31b)
+      ? fieldOf(req, 'value', $RaftClients_85_51)
+      : fieldOf(result, 'value', $RaftClients_85_66)
   );
-  return equals(fieldOf(req, 'type', $RaftClients_69_9), list(iface), $RaftClients_69_9b)
+  return equals(fieldOf(req, 'type', $RaftClients_86_9), list(iface), $RaftClients_86_9b)
     ? mergeFunctions(
       common,
-      record$29(/* found: */ fieldOf(result, 'found', $RaftClients_69_51)),
-      $RaftClients_69_30
+      record$32(/* found: */ fieldOf(result, 'found', $RaftClients_86_51)),
+      $RaftClients_86_30
     )
     : common;
 }
 
-/** StoreFull, RaftClients.tla:73 */
-export function storeFull(_iface: ArchetypeInterface): Value {
-  return 'full';
-}
-
-/** SessionEnded, RaftClients.tla:74 */
-export function sessionEnded(_iface: ArchetypeInterface): Value {
-  return 'ended';
-}
-
-/** Abandoned, RaftClients.tla:75 */
-export function abandoned(_iface: ArchetypeInterface): Value {
-  return 'abandoned';
-}
-
 /**
- * Failure, RaftClients.tla:78
+ * Failure, RaftClients.tla:89
  * The answer after a failure. Unless the client is in doubt, the request never takes effect.
  */
 export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
-  return record$33(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
+  return record$36(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
 }
 
-/** IsFailure, RaftClients.tla:80 */
+/** IsFailure, RaftClients.tla:91 */
 export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean {
-  return inDomain('failure', answer_2, $RaftClients_80_36, $RaftClients_80_22);
+  return inDomain('failure', answer_2, $RaftClients_91_36, $RaftClients_91_22);
 }
 
 /**
@@ -2719,12 +2949,12 @@ export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean 
  * A cluster may gain servers and clients that a configuration file does not list.
  */
 export function serverId(iface: ArchetypeInterface): Value {
-  return (iface.memo[22] ??= interval(1, maxServerId(iface), $RaftTypes_7_13));
+  return (iface.memo[23] ??= interval(1, maxServerId(iface), $RaftTypes_7_13));
 }
 
 /** ClientId, RaftTypes.tla:8 */
 export function clientId(iface: ArchetypeInterface): Value {
-  return (iface.memo[23] ??= setFilter(
+  return (iface.memo[24] ??= setFilter(
     Nat,
     (id) => greaterThan(id, maxServerId(iface), $RaftTypes_8_27),
     $RaftTypes_8_13
@@ -2755,7 +2985,7 @@ export function finiteMap(_iface: ArchetypeInterface, Keys: Value, S: Value): Va
  * A configuration has an incarnation for each server, and at least one voter. Only members vote.
  */
 export function configuration(iface: ArchetypeInterface): Value {
-  return (iface.memo[24] ??= setFilter(
+  return (iface.memo[25] ??= setFilter(
     makeRecordSet(
       ['index', 'cluster', 'servers', 'incarnations', 'voters', 'leaving'],
       [
@@ -2790,7 +3020,7 @@ export function simpleCommand(_iface: ArchetypeInterface, Types: Value): Value {
 
 /** Version1Command, RaftTypes.tla:23 */
 export function version1Command(iface: ArchetypeInterface): Value {
-  return (iface.memo[25] ??= simpleCommand(iface, makeSet([get_(iface), put(iface)], $RaftTypes_23_34)));
+  return (iface.memo[26] ??= simpleCommand(iface, makeSet([get_(iface), put(iface)], $RaftTypes_23_34)));
 }
 
 /**
@@ -2798,7 +3028,7 @@ export function version1Command(iface: ArchetypeInterface): Value {
  * These are logged as the client sent them.
  */
 export function version2Command(iface: ArchetypeInterface): Value {
-  return (iface.memo[26] ??= union(
+  return (iface.memo[27] ??= union(
     union(
       simpleCommand(iface, makeSet([delete_(iface), openSession(iface)], $RaftTypes_27_17)),
       makeRecordSet(
@@ -2817,89 +3047,150 @@ export function version2Command(iface: ArchetypeInterface): Value {
   ));
 }
 
-/** ChangeRequest, RaftTypes.tla:31 */
-export function changeRequest(iface: ArchetypeInterface): Value {
-  return (iface.memo[27] ??= makeRecordSet(
-    ['type', 'session', 'idx', 'key', 'value', 'server'],
-    [makeSet([changeServer(iface)], $RaftTypes_31_25), Int, Nat, Str, Str, Nat],
-    $RaftTypes_31_18
+/** Once, RaftTypes.tla:31 */
+export function once(iface: ArchetypeInterface): Value {
+  return (iface.memo[28] ??= makeRecordSet(['key', 'digest'], [Str, Str], $RaftTypes_31_9));
+}
+
+/** KeyedCommand, RaftTypes.tla:33 */
+export function keyedCommand(iface: ArchetypeInterface): Value {
+  return (iface.memo[29] ??= union(
+    makeRecordSet(
+      ['type', 'session', 'idx', 'key', 'value', 'once'],
+      [makeSet([put(iface), delete_(iface)], $RaftTypes_34_10), Int, Nat, Str, Str, once(iface)],
+      $RaftTypes_34_3
+    ),
+    makeRecordSet(
+      ['type', 'session', 'idx', 'key', 'value', 'expected', 'once'],
+      [
+        makeSet([compareAndSet(iface)], $RaftTypes_35_15),
+        Int,
+        Nat,
+        Str,
+        Str,
+        atMostOne(iface, Str),
+        once(iface)
+      ],
+      $RaftTypes_35_8
+    ),
+    $RaftTypes_34_3b
   ));
 }
 
-/** LeaderCommand, RaftTypes.tla:33 */
+/** ChangeRequest, RaftTypes.tla:38 */
+export function changeRequest(iface: ArchetypeInterface): Value {
+  return (iface.memo[30] ??= makeRecordSet(
+    ['type', 'session', 'idx', 'key', 'value', 'server'],
+    [makeSet([changeServer(iface)], $RaftTypes_38_25), Int, Nat, Str, Str, Nat],
+    $RaftTypes_38_18
+  ));
+}
+
+/** LeaderCommand, RaftTypes.tla:40 */
 export function leaderCommand(iface: ArchetypeInterface): Value {
-  return (iface.memo[28] ??= union(
+  return (iface.memo[31] ??= union(
     union(
       union(
-        simpleCommand(iface, makeSet([noOperation(iface)], $RaftTypes_34_17)),
+        simpleCommand(iface, makeSet([noOperation(iface)], $RaftTypes_41_17)),
         makeRecordSet(
           ['type', 'session', 'idx', 'key', 'value', 'members'],
-          [makeSet([members(iface)], $RaftTypes_35_15), Int, Nat, Str, Str, configuration(iface)],
-          $RaftTypes_35_8
+          [makeSet([members(iface)], $RaftTypes_42_15), Int, Nat, Str, Str, configuration(iface)],
+          $RaftTypes_42_8
         ),
-        $RaftTypes_34_3
+        $RaftTypes_41_3
       ),
       makeRecordSet(
         ['type', 'session', 'idx', 'key', 'value', 'server', 'refusal', 'members'],
-        [makeSet([changeServer(iface)], $RaftTypes_36_15), Int, Nat, Str, Str, Nat, Str, configuration(iface)],
-        $RaftTypes_36_8
+        [makeSet([changeServer(iface)], $RaftTypes_43_15), Int, Nat, Str, Str, Nat, Str, configuration(iface)],
+        $RaftTypes_43_8
       ),
-      $RaftTypes_34_3b
+      $RaftTypes_41_3b
     ),
     makeRecordSet(
       ['type', 'session', 'idx', 'key', 'value', 'unused'],
       [
-        makeSet([endSessions(iface)], $RaftTypes_38_15),
+        makeSet([endSessions(iface)], $RaftTypes_45_15),
         Int,
         Nat,
         Str,
         Str,
         finiteMap(iface, clientId(iface), Nat)
       ],
-      $RaftTypes_38_8
+      $RaftTypes_45_8
     ),
-    $RaftTypes_34_3c
+    $RaftTypes_41_3c
   ));
 }
 
-/** LogEntry, RaftTypes.tla:40 */
+/** LogEntry, RaftTypes.tla:47 */
 export function logEntry(iface: ArchetypeInterface): Value {
-  return (iface.memo[29] ??= makeRecordSet(
+  return (iface.memo[32] ??= makeRecordSet(
     ['term', 'client', 'cmd'],
     [
       Nat,
-      unionWith(clientId(iface), nil(iface), $RaftTypes_40_33),
+      unionWith(clientId(iface), nil(iface), $RaftTypes_48_23),
       union(
-        union(version1Command(iface), version2Command(iface), $RaftTypes_40_59),
+        union(
+          union(version1Command(iface), version2Command(iface), $RaftTypes_49_9),
+          keyedCommand(iface),
+          $RaftTypes_49_9b
+        ),
         leaderCommand(iface),
-        $RaftTypes_40_59b
+        $RaftTypes_49_9c
       )
     ],
-    $RaftTypes_40_13
+    $RaftTypes_48_3
   ));
 }
 
-/** SnapshotContent, RaftTypes.tla:42 */
+/** SessionTable, RaftTypes.tla:51 */
+export function sessionTable(iface: ArchetypeInterface): Value {
+  return (iface.memo[33] ??= finiteMap$lazy(
+    iface,
+    clientId(iface),
+    lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $RaftTypes_51_37))
+  ));
+}
+
+/** ReceiptTable, RaftTypes.tla:52 */
+export function receiptTable(iface: ArchetypeInterface): Value {
+  return (iface.memo[34] ??= finiteMap$lazy(
+    iface,
+    Str,
+    lazy(() => makeRecordSet(['digest', 'ok'], [Str, Bool], $RaftTypes_52_35))
+  ));
+}
+
+/** SnapshotContent, RaftTypes.tla:54 */
 export function snapshotContent(iface: ArchetypeInterface): Value {
-  return (iface.memo[30] ??= makeRecordSet(
-    ['data', 'sessions', 'last', 'isLast'],
-    [
-      finiteMap(iface, Str, Str),
-      finiteMap$lazy(
-        iface,
-        clientId(iface),
-        lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $RaftTypes_43_67))
-      ),
-      seqSet(Any, $RaftTypes_44_10),
-      Bool
-    ],
-    $RaftTypes_43_3
+  return (iface.memo[35] ??= union(
+    makeRecordSet(
+      ['data', 'sessions', 'last', 'isLast'],
+      [finiteMap(iface, Str, Str), sessionTable(iface), seqSet(Any, $RaftTypes_55_67), Bool],
+      $RaftTypes_55_3
+    ),
+    makeRecordSet(
+      ['data', 'sessions', 'last', 'isLast', 'receipts'],
+      [
+        finiteMap(iface, Str, Str),
+        sessionTable(iface),
+        seqSet(Any, $RaftTypes_56_72),
+        Bool,
+        makeRecordSet(
+          ['count', 'recent', 'earlier'],
+          [Nat, receiptTable(iface), receiptTable(iface)],
+          $RaftTypes_57_19
+        )
+      ],
+      $RaftTypes_56_8
+    ),
+    $RaftTypes_55_3b
   ));
 }
 
-/** ElectionMessage, RaftTypes.tla:48 */
+/** ElectionMessage, RaftTypes.tla:61 */
 export function electionMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[31] ??= union(
+  return (iface.memo[36] ??= union(
     union(
       union(
         union(
@@ -2907,19 +3198,19 @@ export function electionMessage(iface: ArchetypeInterface): Value {
             makeRecordSet(
               ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
               [
-                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_49_11),
+                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_62_11),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat
               ],
-              $RaftTypes_49_3
+              $RaftTypes_62_3
             ),
             makeRecordSet(
               ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex', 'mcluster', 'mlearner'],
               [
-                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_51_16),
+                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_64_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
@@ -2928,27 +3219,27 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                 Str,
                 Str
               ],
-              $RaftTypes_51_8
+              $RaftTypes_64_8
             ),
-            $RaftTypes_49_3b
+            $RaftTypes_62_3b
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
             [
-              makeSet([requestVoteResponse(iface)], $RaftTypes_53_16),
+              makeSet([requestVoteResponse(iface)], $RaftTypes_66_16),
               Nat,
               serverId(iface),
               serverId(iface),
               Bool
             ],
-            $RaftTypes_53_8
+            $RaftTypes_66_8
           ),
-          $RaftTypes_49_3c
+          $RaftTypes_62_3c
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
           [
-            makeSet([requestVoteResponse(iface)], $RaftTypes_54_16),
+            makeSet([requestVoteResponse(iface)], $RaftTypes_67_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -2956,28 +3247,28 @@ export function electionMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_54_8
+          $RaftTypes_67_8
         ),
-        $RaftTypes_49_3d
+        $RaftTypes_62_3d
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
         [
-          makeSet([preVoteResponse(iface)], $RaftTypes_56_16),
+          makeSet([preVoteResponse(iface)], $RaftTypes_69_16),
           Nat,
           serverId(iface),
           serverId(iface),
           Nat,
           Bool
         ],
-        $RaftTypes_56_8
+        $RaftTypes_69_8
       ),
-      $RaftTypes_49_3e
+      $RaftTypes_62_3e
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
       [
-        makeSet([preVoteResponse(iface)], $RaftTypes_57_16),
+        makeSet([preVoteResponse(iface)], $RaftTypes_70_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -2986,15 +3277,15 @@ export function electionMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_57_8
+      $RaftTypes_70_8
     ),
-    $RaftTypes_49_3f
+    $RaftTypes_62_3f
   ));
 }
 
-/** ReplicationMessage, RaftTypes.tla:60 */
+/** ReplicationMessage, RaftTypes.tla:73 */
 export function replicationMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[32] ??= union(
+  return (iface.memo[37] ??= union(
     union(
       union(
         union(
@@ -3011,16 +3302,16 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mcommitIndex'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_61_11),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_74_11),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_62_53),
+                seqSet(logEntry(iface), $RaftTypes_75_53),
                 Nat
               ],
-              $RaftTypes_61_3
+              $RaftTypes_74_3
             ),
             makeRecordSet(
               [
@@ -3036,25 +3327,25 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mlearner'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_63_16),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_76_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_64_58),
+                seqSet(logEntry(iface), $RaftTypes_77_58),
                 Nat,
                 Str,
                 Str
               ],
-              $RaftTypes_63_8
+              $RaftTypes_76_8
             ),
-            $RaftTypes_61_3b
+            $RaftTypes_74_3b
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'msuccess', 'mmatchIndex', 'mprevLogIndex'],
             [
-              makeSet([appendEntriesResponse(iface)], $RaftTypes_66_16),
+              makeSet([appendEntriesResponse(iface)], $RaftTypes_79_16),
               Nat,
               serverId(iface),
               serverId(iface),
@@ -3062,9 +3353,9 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
               Nat,
               Nat
             ],
-            $RaftTypes_66_8
+            $RaftTypes_79_8
           ),
-          $RaftTypes_61_3c
+          $RaftTypes_74_3c
         ),
         makeRecordSet(
           [
@@ -3079,7 +3370,7 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([appendEntriesResponse(iface)], $RaftTypes_68_16),
+            makeSet([appendEntriesResponse(iface)], $RaftTypes_81_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3089,27 +3380,27 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_68_8
+          $RaftTypes_81_8
         ),
-        $RaftTypes_61_3d
+        $RaftTypes_74_3d
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mround'],
         [
-          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_70_16),
+          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_83_16),
           Nat,
           serverId(iface),
           serverId(iface),
           Nat
         ],
-        $RaftTypes_70_8
+        $RaftTypes_83_8
       ),
-      $RaftTypes_61_3e
+      $RaftTypes_74_3e
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mround', 'mcluster', 'mlearner'],
       [
-        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_71_16),
+        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_84_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3117,15 +3408,15 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_71_8
+      $RaftTypes_84_8
     ),
-    $RaftTypes_61_3f
+    $RaftTypes_74_3f
   ));
 }
 
-/** SnapshotMessage, RaftTypes.tla:74 */
+/** SnapshotMessage, RaftTypes.tla:87 */
 export function snapshotMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[33] ??= union(
+  return (iface.memo[38] ??= union(
     union(
       union(
         makeRecordSet(
@@ -3142,7 +3433,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mcontent'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_75_11),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_88_11),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3153,7 +3444,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Nat,
             atMostOne(iface, snapshotContent(iface))
           ],
-          $RaftTypes_75_3
+          $RaftTypes_88_3
         ),
         makeRecordSet(
           [
@@ -3171,7 +3462,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_77_16),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_90_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3184,14 +3475,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_77_8
+          $RaftTypes_90_8
         ),
-        $RaftTypes_75_3b
+        $RaftTypes_88_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked'],
         [
-          makeSet([installSnapshotResponse(iface)], $RaftTypes_80_16),
+          makeSet([installSnapshotResponse(iface)], $RaftTypes_93_16),
           Nat,
           serverId(iface),
           serverId(iface),
@@ -3199,14 +3490,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
           Nat,
           Nat
         ],
-        $RaftTypes_80_8
+        $RaftTypes_93_8
       ),
-      $RaftTypes_75_3c
+      $RaftTypes_88_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked', 'mcluster', 'mlearner'],
       [
-        makeSet([installSnapshotResponse(iface)], $RaftTypes_82_16),
+        makeSet([installSnapshotResponse(iface)], $RaftTypes_95_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3216,40 +3507,40 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_82_8
+      $RaftTypes_95_8
     ),
-    $RaftTypes_75_3d
+    $RaftTypes_88_3d
   ));
 }
 
-/** JoinMessage, RaftTypes.tla:85 */
+/** JoinMessage, RaftTypes.tla:98 */
 export function joinMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[34] ??= union(
+  return (iface.memo[39] ??= union(
     union(
       union(
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest'],
-          [makeSet([joinRequest(iface)], $RaftTypes_86_11), Nat, serverId(iface), serverId(iface)],
-          $RaftTypes_86_3
+          [makeSet([joinRequest(iface)], $RaftTypes_99_11), Nat, serverId(iface), serverId(iface)],
+          $RaftTypes_99_3
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
-          [makeSet([joinRequest(iface)], $RaftTypes_87_16), Nat, serverId(iface), serverId(iface), Str, Str],
-          $RaftTypes_87_8
+          [makeSet([joinRequest(iface)], $RaftTypes_100_16), Nat, serverId(iface), serverId(iface), Str, Str],
+          $RaftTypes_100_8
         ),
-        $RaftTypes_86_3b
+        $RaftTypes_99_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty'],
-        [makeSet([joinResponse(iface)], $RaftTypes_88_16), Nat, serverId(iface), serverId(iface), Str, Bool],
-        $RaftTypes_88_8
+        [makeSet([joinResponse(iface)], $RaftTypes_101_16), Nat, serverId(iface), serverId(iface), Str, Bool],
+        $RaftTypes_101_8
       ),
-      $RaftTypes_86_3c
+      $RaftTypes_99_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty', 'mcluster', 'mlearner'],
       [
-        makeSet([joinResponse(iface)], $RaftTypes_89_16),
+        makeSet([joinResponse(iface)], $RaftTypes_102_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3258,83 +3549,91 @@ export function joinMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_89_8
+      $RaftTypes_102_8
     ),
-    $RaftTypes_86_3d
+    $RaftTypes_99_3d
   ));
 }
 
-/** RequestOf, RaftTypes.tla:94 */
+/** RequestOf, RaftTypes.tla:107 */
 export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest'],
       [Types, Commands, clientId(iface), serverId(iface)],
-      $RaftTypes_95_3
+      $RaftTypes_108_3
     ),
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest', 'mcluster'],
       [Types, Commands, clientId(iface), serverId(iface), Str],
-      $RaftTypes_96_8
+      $RaftTypes_109_8
     ),
-    $RaftTypes_95_3b
+    $RaftTypes_108_3b
   );
 }
 
-/** RequestMessage, RaftTypes.tla:98 */
+/** RequestMessage, RaftTypes.tla:111 */
 export function requestMessage(iface: ArchetypeInterface): Value {
-  return (iface.memo[35] ??= union(
-    requestOf(
-      iface,
-      makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_99_13),
-      version1Command(iface)
+  return (iface.memo[40] ??= union(
+    union(
+      requestOf(
+        iface,
+        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_112_13),
+        version1Command(iface)
+      ),
+      requestOf(
+        iface,
+        makeSet([clientCommandRequest(iface)], $RaftTypes_113_18),
+        union(version2Command(iface), changeRequest(iface), $RaftTypes_113_42)
+      ),
+      $RaftTypes_112_3
     ),
     requestOf(
       iface,
-      makeSet([clientCommandRequest(iface)], $RaftTypes_100_18),
-      union(version2Command(iface), changeRequest(iface), $RaftTypes_100_42)
+      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_114_18),
+      keyedCommand(iface)
     ),
-    $RaftTypes_99_3
+    $RaftTypes_112_3b
   ));
 }
 
-/** SimpleResult, RaftTypes.tla:102 */
+/** SimpleResult, RaftTypes.tla:116 */
 export function simpleResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[36] ??= makeRecordSet(
+  return (iface.memo[41] ??= makeRecordSet(
     ['session', 'idx', 'key', 'value', 'ok'],
     [Int, Nat, Str, Str, Bool],
-    $RaftTypes_102_17
+    $RaftTypes_116_17
   ));
 }
 
-/** CommandResult, RaftTypes.tla:104 */
+/** CommandResult, RaftTypes.tla:118 */
 export function commandResult(iface: ArchetypeInterface): Value {
-  return (iface.memo[37] ??= union(
+  return (iface.memo[42] ??= union(
     union(
       simpleResult(iface),
       makeRecordSet(
         ['session', 'idx', 'key', 'value', 'ok', 'opened'],
         [Int, Nat, Str, Str, Bool, Int],
-        $RaftTypes_106_8
+        $RaftTypes_120_8
       ),
-      $RaftTypes_105_3
+      $RaftTypes_119_3
     ),
     makeRecordSet(
       ['session', 'idx', 'key', 'value', 'ok', 'found'],
-      [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_107_85), $RaftTypes_107_81)],
-      $RaftTypes_107_8
+      [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_121_85), $RaftTypes_121_81)],
+      $RaftTypes_121_8
     ),
-    $RaftTypes_105_3b
+    $RaftTypes_119_3b
   ));
 }
 
-/** ResponseOf, RaftTypes.tla:109 */
+/** ResponseOf, RaftTypes.tla:123 */
 export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest'],
-      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_110_70), serverId(iface), Nat],
-      $RaftTypes_110_3
+      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_124_70), serverId(iface), Nat],
+      $RaftTypes_124_3
     ),
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest', 'mservers'],
@@ -3342,56 +3641,56 @@ export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Val
         Types,
         Bool,
         Results,
-        unionWith(serverId(iface), nil(iface), $RaftTypes_111_75),
+        unionWith(serverId(iface), nil(iface), $RaftTypes_125_75),
         serverId(iface),
         Nat,
-        seqSet(Str, $RaftTypes_112_31)
+        seqSet(Str, $RaftTypes_126_31)
       ],
-      $RaftTypes_111_8
+      $RaftTypes_125_8
     ),
-    $RaftTypes_110_3b
+    $RaftTypes_124_3b
   );
 }
 
 /**
- * MessageToServer, RaftTypes.tla:115
+ * MessageToServer, RaftTypes.tla:129
  * A server sends itself a message only to step down.
  */
 export function messageToServer(iface: ArchetypeInterface): Value {
-  return (iface.memo[38] ??= setFilter(
+  return (iface.memo[43] ??= setFilter(
     union(
       union(
         union(
-          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_116_16),
+          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_130_16),
           snapshotMessage(iface),
-          $RaftTypes_116_16b
+          $RaftTypes_130_16b
         ),
         joinMessage(iface),
-        $RaftTypes_116_16c
+        $RaftTypes_130_16c
       ),
       requestMessage(iface),
-      $RaftTypes_116_16d
+      $RaftTypes_130_16d
     ),
     (message) => notEquals(
-      fieldOf(message, 'msource', $RaftTypes_117_6),
-      fieldOf(message, 'mdest', $RaftTypes_117_24),
-      $RaftTypes_117_6b
+      fieldOf(message, 'msource', $RaftTypes_131_6),
+      fieldOf(message, 'mdest', $RaftTypes_131_24),
+      $RaftTypes_131_6b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_117_41), requestVoteResponse(iface), $RaftTypes_117_41b),
-    $RaftTypes_116_3
+      equals(fieldOf(message, 'mtype', $RaftTypes_131_41), requestVoteResponse(iface), $RaftTypes_131_41b),
+    $RaftTypes_130_3
   ));
 }
 
-/** MessageToClient, RaftTypes.tla:119 */
+/** MessageToClient, RaftTypes.tla:133 */
 export function messageToClient(iface: ArchetypeInterface): Value {
-  return (iface.memo[39] ??= union(
+  return (iface.memo[44] ??= union(
     responseOf(
       iface,
-      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_120_14),
+      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_134_14),
       simpleResult(iface)
     ),
-    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_121_19), commandResult(iface)),
-    $RaftTypes_120_3
+    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_135_19), commandResult(iface)),
+    $RaftTypes_134_3
   ));
 }
 
@@ -3432,208 +3731,254 @@ export function emptiedServers(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** InitialTerm, ModelEnvironment.tla:33 */
+/**
+ * IdempotencyKeys, ModelEnvironment.tla:34
+ * Guests give each request one of these idempotency keys, if there are any.
+ */
+export function idempotencyKeys(_iface: ArchetypeInterface): Value {
+  return emptySet;
+}
+
+/** InitialTerm, ModelEnvironment.tla:36 */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, ModelEnvironment.tla:34 */
+/** InitialLogs, ModelEnvironment.tla:37 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[40] ??= perServer(iface, emptyLog(iface)));
+  return (iface.memo[45] ??= perServer(iface, emptyLog(iface)));
 }
 
-/** Always, ModelEnvironment.tla:38 */
+/** Always, ModelEnvironment.tla:41 */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, ModelEnvironment.tla:39 */
+/** FirstServer, ModelEnvironment.tla:42 */
 export function firstServer(_iface: ArchetypeInterface): Value {
-  return literal$5;
-}
-
-/** SecondServer, ModelEnvironment.tla:40 */
-export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** AllServers, ModelEnvironment.tla:41 */
-export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[41] ??= serverSet(iface));
+/** SecondServer, ModelEnvironment.tla:43 */
+export function secondServer(_iface: ArchetypeInterface): Value {
+  return literal$7;
 }
 
-/** InitialPersistentLogs, ModelEnvironment.tla:45 */
+/** AllServers, ModelEnvironment.tla:44 */
+export function allServers(iface: ArchetypeInterface): Value {
+  return (iface.memo[46] ??= serverSet(iface));
+}
+
+/** TwoKeys, ModelEnvironment.tla:45 */
+export function twoKeys(_iface: ArchetypeInterface): Value {
+  return literal$8;
+}
+
+/** OneReceipt, ModelEnvironment.tla:46 */
+export function oneReceipt(_iface: ArchetypeInterface): Value {
+  return 1;
+}
+
+/** InitialPersistentLogs, ModelEnvironment.tla:50 */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[42] ??= makeFunction(
+  return (iface.memo[47] ??= makeFunction(
     serverSet(iface),
-    (i) => record$34(
+    (i) => record$37(
       /* dropped: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_45_60),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_50_60),
         'index',
-        $ModelEnvironment_45_60b
+        $ModelEnvironment_50_60b
       ),
       /* entries: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_45_94),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_50_94),
         'entries',
-        $ModelEnvironment_45_94b
+        $ModelEnvironment_50_94b
       )
     ),
-    $ModelEnvironment_45_26
+    $ModelEnvironment_50_26
   ));
 }
 
-/** InitialConfigurations, ModelEnvironment.tla:46 */
+/** InitialConfigurations, ModelEnvironment.tla:51 */
 export function initialConfigurations(iface: ArchetypeInterface): Value {
-  return (iface.memo[43] ??= makeFunction(
+  return (iface.memo[48] ??= makeFunction(
     serverSet(iface),
     (i) => lastMembers$lazy(
       iface,
-      applyFunction(initialLogs(iface), i, $ModelEnvironment_46_59),
+      applyFunction(initialLogs(iface), i, $ModelEnvironment_51_59),
       lazy(() => initialMembers(iface))
     ),
-    $ModelEnvironment_46_26
+    $ModelEnvironment_51_26
   ));
 }
 
-/** InitialIncarnations, ModelEnvironment.tla:47 */
+/** InitialIncarnations, ModelEnvironment.tla:52 */
 export function initialIncarnations(iface: ArchetypeInterface): Value {
-  return (iface.memo[44] ??= makeFunction(
+  return (iface.memo[49] ??= makeFunction(
     serverSet(iface),
-    (i) => concat('directory', toStringOf(i), $ModelEnvironment_47_47),
-    $ModelEnvironment_47_26
+    (i) => concat('directory', toStringOf(i), $ModelEnvironment_52_47),
+    $ModelEnvironment_52_26
   ));
 }
 
-/** InitialVersions, ModelEnvironment.tla:48 */
+/** InitialVersions, ModelEnvironment.tla:53 */
 export function initialVersions(iface: ArchetypeInterface): Value {
-  return (iface.memo[45] ??= allAreNew(iface)
-    ? record$35(/* old: */ emptySet, /* new: */ founders(iface))
-    : record$35(/* old: */ founders(iface), /* new: */ emptySet));
+  return (iface.memo[50] ??= allAreNew(iface)
+    ? record$38(/* old: */ emptySet, /* new: */ founders(iface), /* current: */ serverSet(iface))
+    : record$38(/* old: */ founders(iface), /* new: */ emptySet, /* current: */ emptySet));
 }
 
-/** InitialKnownServers, ModelEnvironment.tla:49 */
+/** InitialKnownServers, ModelEnvironment.tla:55 */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[46] ??= perServer$lazy(
+  return (iface.memo[51] ??= perServer$lazy(
     iface,
     lazy(
-      () => record$36(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
+      () => record$39(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
     )
   ));
 }
 
-/** Key1, ModelEnvironment.tla:53 */
+/** Key1, ModelEnvironment.tla:59 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, ModelEnvironment.tla:54 */
+/** Key2, ModelEnvironment.tla:60 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, ModelEnvironment.tla:55 */
+/** KeySet, ModelEnvironment.tla:61 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[47] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_55_11));
+  return (iface.memo[52] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_61_11));
 }
 
-/** Value1, ModelEnvironment.tla:56 */
+/** Value1, ModelEnvironment.tla:62 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
 /**
- * ModelRequest, ModelEnvironment.tla:59
+ * ModelRequest, ModelEnvironment.tla:65
  * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
-  const request = record$39(
+  const request = record$42(
     /* session: */ 1,
     /* nonce: */ 1,
     /* type: */ type_,
     /* key: */ key,
     /* value: */ memberOf(
       type_,
-      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_61_41),
-      $ModelEnvironment_61_32
+      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_67_41),
+      $ModelEnvironment_67_32
     )
-      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_61_67)
+      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_67_67)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $ModelEnvironment_62_11)
-    ? mergeFunctions(request, literal$7, $ModelEnvironment_62_35)
-    : equals(type_, list(iface), $ModelEnvironment_63_11)
+  return equals(type_, compareAndSet(iface), $ModelEnvironment_68_11)
+    ? mergeFunctions(request, literal$9, $ModelEnvironment_68_35)
+    : equals(type_, list(iface), $ModelEnvironment_69_11)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $ModelEnvironment_63_26),
-        record$38(/* from: */ noValue(iface), /* limit: */ 2),
-        $ModelEnvironment_63_26b
+        except(request, 'key', noValue(iface), $ModelEnvironment_69_26),
+        record$41(/* from: */ noValue(iface), /* limit: */ 2),
+        $ModelEnvironment_69_26b
       )
-      : equals(type_, changeServer(iface), $ModelEnvironment_64_11)
-        ? equals(n, 1, $ModelEnvironment_64_37) &&
-          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_64_46)
+      : equals(type_, changeServer(iface), $ModelEnvironment_70_11)
+        ? equals(n, 1, $ModelEnvironment_70_37) &&
+          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_70_46)
           ? mergeFunctions(
-            record$37(/* value: */ 'address', /* server: */ numServers(iface)),
+            record$40(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $ModelEnvironment_65_39
+            $ModelEnvironment_71_39
           )
           : mergeFunctions(
-            record$37(/* value: */ removed(iface), /* server: */ 1),
+            record$40(/* value: */ removed(iface), /* server: */ 1),
             request,
-            $ModelEnvironment_66_39
+            $ModelEnvironment_72_39
           )
         : request;
 }
 
-/** AsGuest, ModelEnvironment.tla:69 */
+/**
+ * Keyed, ModelEnvironment.tla:76
+ * The forms of a request with each idempotency key. All have one value, so that a user can repeat them.
+ */
+export function keyed(iface: ArchetypeInterface, request: Value): Value {
+  return equals(idempotencyKeys(iface), emptySet, $ModelEnvironment_77_6)
+    ? makeSet([request], $ModelEnvironment_77_32)
+    : setMap(
+      idempotencyKeys(iface),
+      (k) => mergeFunctions(
+        record$43(
+          /* value: */ value1(iface),
+          /* once: */ record$44(
+            /* key: */ k,
+            /* digest: */ concat(
+              fieldOf(request, 'type', $ModelEnvironment_78_60),
+              fieldOf(request, 'key', $ModelEnvironment_78_76),
+              $ModelEnvironment_78_60b
+            )
+          )
+        ),
+        request,
+        $ModelEnvironment_78_9
+      ),
+      $ModelEnvironment_78_8
+    );
+}
+
+/** AsGuest, ModelEnvironment.tla:81 */
 export function asGuest(iface: ArchetypeInterface, request: Value): Value {
-  return except(request, 'session', nil(iface), $ModelEnvironment_69_21);
+  return except(request, 'session', nil(iface), $ModelEnvironment_81_21);
 }
 
 /**
- * Sent, ModelEnvironment.tla:74
+ * Sent, ModelEnvironment.tla:86
  * A node's link after a message is sent to it. A crashed node gets nothing.
  */
 export function sent(_iface: ArchetypeInterface, link: Value, message: Value): Value {
-  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_74_27), $ModelEnvironment_74_27)
+  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_86_27), $ModelEnvironment_86_27)
     ? except(
       link,
       'bag',
       (old) => bagSum(
         old,
-        setToBag(makeSet([message], $ModelEnvironment_74_81), $ModelEnvironment_74_72),
-        $ModelEnvironment_74_66
+        setToBag(makeSet([message], $ModelEnvironment_86_81), $ModelEnvironment_86_72),
+        $ModelEnvironment_86_66
       ),
-      $ModelEnvironment_74_45
+      $ModelEnvironment_86_45
     )
     : link;
 }
 
-/** Received, ModelEnvironment.tla:76 */
+/** Received, ModelEnvironment.tla:88 */
 export function received(_iface: ArchetypeInterface, link: Value, message: Value): Value {
   return except(
     link,
     'bag',
     (old) => bagDifference(
       old,
-      setToBag(makeSet([message], $ModelEnvironment_76_64), $ModelEnvironment_76_55),
-      $ModelEnvironment_76_49
+      setToBag(makeSet([message], $ModelEnvironment_88_64), $ModelEnvironment_88_55),
+      $ModelEnvironment_88_49
     ),
-    $ModelEnvironment_76_28
+    $ModelEnvironment_88_28
   );
 }
 
 /**
- * Persisted, ModelEnvironment.tla:79
+ * Persisted, ModelEnvironment.tla:91
  * A persistent log after a command. `dropped` counts the entries before its first one.
  */
 export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Value): Value {
-  return equals(fieldOf(command_2, 'cmd', $ModelEnvironment_80_8), logConcat(iface), $ModelEnvironment_80_8b)
+  return equals(fieldOf(command_2, 'cmd', $ModelEnvironment_92_8), logConcat(iface), $ModelEnvironment_92_8b)
     ? except(
       disk,
       'entries',
-      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_80_65), $ModelEnvironment_80_60),
-      $ModelEnvironment_80_35
+      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_92_65), $ModelEnvironment_92_60),
+      $ModelEnvironment_92_35
     )
-    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_81_8), logPop(iface), $ModelEnvironment_81_8b)
+    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_93_8), logPop(iface), $ModelEnvironment_93_8b)
       ? except(
         disk,
         'entries',
@@ -3641,136 +3986,142 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
           old,
           1,
           subtract(
-            len(old, $ModelEnvironment_81_73),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_81_82),
-            $ModelEnvironment_81_73b
+            len(old, $ModelEnvironment_93_73),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_93_82),
+            $ModelEnvironment_93_73b
           ),
-          $ModelEnvironment_81_60
+          $ModelEnvironment_93_60
         ),
-        $ModelEnvironment_81_35
+        $ModelEnvironment_93_35
       )
-      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_82_8), logDrop(iface), $ModelEnvironment_82_8b)
-        ? record$34(
+      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_94_8), logDrop(iface), $ModelEnvironment_94_8b)
+        ? record$37(
           /* dropped: */ add(
-            fieldOf(disk, 'dropped', $ModelEnvironment_82_48),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_82_63),
-            $ModelEnvironment_82_48b
+            fieldOf(disk, 'dropped', $ModelEnvironment_94_48),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_94_63),
+            $ModelEnvironment_94_48b
           ),
           /* entries: */ subSeq(
-            fieldOf(disk, 'entries', $ModelEnvironment_83_55),
-            add(fieldOf(command_2, 'cnt', $ModelEnvironment_83_69), 1, $ModelEnvironment_83_69b),
-            len(fieldOf(disk, 'entries', $ModelEnvironment_83_90), $ModelEnvironment_83_86),
-            $ModelEnvironment_83_48
+            fieldOf(disk, 'entries', $ModelEnvironment_95_55),
+            add(fieldOf(command_2, 'cnt', $ModelEnvironment_95_69), 1, $ModelEnvironment_95_69b),
+            len(fieldOf(disk, 'entries', $ModelEnvironment_95_90), $ModelEnvironment_95_86),
+            $ModelEnvironment_95_48
           )
         )
-        : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_84_8), logReset(iface), $ModelEnvironment_84_8b)
-          ? record$34(
-            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_84_48),
+        : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_96_8), logReset(iface), $ModelEnvironment_96_8b)
+          ? record$37(
+            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_96_48),
             /* entries: */ emptyTuple
           )
-          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_80_3);
+          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_92_3);
 }
 
-/** ModelFitting, ModelEnvironment.tla:88 */
+/** ModelFitting, ModelEnvironment.tla:100 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $ModelEnvironment_88_26);
+  return len(entries, $ModelEnvironment_100_26);
 }
 
 /**
- * ModelPart, ModelEnvironment.tla:91
- * Sends the data in one part, and the sessions in another.
+ * ModelPart, ModelEnvironment.tla:103
+ * Sends the data in one part, and the rest in another.
  */
-export function modelPart(_iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $ModelEnvironment_92_6)
-    ? record$40(
-      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_93_18),
+export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): Value {
+  return equals(after, emptyTuple, $ModelEnvironment_104_6)
+    ? record$45(
+      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_105_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$8,
+      /* last: */ literal$10,
       /* isLast: */ false
     )
-    : record$40(
-      /* data: */ emptyTuple,
-      /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_94_37),
-      /* last: */ literal$9,
-      /* isLast: */ true
+    : mergeFunctions(
+      record$45(
+        /* data: */ emptyTuple,
+        /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_106_37),
+        /* last: */ literal$11,
+        /* isLast: */ true
+      ),
+      hasReceipts(iface, xsm)
+        ? record$18(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_107_51))
+        : emptyTuple,
+      $ModelEnvironment_106_8
     );
 }
 
 /**
- * ModelListing, ModelEnvironment.tla:97
+ * ModelListing, ModelEnvironment.tla:110
  * Models list only with the empty prefix.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $ModelEnvironment_98_52) &&
-      (!equals(k, key1(iface), $ModelEnvironment_98_72) ||
-        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_98_84), key2(iface), $ModelEnvironment_98_84b)),
-    $ModelEnvironment_98_15
+    (k) => memberOf(k, xsmDomain, $ModelEnvironment_111_52) &&
+      (!equals(k, key1(iface), $ModelEnvironment_111_72) ||
+        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_111_84), key2(iface), $ModelEnvironment_111_84b)),
+    $ModelEnvironment_111_15
   );
   return makeFunction(
     interval(
       1,
-      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_99_23), len(keys, $ModelEnvironment_99_34)),
-      $ModelEnvironment_99_13
+      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_112_23), len(keys, $ModelEnvironment_112_34)),
+      $ModelEnvironment_112_13
     ),
     (k) => makeTuple(
-      applyFunction(keys, k, $ModelEnvironment_99_51),
-      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_99_65), $ModelEnvironment_99_60)
+      applyFunction(keys, k, $ModelEnvironment_112_51),
+      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_112_65), $ModelEnvironment_112_60)
     ),
-    $ModelEnvironment_99_6
+    $ModelEnvironment_112_6
   );
 }
 
-/** ModelWithoutKey, ModelEnvironment.tla:101 */
+/** ModelWithoutKey, ModelEnvironment.tla:114 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
-/** DivergedTerm, ModelEnvironment.tla:105 */
+/** DivergedTerm, ModelEnvironment.tla:118 */
 export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
 /**
- * DivergedLogs, ModelEnvironment.tla:108
+ * DivergedLogs, ModelEnvironment.tla:121
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[48] !== undefined) return iface.memo[48];
+  if (iface.memo[53] !== undefined) return iface.memo[53];
   const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_110_36), 1, $ModelEnvironment_110_36b),
+    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_123_36), 1, $ModelEnvironment_123_36b),
     /* cmd: */ record$1(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_111_88)
+      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_124_88)
     )
   );
-  return (iface.memo[48] ??= makeFunction(
+  return (iface.memo[53] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $ModelEnvironment_113_41)
+      () => equals(i, 1, $ModelEnvironment_126_41)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $ModelEnvironment_114_46)
+        : equals(i, 2, $ModelEnvironment_127_46)
           ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4))
           : makeTuple(Entry(1, 1)),
-      $ModelEnvironment_113_9
+      $ModelEnvironment_126_9
     ),
-    $ModelEnvironment_112_6
+    $ModelEnvironment_125_6
   ));
 }
 
 /**
- * LogsAfterLoss, ModelEnvironment.tla:118
+ * LogsAfterLoss, ModelEnvironment.tla:131
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[49] ??= makeFunction(
+  return (iface.memo[54] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -3782,56 +4133,57 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$41(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_121_68)),
-              $ModelEnvironment_121_35
+              record$46(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_134_68)),
+              $ModelEnvironment_134_35
             )
           ),
           record$2(
             /* term: */ 2,
             /* client: */ add(
-              multiply(6, numServers(iface), $ModelEnvironment_122_42),
+              multiply(6, numServers(iface), $ModelEnvironment_135_42),
               1,
-              $ModelEnvironment_122_42b
+              $ModelEnvironment_135_42b
             ),
-            /* cmd: */ record$1(
+            /* cmd: */ record$47(
               /* session: */ 0,
               /* idx: */ 1,
               /* type: */ put(iface),
               /* key: */ key1(iface),
-              /* value: */ 'acknowledged'
+              /* value: */ 'acknowledged',
+              /* once: */ record$44(/* key: */ 'a', /* digest: */ put(iface))
             )
           )
         ),
         1,
-        equals(i, 1, $ModelEnvironment_124_22) ? 2 : equals(i, 2, $ModelEnvironment_124_43) ? 0 : 1,
-        $ModelEnvironment_121_9
+        equals(i, 1, $ModelEnvironment_138_22) ? 2 : equals(i, 2, $ModelEnvironment_138_43) ? 0 : 1,
+        $ModelEnvironment_134_9
       ),
-      $ModelEnvironment_120_6
+      $ModelEnvironment_133_6
     ),
-    $ModelEnvironment_119_3,
+    $ModelEnvironment_132_3,
     true
   ));
 }
 
 /**
- * LogsAfterGrowth, ModelEnvironment.tla:127
+ * LogsAfterGrowth, ModelEnvironment.tla:141
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[50] !== undefined) return iface.memo[50];
+  if (iface.memo[55] !== undefined) return iface.memo[55];
   const grown = lazy(
     () => record$17(
       /* index: */ 1,
       /* cluster: */ 'lost directory',
-      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_128_72),
-      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_129_34),
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_142_72),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_143_34),
       /* voters: */ serverSet(iface),
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[50] ??= makeFunction(
+  return (iface.memo[55] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $ModelEnvironment_131_12)
+    (i) => equals(i, 1, $ModelEnvironment_145_12)
       ? emptyLog(iface)
       : appendToLog$lazy(
         iface,
@@ -3842,13 +4194,13 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$41(/* members: */ grown()),
-              $ModelEnvironment_131_76
+              record$46(/* members: */ grown()),
+              $ModelEnvironment_145_76
             )
           )
         )
       ),
-    $ModelEnvironment_130_6
+    $ModelEnvironment_144_6
   ));
 }
 
@@ -3943,6 +4295,49 @@ function withoutSessions$lazy(_iface: ArchetypeInterface, unused: () => Value, x
   );
 }
 
+/** AfterRequest, with arguments that are evaluated only when needed. */
+function afterRequest$lazy(
+  iface: ArchetypeInterface,
+  xentry: Value,
+  xsm: Value,
+  data: () => Value,
+  ok: () => Value
+): Value {
+  const client = lazy(() => fieldOf(xentry, 'client', $RaftStateMachine_44_18));
+  const cmd = fieldOf(xentry, 'cmd', $RaftStateMachine_45_18);
+  const nonce = lazy(
+    () => inDomain(
+      client(),
+      fieldOf(xsm, 'sessions', $RaftStateMachine_46_39),
+      $RaftStateMachine_46_32,
+      $RaftStateMachine_46_21
+    )
+      ? fieldOf(
+        applyFunction(fieldOf(xsm, 'sessions', $RaftStateMachine_46_57), client(), $RaftStateMachine_46_57b),
+        'nonce',
+        $RaftStateMachine_46_57c
+      )
+      : nil(iface)
+  );
+  const session = lazy(
+    () => record$21(
+      /* session: */ fieldOf(cmd, 'session', $RaftStateMachine_47_31),
+      /* idx: */ fieldOf(cmd, 'idx', $RaftStateMachine_47_52),
+      /* ok: */ ok(),
+      /* nonce: */ nonce()
+    )
+  );
+  const after = except(
+    except(xsm, 'data', () => data(), $RaftStateMachine_48_18),
+    'sessions',
+    (old) => mergeFunctions(singletonFunction(client(), session()), old, $RaftStateMachine_48_58),
+    $RaftStateMachine_48_18
+  );
+  return isKeyed(iface, cmd) && !isRepeated(iface, cmd, xsm)
+    ? withReceipt$lazy(iface, () => cmd, ok, after)
+    : after;
+}
+
 /** OpenedResponse, with arguments that are evaluated only when needed. */
 function openedResponse$lazy(
   iface: ArchetypeInterface,
@@ -3954,8 +4349,8 @@ function openedResponse$lazy(
   return except(
     clientResponse(iface, cmd, true, noValue(iface), true, source, source, dest),
     'mresponse',
-    (old) => mergeFunctions(old, record$30(/* opened: */ session()), $RaftClients_33_88),
-    $RaftClients_33_3
+    (old) => mergeFunctions(old, record$33(/* opened: */ session()), $RaftClients_46_88),
+    $RaftClients_46_3
   );
 }
 
@@ -3996,7 +4391,7 @@ function perServer$lazy(iface: ArchetypeInterface, value: () => Value): Value {
 
 /** AppendToLog, with arguments that are evaluated only when needed. */
 function appendToLog$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry(), $RaftLog_45_54), $RaftLog_45_29);
+  return except(xlog, 'entries', (old) => append(old, entry(), $RaftLog_48_54), $RaftLog_48_29);
 }
 
 /** WinsElection, with arguments that are evaluated only when needed. */
@@ -4022,12 +4417,10 @@ function appliedResponse$lazy(
   xsmDomain: () => Value,
   source: () => Value
 ): Value {
-  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_37_17));
-  const client = fieldOf(entry, 'client', $RaftClients_38_17);
-  const Ended = lazy(
-    () => makeTuple(clientResponse(iface, cmd(), false, noValue(iface), false, nil(iface), source(), client))
-  );
-  if (equals(client, nil(iface), $RaftClients_40_9)) {
+  const cmd = lazy(() => fieldOf(entry, 'cmd', $RaftClients_50_17));
+  const client = fieldOf(entry, 'client', $RaftClients_51_17);
+  const Ended = lazy(() => makeTuple(failureResponse(iface, cmd(), noValue(iface), source(), client)));
+  if (equals(client, nil(iface), $RaftClients_53_9)) {
     return emptyTuple;
   }
   if (isRead(iface, cmd())) {
@@ -4035,63 +4428,76 @@ function appliedResponse$lazy(
   }
   if (!inDomain(
     client,
-    fieldOf(xsm(), 'sessions', $RaftClients_42_35),
-    $RaftClients_42_28,
-    $RaftClients_42_14
+    fieldOf(xsm(), 'sessions', $RaftClients_55_35),
+    $RaftClients_55_28,
+    $RaftClients_55_14
   )) {
     return Ended();
   }
   const last = lazy(
-    () => applyFunction(fieldOf(xsm(), 'sessions', $RaftClients_43_24), client, $RaftClients_43_24b)
+    () => applyFunction(fieldOf(xsm(), 'sessions', $RaftClients_56_24), client, $RaftClients_56_24b)
   );
   const value = lazy(
-    () => equals(fieldOf(cmd(), 'type', $RaftClients_45_27), changeServer(iface), $RaftClients_45_27b)
-      ? fieldOf(cmd(), 'refusal', $RaftClients_45_56)
-      : equals(fieldOf(last(), 'nonce', $RaftClients_46_32), nil(iface), $RaftClients_46_32b) ||
+    () => equals(fieldOf(cmd(), 'type', $RaftClients_58_27), changeServer(iface), $RaftClients_58_27b)
+      ? fieldOf(cmd(), 'refusal', $RaftClients_58_56)
+      : equals(fieldOf(last(), 'nonce', $RaftClients_59_32), nil(iface), $RaftClients_59_32b) ||
         greaterThan(
-          fieldOf(cmd(), 'session', $RaftClients_46_52),
-          fieldOf(xsm(), 'opened', $RaftClients_46_66),
-          $RaftClients_46_52b
+          fieldOf(cmd(), 'session', $RaftClients_59_52),
+          fieldOf(xsm(), 'opened', $RaftClients_59_66),
+          $RaftClients_59_52b
         )
-        ? fieldOf(cmd(), 'value', $RaftClients_46_82)
+        ? fieldOf(cmd(), 'value', $RaftClients_59_82)
         : noValue(iface)
   );
-  return equals(fieldOf(cmd(), 'type', $RaftClients_47_17), openSession(iface), $RaftClients_47_17b)
+  return equals(fieldOf(cmd(), 'type', $RaftClients_60_17), openSession(iface), $RaftClients_60_17b)
     ? makeTuple(
       openedResponse$lazy(
         iface,
         cmd(),
-        lazy(() => fieldOf(last(), 'session', $RaftClients_47_67)),
+        lazy(() => fieldOf(last(), 'session', $RaftClients_60_67)),
         source(),
         client
       )
     )
     : notEquals(
-      fieldOf(last(), 'session', $RaftClients_48_22),
-      fieldOf(cmd(), 'session', $RaftClients_48_37),
-      $RaftClients_48_22b
+      fieldOf(last(), 'session', $RaftClients_61_22),
+      fieldOf(cmd(), 'session', $RaftClients_61_37),
+      $RaftClients_61_22b
     )
-      ? greaterThan(fieldOf(xsm(), 'opened', $RaftClients_48_58), 0, $RaftClients_48_58b)
+      ? greaterThan(fieldOf(xsm(), 'opened', $RaftClients_61_58), 0, $RaftClients_61_58b)
         ? Ended()
         : emptyTuple
-      : equals(
-        fieldOf(last(), 'idx', $RaftClients_49_22),
-        fieldOf(cmd(), 'idx', $RaftClients_49_33),
-        $RaftClients_49_22b
+      : notEquals(
+        fieldOf(last(), 'idx', $RaftClients_62_22),
+        fieldOf(cmd(), 'idx', $RaftClients_62_33),
+        $RaftClients_62_22b
       )
-        ? makeTuple(
-          clientResponse(
-            iface,
-            cmd(),
-            true,
-            value(),
-            fieldOf(last(), 'ok', $RaftClients_49_81),
-            source(),
-            source(),
-            client
-          )
-        )
-        : emptyTuple;
+        ? emptyTuple
+        : isKeyed(iface, cmd()) && !isRepeated$lazy(iface, cmd(), xsm)
+          ? Ended()
+          : isKeyed(iface, cmd()) &&
+            notEquals(
+              fieldOf(
+                applyFunction(receiptFor(iface, cmd(), xsm()), 1, $RaftClients_65_38),
+                'digest',
+                $RaftClients_65_38b
+              ),
+              fieldOf(fieldOf(cmd(), 'once', $RaftClients_65_71), 'digest', $RaftClients_65_71b),
+              $RaftClients_65_38c
+            )
+            ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source(), client))
+            : makeTuple(
+              clientResponse(
+                iface,
+                cmd(),
+                true,
+                value(),
+                fieldOf(last(), 'ok', $RaftClients_67_54),
+                source(),
+                source(),
+                client
+              )
+            );
 }
 
 /** Working, with arguments that are evaluated only when needed. */
@@ -4195,7 +4601,8 @@ function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Val
         fieldOf(xsm(), 'sessions', $RaftStateMachine_57_70),
         $RaftStateMachine_57_63,
         $RaftStateMachine_57_49
-      ));
+      )) &&
+    !isRepeated$lazy(iface, cmd, xsm);
 }
 
 /** Acknowledged, with arguments that are evaluated only when needed. */
@@ -4240,9 +4647,9 @@ function afterSending$lazy(_iface: ArchetypeInterface, transfer: Value, content:
 
 /** HasEntry, with arguments that are evaluated only when needed. */
 function hasEntry$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_61_32) &&
-    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_61_69), $RaftLog_61_61) ||
-      equals(termAt(iface, xlog, index), term(), $RaftLog_61_83));
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_64_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_64_69), $RaftLog_64_61) ||
+      equals(termAt(iface, xlog, index), term(), $RaftLog_64_83));
 }
 
 /** TruncateAndAppend, with arguments that are evaluated only when needed. */
@@ -4256,11 +4663,48 @@ function truncateAndAppend$lazy(
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $RaftLog_48_88), $RaftLog_48_81), $RaftLog_48_68),
+      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $RaftLog_51_88), $RaftLog_51_81), $RaftLog_51_68),
       entries(),
-      $RaftLog_48_68b
+      $RaftLog_51_68b
     ),
-    $RaftLog_48_43
+    $RaftLog_51_43
+  );
+}
+
+/** WithReceipt, with arguments that are evaluated only when needed. */
+function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () => Value, xsm: Value): Value {
+  const had = receiptsOf(iface, xsm);
+  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_29_21), maxReceipts(iface), $RaftReceipts_29_21b)
+    ? had
+    : record$20(
+      /* count: */ 0,
+      /* recent: */ emptyTuple,
+      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_29_102)
+    );
+  const receipt = lazy(
+    () => record$19(
+      /* digest: */ fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_30_30), 'digest', $RaftReceipts_30_30b),
+      /* ok: */ ok()
+    )
+  );
+  return mergeFunctions(
+    record$18(
+      /* receipts: */ except(
+        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_31_43), $RaftReceipts_31_20),
+        'recent',
+        (old) => mergeFunctions(
+          singletonFunction(
+            fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_31_62), 'key', $RaftReceipts_31_62b),
+            receipt()
+          ),
+          old,
+          $RaftReceipts_31_61
+        ),
+        $RaftReceipts_31_20
+      )
+    ),
+    xsm,
+    $RaftReceipts_31_6
   );
 }
 
@@ -4273,12 +4717,12 @@ function readResponse$lazy(
   source: Value,
   dest: Value
 ): Value {
-  const found = equals(fieldOf(cmd, 'type', $RaftClients_26_19), get_(iface), $RaftClients_26_19b) &&
+  const found = equals(fieldOf(cmd, 'type', $RaftClients_39_19), get_(iface), $RaftClients_39_19b) &&
     inDomain(
-      fieldOf(cmd, 'key', $RaftClients_26_37),
-      fieldOf(xsm(), 'data', $RaftClients_26_56),
-      $RaftClients_26_49,
-      $RaftClients_26_37b
+      fieldOf(cmd, 'key', $RaftClients_39_37),
+      fieldOf(xsm(), 'data', $RaftClients_39_56),
+      $RaftClients_39_49,
+      $RaftClients_39_37b
     );
   const response = clientResponse(
     iface,
@@ -4286,9 +4730,9 @@ function readResponse$lazy(
     true,
     found
       ? applyFunction(
-        fieldOf(xsm(), 'data', $RaftClients_27_59),
-        fieldOf(cmd, 'key', $RaftClients_27_68),
-        $RaftClients_27_59b
+        fieldOf(xsm(), 'data', $RaftClients_40_59),
+        fieldOf(cmd, 'key', $RaftClients_40_68),
+        $RaftClients_40_59b
       )
       : noValue(iface),
     found,
@@ -4296,18 +4740,23 @@ function readResponse$lazy(
     source,
     dest
   );
-  return equals(fieldOf(cmd, 'type', $RaftClients_28_9), list(iface), $RaftClients_28_9b)
+  return equals(fieldOf(cmd, 'type', $RaftClients_41_9), list(iface), $RaftClients_41_9b)
     ? except(
       response,
       'mresponse',
       (old) => mergeFunctions(
         old,
-        record$29(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $RaftClients_28_90), xsmDomain())),
-        $RaftClients_28_61
+        record$32(/* found: */ listing(iface, cmd, fieldOf(xsm(), 'data', $RaftClients_41_90), xsmDomain())),
+        $RaftClients_41_61
       ),
-      $RaftClients_28_30
+      $RaftClients_41_30
     )
     : response;
+}
+
+/** IsRepeated, with arguments that are evaluated only when needed. */
+function isRepeated$lazy(iface: ArchetypeInterface, cmd: Value, xsm: () => Value): boolean {
+  return isKeyed(iface, cmd) && notEquals(receiptFor(iface, cmd, xsm()), emptyTuple, $RaftReceipts_24_41);
 }
 
 // -------- archetype AServerRequestVote --------
@@ -5520,25 +5969,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:592
+  // raftkvs.tla:598
   frame.leader = nil(iface);
-  // raftkvs.tla:593
+  // raftkvs.tla:599
   frame.reqIdx = 0;
-  // raftkvs.tla:594
+  // raftkvs.tla:600
   frame.isInDoubt = false;
-  // raftkvs.tla:595
+  // raftkvs.tla:601
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:599
+  // raftkvs.tla:605
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:600
-  reqIdx = add(reqIdx, 1, $600_15);
+  // raftkvs.tla:606
+  reqIdx = add(reqIdx, 1, $606_15);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -5550,67 +5999,67 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:602
+  // raftkvs.tla:608
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $602_9)) {
-    // raftkvs.tla:584
+  if (asBoolean(isAbandoned, $608_9)) {
+    // raftkvs.tla:590
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
-    // raftkvs.tla:584
+    // raftkvs.tla:590
     req = nil(iface);
-    // raftkvs.tla:584
+    // raftkvs.tla:590
     isInDoubt = false;
-    // raftkvs.tla:604
+    // raftkvs.tla:610
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:605
+    // raftkvs.tla:611
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:606
-    if (equals(leader_2, nil(iface), $606_11)) {
-      // raftkvs.tla:606
+    // raftkvs.tla:612
+    if (equals(leader_2, nil(iface), $612_11)) {
+      // raftkvs.tla:612
       const i_set = iface.choices.recall() ?? iface.choices.keep(
         setFilter(
-          domain(known, $606_44),
-          (j) => fieldOf(applyFunction(known, j, $606_59), 'isMember', $606_59b),
-          $606_37
+          domain(known, $612_44),
+          (j) => fieldOf(applyFunction(known, j, $612_59), 'isMember', $612_59b),
+          $612_37
         )
       );
-      const i_count = elementCount(i_set, $606_37);
+      const i_count = elementCount(i_set, $612_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $606_37);
-      // raftkvs.tla:607
+      const i = elementAt(i_set, iface.choose(0, i_count), $612_37);
+      // raftkvs.tla:613
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:607
+          // raftkvs.tla:613
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $607_25)) return BLOCKED;
+          if (!!asBoolean(fd, $613_25)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:607
+          // raftkvs.tla:613
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $607_45)) return BLOCKED;
+          if (!asBoolean(timeout, $613_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:608
+      // raftkvs.tla:614
       leader_2 = i;
     }
-    // raftkvs.tla:610
-    if (equals(session, nil(iface), $610_11) && inDomain(leader_2, known, $610_39, $610_28) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $610_55), 'isOld', $610_55b), $610_55b)) {
-      // raftkvs.tla:610
-      session = fieldOf(req, 'session', $610_89);
+    // raftkvs.tla:616
+    if (equals(session, nil(iface), $616_11) && inDomain(leader_2, known, $616_39, $616_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $616_55), 'isOld', $616_55b), $616_55b)) {
+      // raftkvs.tla:616
+      session = fieldOf(req, 'session', $616_89);
     }
-    // raftkvs.tla:611
-    if (inDomain(leader_2, known, $611_22, $611_11) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $611_39), 'isOld', $611_39b), $611_39b) ||
-        notEquals(session, nil(iface), $611_62) && isVersion1Command(iface, req))) {
+    // raftkvs.tla:617
+    if (inDomain(leader_2, known, $617_22, $617_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $617_39), 'isOld', $617_39b), $617_39b) ||
+        notEquals(session, nil(iface), $617_62) && isVersion1Command(iface, req))) {
       // raftkvs.tla:94
       if (asBoolean(exploreFail(iface), $94_7)) {
         // raftkvs.tla:94
@@ -5622,10 +6071,10 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
               leader_2,
               clientRequest(
                 iface,
-                equals(session, nil(iface), $612_39) ? openSessionCommand(iface, req) : req,
+                equals(session, nil(iface), $618_39) ? openSessionCommand(iface, req) : req,
                 session,
-                equals(session, nil(iface), $613_39) ? fieldOf(req, 'nonce', $613_58) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $613_81), 'cluster', $613_81b),
+                equals(session, nil(iface), $619_39) ? fieldOf(req, 'nonce', $619_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $619_81), 'cluster', $619_81b),
                 iface.self,
                 leader_2
               )
@@ -5647,31 +6096,31 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
           leader_2,
           clientRequest(
             iface,
-            equals(session, nil(iface), $612_39) ? openSessionCommand(iface, req) : req,
+            equals(session, nil(iface), $618_39) ? openSessionCommand(iface, req) : req,
             session,
-            equals(session, nil(iface), $613_39) ? fieldOf(req, 'nonce', $613_58) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $613_81), 'cluster', $613_81b),
+            equals(session, nil(iface), $619_39) ? fieldOf(req, 'nonce', $619_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $619_81), 'cluster', $619_81b),
             iface.self,
             leader_2
           )
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:614
+      // raftkvs.tla:620
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:616
+      // raftkvs.tla:622
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $616_15)) return BLOCKED;
-      // raftkvs.tla:617
+      if (!asBoolean(timeout, $622_15)) return BLOCKED;
+      // raftkvs.tla:623
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:617
+      // raftkvs.tla:623
       leader_2 = nil(iface);
-      // raftkvs.tla:618
+      // raftkvs.tla:624
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -5686,81 +6135,84 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:622
+  // raftkvs.tla:628
   switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:623
+      // raftkvs.tla:629
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:624
+      // raftkvs.tla:630
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $624_38);
-      // raftkvs.tla:625
+      const result = fieldOf(message, 'mresponse', $630_38);
+      // raftkvs.tla:631
       resp = nil(iface);
-      // raftkvs.tla:626
-      if (notEquals(fieldOf(result, 'session', $626_13), session, $626_13b) ||
+      // raftkvs.tla:632
+      if (notEquals(fieldOf(result, 'session', $632_13), session, $632_13b) ||
         notEquals(
-          fieldOf(result, 'idx', $626_41),
-          equals(session, nil(iface), $626_58) ? fieldOf(req, 'nonce', $626_77) : reqIdx,
-          $626_41b
+          fieldOf(result, 'idx', $632_41),
+          equals(session, nil(iface), $632_58) ? fieldOf(req, 'nonce', $632_77) : reqIdx,
+          $632_41b
         )) {
-        // raftkvs.tla:627
+        // raftkvs.tla:633
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $628_21), $628_21) &&
-        equals(fieldOf(result, 'value', $628_41), storeFull(iface), $628_41b)) {
-        // raftkvs.tla:628
-        // raftkvs.tla:584
-        if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, storeFull(iface), isInDoubt)))
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $634_21), $634_21) &&
+        memberOf(fieldOf(result, 'value', $634_41), refusals(iface), $634_41b)) {
+        // raftkvs.tla:634
+        // raftkvs.tla:590
+        if (!iface.write(
+          frame.respCh,
+          failure(iface, iface.self, reqIdx, fieldOf(result, 'value', $635_40), isInDoubt)
+        ))
           return BLOCKED;
-        // raftkvs.tla:584
+        // raftkvs.tla:590
         req = nil(iface);
-        // raftkvs.tla:584
+        // raftkvs.tla:590
         isInDoubt = false;
         frame.req = req;
         frame.resp = resp;
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:631
-        leader_2 = fieldOf(message, 'mleaderHint', $631_21);
-        // raftkvs.tla:632
-        if (!asBoolean(fieldOf(message, 'msuccess', $632_16), $632_16) &&
-          (notEquals(leader_2, nil(iface), $632_37) || equals(session, nil(iface), $632_53))) {
-          // raftkvs.tla:633
+        // raftkvs.tla:637
+        leader_2 = fieldOf(message, 'mleaderHint', $637_21);
+        // raftkvs.tla:638
+        if (!asBoolean(fieldOf(message, 'msuccess', $638_16), $638_16) &&
+          (notEquals(leader_2, nil(iface), $638_37) || equals(session, nil(iface), $638_53))) {
+          // raftkvs.tla:639
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $634_22)) {
-          // raftkvs.tla:634
-          // raftkvs.tla:635
-          session = equals(fieldOf(result, 'opened', $635_27), nil(iface), $635_27b)
-            ? fieldOf(req, 'session', $635_52)
-            : fieldOf(result, 'opened', $635_69);
-          // raftkvs.tla:636
+        } else if (equals(session, nil(iface), $640_22)) {
+          // raftkvs.tla:640
+          // raftkvs.tla:641
+          session = equals(fieldOf(result, 'opened', $641_27), nil(iface), $641_27b)
+            ? fieldOf(req, 'session', $641_52)
+            : fieldOf(result, 'opened', $641_69);
+          // raftkvs.tla:642
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:637
-          if (asBoolean(fieldOf(message, 'msuccess', $637_22), $637_22)) {
-            // raftkvs.tla:584
+          // raftkvs.tla:643
+          if (asBoolean(fieldOf(message, 'msuccess', $643_22), $643_22)) {
+            // raftkvs.tla:590
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-            // raftkvs.tla:584
+            // raftkvs.tla:590
             req = nil(iface);
-            // raftkvs.tla:584
+            // raftkvs.tla:590
             isInDoubt = false;
           } else {
-            // raftkvs.tla:584
+            // raftkvs.tla:590
             if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
               return BLOCKED;
-            // raftkvs.tla:584
+            // raftkvs.tla:590
             req = nil(iface);
-            // raftkvs.tla:584
+            // raftkvs.tla:590
             isInDoubt = false;
-            // raftkvs.tla:641
+            // raftkvs.tla:647
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -5773,26 +6225,26 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     default: {
-      // raftkvs.tla:646
+      // raftkvs.tla:652
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $646_12) && !asBoolean(isAbandoned, $646_24)) {
-        // raftkvs.tla:646
+      if (!asBoolean(timeout, $652_12) && !asBoolean(isAbandoned, $652_24)) {
+        // raftkvs.tla:652
         const fd = iface.readAt(frame.fd, leader_2);
         if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $646_45)) return BLOCKED;
-        // raftkvs.tla:646
+        if (!asBoolean(fd, $652_45)) return BLOCKED;
+        // raftkvs.tla:652
         const netLen = iface.readAt(frame.netLen, iface.self);
         if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $646_64)) return BLOCKED;
+        if (!equals(netLen, 0, $652_64)) return BLOCKED;
       }
-      // raftkvs.tla:647
-      isInDoubt = notEquals(session, nil(iface), $647_20);
-      // raftkvs.tla:648
+      // raftkvs.tla:653
+      isInDoubt = notEquals(session, nil(iface), $653_20);
+      // raftkvs.tla:654
       leader_2 = nil(iface);
-      // raftkvs.tla:649
+      // raftkvs.tla:655
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -5830,15 +6282,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:664
+  // raftkvs.tla:670
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:665
-    if (!greaterThan(fieldOf(config, 'index', $665_13), 0, $665_13b)) return BLOCKED;
-    // raftkvs.tla:666
+    // raftkvs.tla:671
+    if (!greaterThan(fieldOf(config, 'index', $671_13), 0, $671_13b)) return BLOCKED;
+    // raftkvs.tla:672
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -5846,7 +6298,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $667_26) ? applyFunction(matchIndex, srvId, $667_53) : committed
+      () => equals(state, leader(iface), $673_26) ? applyFunction(matchIndex, srvId, $673_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -5855,34 +6307,34 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:670
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $670_23), $670_15) &&
-      greaterOrEqual(written(), committed, $670_37) &&
-      lessOrEqual(fieldOf(config, 'index', $670_61), committed, $670_61b)))
+    // raftkvs.tla:676
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $676_23), $676_15) &&
+      greaterOrEqual(written(), committed, $676_37) &&
+      lessOrEqual(fieldOf(config, 'index', $676_61), committed, $676_61b)))
       return BLOCKED;
-    // raftkvs.tla:671
+    // raftkvs.tla:677
     if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
       return BLOCKED;
-    // raftkvs.tla:672
+    // raftkvs.tla:678
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$42(
+      record$48(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $672_58), $672_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $678_58), $678_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:673
+    // raftkvs.tla:679
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $673_13) &&
+    if (equals(state_2, leader(iface), $679_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $673_57), $673_50), $673_38),
+        cardinality(domain(fieldOf(now, 'sessions', $679_57), $679_50), $679_38),
         maxSessions(iface),
-        $673_38b
+        $679_38b
       )) {
-      // raftkvs.tla:675
+      // raftkvs.tla:681
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -5895,16 +6347,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $676_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $682_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:677
+      // raftkvs.tla:683
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:678
+      // raftkvs.tla:684
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -5942,50 +6394,50 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:757
+  // raftkvs.tla:763
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $757_20));
-    // raftkvs.tla:758
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $763_20));
+    // raftkvs.tla:764
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $758_11)) {
-      // raftkvs.tla:759
+    if (notEquals(state, leader(iface), $764_11)) {
+      // raftkvs.tla:765
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $759_15), nil(iface), $759_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $760_18), 0, $760_18b)) {
-      // raftkvs.tla:760
-      // raftkvs.tla:763
+      if (!notEquals(fieldOf(changesCh, 'msource', $765_15), nil(iface), $765_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $766_18), 0, $766_18b)) {
+      // raftkvs.tla:766
+      // raftkvs.tla:769
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:764
-        if (!equals(fieldOf(known, 'old', $764_17), emptySet, $764_17b)) return BLOCKED;
-        // raftkvs.tla:765
-        if (notEquals(fieldOf(known, 'new', $765_15), founders(iface), $765_15b)) {
-          // raftkvs.tla:765
+        // raftkvs.tla:770
+        if (!equals(fieldOf(known, 'old', $770_17), emptySet, $770_17b)) return BLOCKED;
+        // raftkvs.tla:771
+        if (notEquals(fieldOf(known, 'new', $771_15), founders(iface), $771_15b)) {
+          // raftkvs.tla:771
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $765_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $771_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:739
+      // raftkvs.tla:745
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $767_23),
+          except(config(), 'cluster', incarnation, $773_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $739_63),
-          $739_38
+          () => add(lastIndex(iface, xlog), 1, $745_63),
+          $745_38
         );
-        // raftkvs.tla:740
+        // raftkvs.tla:746
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:741
+        // raftkvs.tla:747
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -6000,58 +6452,58 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* client: */ nil(iface),
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
-                  record$41(/* members: */ indexed),
-                  $742_46
+                  record$46(/* members: */ indexed),
+                  $748_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:743
+        // raftkvs.tla:749
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:744
+        // raftkvs.tla:750
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:746
+      // raftkvs.tla:752
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:768
+      // raftkvs.tla:774
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:770
+          // raftkvs.tla:776
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $770_49));
-          // raftkvs.tla:733
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $776_49));
+          // raftkvs.tla:739
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
             return BLOCKED;
-          // raftkvs.tla:734
+          // raftkvs.tla:740
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
-          // raftkvs.tla:772
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
+          // raftkvs.tla:778
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -6063,30 +6515,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $773_53), srvId, $773_53b)
+              unionWith(union(reachable, heard, $779_53), srvId, $779_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $774_43),
-              lazy(() => fieldOf(cmd(), 'value', $774_55)),
+              fieldOf(cmd(), 'server', $780_43),
+              lazy(() => fieldOf(cmd(), 'value', $780_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $775_25) &&
+            () => equals(refusal_2(), noValue(iface), $781_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $775_64),
-                fieldOf(sm, 'sessions', $775_81)
+                fieldOf(request, 'msource', $781_64),
+                fieldOf(sm, 'sessions', $781_81)
               )
           );
-          // raftkvs.tla:739
+          // raftkvs.tla:745
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -6095,17 +6547,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $776_60)),
-                  fieldOf(cmd(), 'value', $776_72)
+                  lazy(() => fieldOf(cmd(), 'server', $782_60)),
+                  fieldOf(cmd(), 'value', $782_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $739_63),
-              $739_38
+              () => add(lastIndex(iface, xlog), 1, $745_63),
+              $745_38
             );
-            // raftkvs.tla:740
+            // raftkvs.tla:746
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:747
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6117,105 +6569,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $777_27),
+                    /* client: */ fieldOf(request, 'msource', $783_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$43(/* refusal: */ refusal_2()), $777_44),
-                      record$41(/* members: */ indexed),
-                      $742_46
+                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $783_44),
+                      record$46(/* members: */ indexed),
+                      $748_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:749
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:744
+            // raftkvs.tla:750
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:746
+          // raftkvs.tla:752
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:782
+          // raftkvs.tla:788
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $782_21));
-          const j_count = elementCount(j_set, $782_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $788_21));
+          const j_count = elementCount(j_set, $788_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $782_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $788_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $782_51), 'name', $782_51b));
-          // raftkvs.tla:783
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $788_51), 'name', $788_51b));
+          // raftkvs.tla:789
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:785
+          // raftkvs.tla:791
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $785_15), j, $785_15b), 'name', $785_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $791_15), j, $791_15b), 'name', $791_15c),
             name(),
-            $785_15d
+            $791_15d
           )) {
-            // raftkvs.tla:786
+            // raftkvs.tla:792
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $786_28), $786_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $792_28), $792_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $786_45), 'since', $786_45b),
+                fieldOf(applyFunction(joining_3, j, $792_45), 'since', $792_45b),
                 lastIndex(iface, log),
-                $786_45c
+                $792_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:733
+          // raftkvs.tla:739
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
             return BLOCKED;
-          // raftkvs.tla:734
+          // raftkvs.tla:740
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
-          // raftkvs.tla:789
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
+          // raftkvs.tla:795
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $789_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $795_54))
           );
-          // raftkvs.tla:739
+          // raftkvs.tla:745
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $790_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $796_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $739_63),
-              $739_38
+              () => add(lastIndex(iface, xlog), 1, $745_63),
+              $745_38
             );
-            // raftkvs.tla:740
+            // raftkvs.tla:746
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:747
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6230,103 +6682,103 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$41(/* members: */ indexed),
-                      $742_46
+                      record$46(/* members: */ indexed),
+                      $748_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:749
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:744
+            // raftkvs.tla:750
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:746
+          // raftkvs.tla:752
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:795
+          // raftkvs.tla:801
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $795_35), $795_28),
-                fieldOf(config(), 'voters', $795_52),
-                $795_28b
+                domain(fieldOf(config(), 'servers', $801_35), $801_28),
+                fieldOf(config(), 'voters', $801_52),
+                $801_28b
               ),
               (k) => isMember(iface, config(), k),
-              $795_21
+              $801_21
             )
           );
-          const j_count = elementCount(j_set, $795_21);
+          const j_count = elementCount(j_set, $801_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $795_21);
-          // raftkvs.tla:733
+          const j = elementAt(j_set, iface.choose(2, j_count), $801_21);
+          // raftkvs.tla:739
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $733_9), 0, $733_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $733_29), commitIndex, $733_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
             return BLOCKED;
-          // raftkvs.tla:734
+          // raftkvs.tla:740
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $734_9)) return BLOCKED;
-          // raftkvs.tla:797
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
+          // raftkvs.tla:803
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $797_26, $797_17)) return BLOCKED;
-          // raftkvs.tla:798
+          if (!!inDomain(j, joining, $803_26, $803_17)) return BLOCKED;
+          // raftkvs.tla:804
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $798_17),
+            applyFunction(matchIndex, j, $804_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $798_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $798_63)
+              fieldOf(config(), 'index', $804_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $804_63)
             ),
-            $798_17b
+            $804_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:799
+          // raftkvs.tla:805
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $799_27))) return BLOCKED;
-          // raftkvs.tla:739
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $805_27))) return BLOCKED;
+          // raftkvs.tla:745
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $800_51), $800_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $806_51), $806_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $739_63),
-              $739_38
+              () => add(lastIndex(iface, xlog), 1, $745_63),
+              $745_38
             );
-            // raftkvs.tla:740
+            // raftkvs.tla:746
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:741
+            // raftkvs.tla:747
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6341,34 +6793,34 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* client: */ nil(iface),
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
-                      record$41(/* members: */ indexed),
-                      $742_46
+                      record$46(/* members: */ indexed),
+                      $748_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:743
+            // raftkvs.tla:749
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $743_56), $743_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:744
+            // raftkvs.tla:750
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $744_54), $744_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:746
+          // raftkvs.tla:752
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -6405,7 +6857,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:881
+  // raftkvs.tla:887
   frame.greeted = emptySet;
 }
 
@@ -6419,50 +6871,50 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:886
+  // raftkvs.tla:892
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:887
+    // raftkvs.tla:893
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:888
+        // raftkvs.tla:894
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $888_15) &&
-          notEquals(fieldOf(config, 'cluster', $888_43), unknown_(iface), $888_43b)))
+        if (!(equals(cluster, unknown_(iface), $894_15) &&
+          notEquals(fieldOf(config, 'cluster', $894_43), unknown_(iface), $894_43b)))
           return BLOCKED;
-        // raftkvs.tla:889
+        // raftkvs.tla:895
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $889_37), $889_15)) return BLOCKED;
-        // raftkvs.tla:890
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $890_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $895_37), $895_15)) return BLOCKED;
+        // raftkvs.tla:896
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $896_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:892
+        // raftkvs.tla:898
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $892_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $892_52), $892_45, $892_35)))
+        if (!(asBoolean(isLearner, $898_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $898_52), $898_45, $898_35)))
           return BLOCKED;
-        // raftkvs.tla:893
+        // raftkvs.tla:899
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $893_15), srvId, $893_15b), 'name', $893_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $899_15), srvId, $899_15b), 'name', $899_15c),
           incarnation,
-          $893_15d
+          $899_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:894
+        // raftkvs.tla:900
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $894_37), srvId, $894_37b), 'index', $894_37c),
-          $894_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $900_37), srvId, $900_37b), 'index', $900_37c),
+          $900_15
         ))
           return BLOCKED;
         // raftkvs.tla:147
@@ -6472,29 +6924,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:897
+        // raftkvs.tla:903
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $897_15) && asBoolean(isVouchedFor, $897_35))) return BLOCKED;
-        // raftkvs.tla:898
+        if (!(asBoolean(isLearner, $903_15) && asBoolean(isVouchedFor, $903_35))) return BLOCKED;
+        // raftkvs.tla:904
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:899
-        if (equals(fieldOf(config, 'index', $899_15), 0, $899_15b) ||
+        // raftkvs.tla:905
+        if (equals(fieldOf(config, 'index', $905_15), 0, $905_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $899_60),
-                  (j) => notEquals(applyFunction(known, j, $899_75), 'new', $899_75b),
-                  $899_53
+                  domain(known, $905_60),
+                  (j) => notEquals(applyFunction(known, j, $905_75), 'new', $905_75b),
+                  $905_53
                 ),
                 srvId,
-                $899_53b
+                $905_53b
               )
             )
           )) {
@@ -6503,26 +6955,26 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:901
+          // raftkvs.tla:907
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:902
+              // raftkvs.tla:908
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $902_55),
-                  (j) => notEquals(applyFunction(known, j, $902_70), 'data', $902_70b),
-                  $902_46
+                  domain(known, $908_55),
+                  (j) => notEquals(applyFunction(known, j, $908_70), 'data', $908_70b),
+                  $908_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:903
+              // raftkvs.tla:909
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $903_19)) return BLOCKED;
-              // raftkvs.tla:867
+              if (!asBoolean(foundingTimeout, $909_19)) return BLOCKED;
+              // raftkvs.tla:873
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
-                () => record$22(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
+                () => record$24(/* index: */ lastIndex(iface, xlog), /* term: */ lastTerm(iface, xlog))
               );
               const commitIndex = iface.readAt(frame.commitIndex, srvId);
               if (commitIndex === undefined) return BLOCKED;
@@ -6534,8 +6986,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $868_34),
-                  fieldOf(last(), 'index', $868_58),
+                  add(commitIndex, 1, $874_34),
+                  fieldOf(last(), 'index', $874_58),
                   sm,
                   smDomain
                 )
@@ -6545,56 +6997,56 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $869_17),
+                    except(config, 'cluster', incarnation, $875_17),
                     'voters',
-                    () => makeSet([srvId], $869_75),
-                    $869_17
+                    () => makeSet([srvId], $875_75),
+                    $875_17
                   ),
                   'leaving',
                   emptySet,
-                  $869_17
+                  $875_17
                 )
               );
-              // raftkvs.tla:686
+              // raftkvs.tla:692
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $686_49))
+                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $692_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:687
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $687_17)))
+              // raftkvs.tla:693
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$12, $693_17)))
                 return BLOCKED;
-              // raftkvs.tla:688
+              // raftkvs.tla:694
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
                 mergeFunctions(
                   last(),
-                  record$45(
+                  record$51(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $870_26)
+                    /* sm: */ applyFunction(applied(), 1, $876_26)
                   ),
-                  $688_22
+                  $694_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:689
+              // raftkvs.tla:695
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:690
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $870_26))) return BLOCKED;
-              // raftkvs.tla:690
+              // raftkvs.tla:696
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $876_26))) return BLOCKED;
+              // raftkvs.tla:696
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $870_26), 'data', $690_48), $690_41)
+                domain(fieldOf(applyFunction(applied(), 1, $876_26), 'data', $696_48), $696_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:690
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $690_81))) return BLOCKED;
-              // raftkvs.tla:871
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $871_23))) return BLOCKED;
+              // raftkvs.tla:696
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $696_81))) return BLOCKED;
+              // raftkvs.tla:877
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $877_23))) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:147
@@ -6602,25 +7054,25 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:853
+              // raftkvs.tla:859
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:853
+                  // raftkvs.tla:859
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $905_49), srvId, $905_49b),
-                        $905_27
+                        unionWith(domain(known, $911_49), srvId, $911_49b),
+                        $911_27
                       ),
                       greeted,
-                      $853_22
+                      $859_22
                     )
                   );
-                  const j_count = elementCount(j_set, $853_22);
+                  const j_count = elementCount(j_set, $859_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $853_22);
-                  // raftkvs.tla:854
+                  const j = elementAt(j_set, iface.choose(3, j_count), $859_22);
+                  // raftkvs.tla:860
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -6741,19 +7193,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:856
-                  greeted = unionWith(greeted, j, $856_16);
-                  // raftkvs.tla:857
+                  // raftkvs.tla:862
+                  greeted = unionWith(greeted, j, $862_16);
+                  // raftkvs.tla:863
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:859
+                  // raftkvs.tla:865
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $859_11) && asBoolean(joinTimeout, $859_27)))
+                  if (!(notEquals(greeted, emptySet, $865_11) && asBoolean(joinTimeout, $865_27)))
                     return BLOCKED;
-                  // raftkvs.tla:860
+                  // raftkvs.tla:866
                   greeted = emptySet;
                 }
               }
@@ -6763,81 +7215,81 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:908
+        // raftkvs.tla:914
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $908_15) && memberOf(srvId, founders(iface), $908_35))) return BLOCKED;
-        // raftkvs.tla:909
+        if (!(asBoolean(isLearner, $914_15) && memberOf(srvId, founders(iface), $914_35))) return BLOCKED;
+        // raftkvs.tla:915
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $909_15)) return BLOCKED;
-        // raftkvs.tla:910
+        if (!equals(lastIndex(iface, log), 0, $915_15)) return BLOCKED;
+        // raftkvs.tla:916
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $910_23);
-        // raftkvs.tla:911
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $916_23);
+        // raftkvs.tla:917
         if (!forAll(
-          domain(known, $911_26),
-          (j) => notEquals(applyFunction(known, j, $911_41), 'data', $911_41b),
-          $911_17
+          domain(known, $917_26),
+          (j) => notEquals(applyFunction(known, j, $917_41), 'data', $917_41b),
+          $917_17
         ))
           return BLOCKED;
-        // raftkvs.tla:912
-        if (equals(contacts(iface), makeSet([srvId], $912_26), $912_15)) {
-          // raftkvs.tla:913
+        // raftkvs.tla:918
+        if (equals(contacts(iface), makeSet([srvId], $918_26), $918_15)) {
+          // raftkvs.tla:919
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $913_19)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $919_19)) return BLOCKED;
           // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $915_41), $915_22)) {
-          // raftkvs.tla:915
+        } else if (subsetOf(contacts(iface), domain(known, $921_41), $921_22)) {
+          // raftkvs.tla:921
           // raftkvs.tla:147
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:147
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:916
+          // raftkvs.tla:922
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:917
+          // raftkvs.tla:923
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:918
+              // raftkvs.tla:924
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $918_35),
-                  (j) => equals(applyFunction(known, j, $918_50), 'new', $918_50b),
-                  $918_28
+                  domain(known, $924_35),
+                  (j) => equals(applyFunction(known, j, $924_50), 'new', $924_50b),
+                  $924_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:919
+              // raftkvs.tla:925
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $919_19)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $925_19)) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:147
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:920
+              // raftkvs.tla:926
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:853
+              // raftkvs.tla:859
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:853
+                  // raftkvs.tla:859
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $921_38), $921_27), greeted, $853_22)
+                    difference(difference(contacts(iface), domain(known, $927_38), $927_27), greeted, $859_22)
                   );
-                  const j_count = elementCount(j_set, $853_22);
+                  const j_count = elementCount(j_set, $859_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $853_22);
-                  // raftkvs.tla:854
+                  const j = elementAt(j_set, iface.choose(9, j_count), $859_22);
+                  // raftkvs.tla:860
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -6958,19 +7410,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:856
-                  greeted = unionWith(greeted, j, $856_16);
-                  // raftkvs.tla:857
+                  // raftkvs.tla:862
+                  greeted = unionWith(greeted, j, $862_16);
+                  // raftkvs.tla:863
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:859
+                  // raftkvs.tla:865
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $859_11) && asBoolean(joinTimeout, $859_27)))
+                  if (!(notEquals(greeted, emptySet, $865_11) && asBoolean(joinTimeout, $865_27)))
                     return BLOCKED;
-                  // raftkvs.tla:860
+                  // raftkvs.tla:866
                   greeted = emptySet;
                 }
               }
@@ -7037,21 +7489,21 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:979
-  frame.idx = 1;
-  // raftkvs.tla:980
-  frame.reply = emptyTuple;
-  // raftkvs.tla:981
-  frame.waiting = emptySet;
-  // raftkvs.tla:982
-  frame.reads = emptyTuple;
-  // raftkvs.tla:983
-  frame.asked = emptyTuple;
-  // raftkvs.tla:983
-  frame.round = 0;
-  // raftkvs.tla:984
-  frame.confirmed = emptySet;
   // raftkvs.tla:985
+  frame.idx = 1;
+  // raftkvs.tla:986
+  frame.reply = emptyTuple;
+  // raftkvs.tla:987
+  frame.waiting = emptySet;
+  // raftkvs.tla:988
+  frame.reads = emptyTuple;
+  // raftkvs.tla:989
+  frame.asked = emptyTuple;
+  // raftkvs.tla:989
+  frame.round = 0;
+  // raftkvs.tla:990
+  frame.confirmed = emptySet;
+  // raftkvs.tla:991
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -7074,16 +7526,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
   }
-  // raftkvs.tla:990
+  // raftkvs.tla:996
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:991
+      // raftkvs.tla:997
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:992
-      if (memberOf(fieldOf(m, 'mtype', $992_11), clientRequests(iface), $992_11b)) {
-        // raftkvs.tla:992
+      // raftkvs.tla:998
+      if (memberOf(fieldOf(m, 'mtype', $998_11), clientRequests(iface), $998_11b)) {
+        // raftkvs.tla:998
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:544
@@ -7170,50 +7622,101 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     if (!iface.writeAt(
                       frame.net,
                       fieldOf(m, 'msource', $564_13),
-                      clientResponse(
+                      failureResponse(
                         iface,
-                        fieldOf(m, 'mcmd', $564_42),
-                        false,
+                        fieldOf(m, 'mcmd', $564_43),
                         storeFull(iface),
-                        false,
-                        nil(iface),
                         srvId,
-                        fieldOf(m, 'msource', $564_87)
+                        fieldOf(m, 'msource', $564_69)
                       )
                     ))
                       return BLOCKED;
                   }
-                } else if (lessThan(
-                  len(fieldOf(fieldOf(m, 'mcmd', $566_20), 'value', $566_20b), $566_16),
-                  longValue(iface),
-                  $566_16b
-                ) ||
-                  !isPending(iface, m, xlog, committed, term)) {
+                } else {
                   // raftkvs.tla:566
-                  // raftkvs.tla:317
-                  const entry = lazy(
-                    () => record$2(
-                      /* term: */ term,
-                      /* client: */ fieldOf(m, 'msource', $317_44),
-                      /* cmd: */ fieldOf(m, 'mcmd', $317_63)
-                    )
-                  );
-                  const matched = iface.readAt(frame.matchIndex, srvId);
-                  if (matched === undefined) return BLOCKED;
-                  const isOnlyVoter = lazy(
-                    () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
-                  );
-                  // raftkvs.tla:319
-                  if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry))) return BLOCKED;
-                  // raftkvs.tla:321
-                  if (exists(
-                    interval(1, len(matched, $321_21), $321_18),
-                    (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
-                      (notEquals(j, srvId, $321_69) || isOnlyVoter()),
-                    $321_9
-                  )) {
-                    // raftkvs.tla:322
-                    if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                  const sm_2 = iface.readAt(frame.sm, srvId);
+                  if (sm_2 === undefined) return BLOCKED;
+                  if (isKeyed(iface, fieldOf(m, 'mcmd', $566_24)) && !hasReceipts(iface, sm_2)) {
+                    // raftkvs.tla:566
+                    const known = iface.read(frame.versions);
+                    if (known === undefined) return BLOCKED;
+                    // raftkvs.tla:568
+                    if (allAreCurrent(iface, known, config)) {
+                      // raftkvs.tla:317
+                      const entry = lazy(
+                        () => record$2(
+                          /* term: */ term,
+                          /* client: */ fieldOf(m, 'msource', $317_44),
+                          /* cmd: */ fieldOf(m, 'mcmd', $317_63)
+                        )
+                      );
+                      const matched = iface.readAt(frame.matchIndex, srvId);
+                      if (matched === undefined) return BLOCKED;
+                      const isOnlyVoter = lazy(
+                        () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
+                      );
+                      // raftkvs.tla:319
+                      if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry)))
+                        return BLOCKED;
+                      // raftkvs.tla:321
+                      if (exists(
+                        interval(1, len(matched, $321_21), $321_18),
+                        (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
+                          (notEquals(j, srvId, $321_69) || isOnlyVoter()),
+                        $321_9
+                      )) {
+                        // raftkvs.tla:322
+                        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                      }
+                    } else if (equals(termAt(iface, xlog, committed), term, $569_16)) {
+                      // raftkvs.tla:569
+                      // raftkvs.tla:570
+                      if (!iface.writeAt(
+                        frame.net,
+                        fieldOf(m, 'msource', $570_13),
+                        failureResponse(
+                          iface,
+                          fieldOf(m, 'mcmd', $570_43),
+                          notUpgraded(iface),
+                          srvId,
+                          fieldOf(m, 'msource', $570_71)
+                        )
+                      ))
+                        return BLOCKED;
+                    }
+                  } else if (lessThan(
+                    len(fieldOf(fieldOf(m, 'mcmd', $572_20), 'value', $572_20b), $572_16),
+                    longValue(iface),
+                    $572_16b
+                  ) ||
+                    !isPending(iface, m, xlog, committed, term)) {
+                    // raftkvs.tla:572
+                    // raftkvs.tla:317
+                    const entry = lazy(
+                      () => record$2(
+                        /* term: */ term,
+                        /* client: */ fieldOf(m, 'msource', $317_44),
+                        /* cmd: */ fieldOf(m, 'mcmd', $317_63)
+                      )
+                    );
+                    const matched = iface.readAt(frame.matchIndex, srvId);
+                    if (matched === undefined) return BLOCKED;
+                    const isOnlyVoter = lazy(
+                      () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
+                    );
+                    // raftkvs.tla:319
+                    if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry)))
+                      return BLOCKED;
+                    // raftkvs.tla:321
+                    if (exists(
+                      interval(1, len(matched, $321_21), $321_18),
+                      (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
+                        (notEquals(j, srvId, $321_69) || isOnlyVoter()),
+                      $321_9
+                    )) {
+                      // raftkvs.tla:322
+                      if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                    }
                   }
                 }
               }
@@ -7221,67 +7724,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:993
+        // raftkvs.tla:999
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:836
+          // raftkvs.tla:842
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $836_29) && notEquals(clusterOf(iface, m), unknown_(iface), $836_49)) {
-            // raftkvs.tla:829
+          if (asBoolean(isLearner, $842_29) && notEquals(clusterOf(iface, m), unknown_(iface), $842_49)) {
+            // raftkvs.tla:835
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
-              (equals('data', 'data', $829_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69), 'data', $829_69b))) {
-              // raftkvs.tla:830
+            if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
+              (equals('data', 'data', $835_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69), 'data', $835_69b))) {
+              // raftkvs.tla:836
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $830_24), 'data'), origins_3, $830_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $836_24), 'data'), origins_3, $836_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:831
+              // raftkvs.tla:837
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:836
+          // raftkvs.tla:842
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $836_29) && notEquals(clusterOf(iface, m), unknown_(iface), $836_49)) {
-            // raftkvs.tla:829
+          if (asBoolean(isLearner, $842_29) && notEquals(clusterOf(iface, m), unknown_(iface), $842_49)) {
+            // raftkvs.tla:835
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
-              (equals('data', 'data', $829_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69), 'data', $829_69b))) {
-              // raftkvs.tla:830
+            if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
+              (equals('data', 'data', $835_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69), 'data', $835_69b))) {
+              // raftkvs.tla:836
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $830_24), 'data'), origins_3, $830_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $836_24), 'data'), origins_3, $836_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:831
+              // raftkvs.tla:837
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:955
-          if (notEquals(fieldOf(m, 'mtype', $955_7), preVoteRequest(iface), $955_7b)) {
+          // raftkvs.tla:961
+          if (notEquals(fieldOf(m, 'mtype', $961_7), preVoteRequest(iface), $961_7b)) {
             // raftkvs.tla:115
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $955_46), currentTerm, $115_7)) {
+            if (greaterThan(fieldOf(m, 'mterm', $961_46), currentTerm, $115_7)) {
               // raftkvs.tla:116
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -7330,11 +7833,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:88
                 if (asBoolean(debug(iface), $88_22)) {
                   // raftkvs.tla:88
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $955_46)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $961_46)));
                 }
               }
               // raftkvs.tla:127
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $955_46))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $961_46))) return BLOCKED;
               // raftkvs.tla:128
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:129
@@ -7343,43 +7846,43 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:956
-          if (memberOf(fieldOf(m, 'mtype', $956_7), followerResponses(iface), $956_7b)) {
-            // raftkvs.tla:944
+          // raftkvs.tla:962
+          if (memberOf(fieldOf(m, 'mtype', $962_7), followerResponses(iface), $962_7b)) {
+            // raftkvs.tla:950
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $944_7), currentTerm, $944_7b) &&
-              equals(state, leader(iface), $944_39) &&
-              inDomain(fieldOf(m, 'msource', $944_64), matchIndex, $944_78, $944_64b)) {
-              // raftkvs.tla:945
-              if (equals(fieldOf(m, 'mtype', $945_9), appendEntriesResponse(iface), $945_9b)) {
-                // raftkvs.tla:946
+            if (equals(fieldOf(m, 'mterm', $950_7), currentTerm, $950_7b) &&
+              equals(state, leader(iface), $950_39) &&
+              inDomain(fieldOf(m, 'msource', $950_64), matchIndex, $950_78, $950_64b)) {
+              // raftkvs.tla:951
+              if (equals(fieldOf(m, 'mtype', $951_9), appendEntriesResponse(iface), $951_9b)) {
+                // raftkvs.tla:952
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $946_11), lastIndex(iface, log), $946_11b)) {
-                  // raftkvs.tla:815
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $952_11), lastIndex(iface, log), $952_11b)) {
+                  // raftkvs.tla:821
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:816
-                    if (notEquals(name(), unknown_(iface), $816_9)) {
-                      // raftkvs.tla:817
-                      if (!inDomain(fieldOf(m, 'msource', $946_66), learners, $817_17, $817_11) ||
+                    // raftkvs.tla:822
+                    if (notEquals(name(), unknown_(iface), $822_9)) {
+                      // raftkvs.tla:823
+                      if (!inDomain(fieldOf(m, 'msource', $952_66), learners, $823_17, $823_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $946_66), $817_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $952_66), $823_36),
                             'name',
-                            $817_36b
+                            $823_36b
                           ),
                           name(),
-                          $817_36c
+                          $823_36c
                         )) {
-                        // raftkvs.tla:818
+                        // raftkvs.tla:824
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -7387,41 +7890,41 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $946_66),
-                              record$46(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
+                              fieldOf(m, 'msource', $952_66),
+                              record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $818_27
+                            $824_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:819
+                        // raftkvs.tla:825
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $946_66), 0, $819_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $952_66), 0, $825_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $946_66), learners, $821_22, $821_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $821_41), $821_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $952_66), learners, $827_22, $827_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $827_41), $827_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $821_55),
+                        fieldOf(m, 'mmatchIndex', $827_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $946_66), $821_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $952_66), $827_71),
                           'since',
-                          $821_71b
+                          $827_71b
                         ),
-                        $821_55b
+                        $827_55b
                       )) {
-                      // raftkvs.tla:821
-                      // raftkvs.tla:822
+                      // raftkvs.tla:827
+                      // raftkvs.tla:828
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $946_66))
+                        without(iface, learners, fieldOf(m, 'msource', $952_66))
                       ))
                         return BLOCKED;
                     }
@@ -7583,95 +8086,95 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $948_14), installSnapshotResponse(iface), $948_14b)) {
-                // raftkvs.tla:948
-                // raftkvs.tla:716
-                const j = lazy(() => fieldOf(m, 'msource', $716_13));
+              } else if (equals(fieldOf(m, 'mtype', $954_14), installSnapshotResponse(iface), $954_14b)) {
+                // raftkvs.tla:954
+                // raftkvs.tla:722
+                const j = lazy(() => fieldOf(m, 'msource', $722_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $717_24, $717_18)
-                    ? applyFunction(active, j(), $717_43)
+                  () => inDomain(j(), active, $723_24, $723_18)
+                    ? applyFunction(active, j(), $723_43)
                     : fresh()
                 );
-                // raftkvs.tla:718
+                // raftkvs.tla:724
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $718_9),
-                  fieldOf(log, 'index', $718_32),
-                  $718_9b
+                  applyFunction(nextIndex, j(), $724_9),
+                  fieldOf(log, 'index', $724_32),
+                  $724_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $718_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $718_63), 'index', $718_63b),
-                    $718_52b
+                    fieldOf(m, 'mindex', $724_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $724_63), 'index', $724_63b),
+                    $724_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $718_85), fieldOf(was(), 'part', $718_96), $718_85b)) {
-                  // raftkvs.tla:719
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $719_39), fresh);
+                  equals(fieldOf(m, 'masked', $724_85), fieldOf(was(), 'part', $724_96), $724_85b)) {
+                  // raftkvs.tla:725
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $725_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $719_79), 'sm', $719_79b),
-                      fieldOf(acked, 'to', $719_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $725_79), 'sm', $725_79b),
+                      fieldOf(acked, 'to', $725_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:721
+                  // raftkvs.tla:727
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent_2), active, $721_29)
+                    mergeFunctions(singletonFunction(j(), sent_2), active, $727_29)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:722
+                  // raftkvs.tla:728
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $722_36),
-                      fieldOf(sent_2, 'snapshot', $722_45),
-                      fieldOf(sent_2, 'part', $722_60),
+                      fieldOf(m, 'mterm', $728_36),
+                      fieldOf(sent_2, 'snapshot', $728_45),
+                      fieldOf(sent_2, 'part', $728_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $949_14), 0, $949_14b)) {
-                // raftkvs.tla:949
-                // raftkvs.tla:949
+              } else if (equals(fieldOf(m, 'mround', $955_14), 0, $955_14b)) {
+                // raftkvs.tla:955
+                // raftkvs.tla:955
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $949_65), $949_46)
+                  unionWith(heard, fieldOf(m, 'msource', $955_65), $955_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $950_14), round, $950_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $950_34)) {
-                // raftkvs.tla:950
-                // raftkvs.tla:950
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $950_89), $950_73);
+              } else if (equals(fieldOf(m, 'mround', $956_14), round, $956_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $956_34)) {
+                // raftkvs.tla:956
+                // raftkvs.tla:956
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $956_89), $956_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $957_12), leaderRequests(iface), $957_12b)) {
-            // raftkvs.tla:957
-            // raftkvs.tla:931
+          } else if (memberOf(fieldOf(m, 'mtype', $963_12), leaderRequests(iface), $963_12b)) {
+            // raftkvs.tla:963
+            // raftkvs.tla:937
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $931_7), currentTerm, $931_7b)) {
-              // raftkvs.tla:933
+            if (lessThan(fieldOf(m, 'mterm', $937_7), currentTerm, $937_7b)) {
+              // raftkvs.tla:939
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $933_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $939_75))
               );
             } else {
               // raftkvs.tla:136
@@ -7689,16 +8192,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:138
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $935_18), $138_7)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $941_18), $138_7)) {
                 // raftkvs.tla:138
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $935_18))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $941_18))) return BLOCKED;
               }
               // raftkvs.tla:139
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:140
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:936
-              if (equals(fieldOf(m, 'mtype', $936_9), appendEntriesRequest(iface), $936_9b)) {
+              // raftkvs.tla:942
+              if (equals(fieldOf(m, 'mtype', $942_9), appendEntriesRequest(iface), $942_9b)) {
                 // raftkvs.tla:406
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -7743,7 +8246,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$42(
+                        record$48(
                           /* cmd: */ logPop(iface),
                           /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $416_81)
                         )
@@ -7829,145 +8332,139 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $937_14), readIndexRequest(iface), $937_14b)) {
-                // raftkvs.tla:937
-                // raftkvs.tla:937
+              } else if (equals(fieldOf(m, 'mtype', $943_14), readIndexRequest(iface), $943_14b)) {
+                // raftkvs.tla:943
+                // raftkvs.tla:943
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $937_70),
-                    fieldOf(m, 'mround', $937_79),
+                    fieldOf(m, 'mterm', $943_70),
+                    fieldOf(m, 'mround', $943_79),
                     srvId,
-                    fieldOf(m, 'msource', $937_96)
+                    fieldOf(m, 'msource', $943_96)
                   )
                 );
               } else {
-                // raftkvs.tla:695
+                // raftkvs.tla:701
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $695_66),
+                    fieldOf(m, 'mterm', $701_66),
                     true,
-                    fieldOf(m, 'mindex', $695_81),
-                    fieldOf(m, 'mindex', $695_91),
+                    fieldOf(m, 'mindex', $701_81),
+                    fieldOf(m, 'mindex', $701_91),
                     srvId,
-                    fieldOf(m, 'msource', $695_108)
+                    fieldOf(m, 'msource', $701_108)
                   )
                 );
-                // raftkvs.tla:696
+                // raftkvs.tla:702
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $696_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $696_40))
+                  fieldOf(m, 'mindex', $702_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $702_40))
                 )) {
-                  // raftkvs.tla:697
+                  // raftkvs.tla:703
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $698_16), emptyTuple, $698_16b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $704_16), emptyTuple, $704_16b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $698_37),
-                    add(fieldOf(had(), 'part', $698_47), 1, $698_47b),
-                    $698_37b
+                    fieldOf(m, 'mpart', $704_37),
+                    add(fieldOf(had(), 'part', $704_47), 1, $704_47b),
+                    $704_37b
                   )) {
-                  // raftkvs.tla:698
-                  // raftkvs.tla:699
+                  // raftkvs.tla:704
+                  // raftkvs.tla:705
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $699_39),
+                      fieldOf(m, 'mterm', $705_39),
                       m,
-                      fieldOf(had(), 'part', $699_51)
+                      fieldOf(had(), 'part', $705_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:700
-                  const content = applyFunction(fieldOf(m, 'mcontent', $700_28), 1, $700_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $700_72)));
+                  // raftkvs.tla:706
+                  const content = applyFunction(fieldOf(m, 'mcontent', $706_28), 1, $706_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $706_72)));
                   const last = lazy(
-                    () => record$22(
-                      /* index: */ fieldOf(m, 'mindex', $701_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $701_55)
+                    () => record$24(
+                      /* index: */ fieldOf(m, 'mindex', $707_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $707_55)
                     )
                   );
-                  // raftkvs.tla:702
-                  if (!asBoolean(fieldOf(content, 'isLast', $702_12), $702_12)) {
-                    // raftkvs.tla:703
-                    incoming = except(
-                      except(
-                        except(had(), 'part', () => fieldOf(m, 'mpart', $703_42), $703_21),
-                        'data',
-                        () => fieldOf(new_(), 'data', $703_60),
-                        $703_21
-                      ),
-                      'sessions',
-                      () => fieldOf(new_(), 'sessions', $703_83),
-                      $703_21
+                  // raftkvs.tla:708
+                  if (!asBoolean(fieldOf(content, 'isLast', $708_12), $708_12)) {
+                    // raftkvs.tla:709
+                    incoming = mergeFunctions(
+                      new_(),
+                      except(had(), 'part', () => fieldOf(m, 'mpart', $709_49), $709_28),
+                      $709_21
                     );
-                    // raftkvs.tla:704
+                    // raftkvs.tla:710
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $704_41),
+                        fieldOf(m, 'mterm', $710_41),
                         m,
-                        fieldOf(m, 'mpart', $704_53)
+                        fieldOf(m, 'mpart', $710_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:686
+                    // raftkvs.tla:692
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$44(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $686_49))
+                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $692_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:687
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$10, $687_17)))
+                    // raftkvs.tla:693
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$12, $693_17)))
                       return BLOCKED;
-                    // raftkvs.tla:688
+                    // raftkvs.tla:694
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
                       mergeFunctions(
                         last(),
-                        record$45(
+                        record$51(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $706_23),
+                          /* members: */ fieldOf(m, 'mmembers', $712_23),
                           /* sm: */ new_()
                         ),
-                        $688_22
+                        $694_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:689
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $706_23))) return BLOCKED;
-                    // raftkvs.tla:690
+                    // raftkvs.tla:695
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $712_23))) return BLOCKED;
+                    // raftkvs.tla:696
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:690
+                    // raftkvs.tla:696
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $690_48), $690_41)
+                      domain(fieldOf(new_(), 'data', $696_48), $696_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:690
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $690_81)))
+                    // raftkvs.tla:696
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $696_81)))
                       return BLOCKED;
-                    // raftkvs.tla:707
+                    // raftkvs.tla:713
                     idx = 1;
-                    // raftkvs.tla:707
+                    // raftkvs.tla:713
                     incoming = noParts(iface, 0, 0);
-                    // raftkvs.tla:708
+                    // raftkvs.tla:714
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $958_12), requestVoteRequest(iface), $958_12b)) {
-            // raftkvs.tla:958
+          } else if (equals(fieldOf(m, 'mtype', $964_12), requestVoteRequest(iface), $964_12b)) {
+            // raftkvs.tla:964
             // raftkvs.tla:236
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -7993,31 +8490,31 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $243_67))
               );
             }
-            // raftkvs.tla:840
+            // raftkvs.tla:846
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $840_7)) {
-              // raftkvs.tla:841
+            if (asBoolean(isLearner_2, $846_7)) {
+              // raftkvs.tla:847
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $841_9), fieldOf(versions, 'old', $841_23), $841_9b)) {
-                // raftkvs.tla:829
+              if (memberOf(fieldOf(m, 'msource', $847_9), fieldOf(versions, 'old', $847_23), $847_9b)) {
+                // raftkvs.tla:835
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $841_55), 0, $841_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $847_55), 0, $847_55b) ? 'new' : 'data',
                     'data',
-                    $829_50
+                    $835_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69),
                       'data',
-                      $829_69b
+                      $835_69b
                     ))) {
-                  // raftkvs.tla:830
+                  // raftkvs.tla:836
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -8025,21 +8522,21 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $830_24),
-                        equals(fieldOf(m, 'mlastLogIndex', $841_55), 0, $841_55b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $836_24),
+                        equals(fieldOf(m, 'mlastLogIndex', $847_55), 0, $847_55b) ? 'new' : 'data'
                       ),
                       origins_3,
-                      $830_23
+                      $836_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:831
+                  // raftkvs.tla:837
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $959_12), requestVoteResponse(iface), $959_12b)) {
-            // raftkvs.tla:959
+          } else if (equals(fieldOf(m, 'mtype', $965_12), requestVoteResponse(iface), $965_12b)) {
+            // raftkvs.tla:965
             // raftkvs.tla:253
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8087,8 +8584,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $960_12), preVoteRequest(iface), $960_12b)) {
-            // raftkvs.tla:960
+          } else if (equals(fieldOf(m, 'mtype', $966_12), preVoteRequest(iface), $966_12b)) {
+            // raftkvs.tla:966
             // raftkvs.tla:267
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -8124,8 +8621,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 fieldOf(m, 'msource', $271_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $961_12), preVoteResponse(iface), $961_12b)) {
-            // raftkvs.tla:961
+          } else if (equals(fieldOf(m, 'mtype', $967_12), preVoteResponse(iface), $967_12b)) {
+            // raftkvs.tla:967
             // raftkvs.tla:276
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8156,9 +8653,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $962_12), joinRequest(iface), $962_12b)) {
-            // raftkvs.tla:962
-            // raftkvs.tla:963
+          } else if (equals(fieldOf(m, 'mtype', $968_12), joinRequest(iface), $968_12b)) {
+            // raftkvs.tla:968
+            // raftkvs.tla:969
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -8168,38 +8665,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $963_60),
+                equals(lastIndex(iface, log), 0, $969_60),
                 srvId,
-                fieldOf(m, 'msource', $963_94)
+                fieldOf(m, 'msource', $969_94)
               )
             );
           } else {
-            // raftkvs.tla:846
+            // raftkvs.tla:852
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $846_7) &&
-              equals(fieldOf(m, 'mincarnation', $846_27), incarnation, $846_27b)) {
-              // raftkvs.tla:829
+            if (asBoolean(isLearner_2, $852_7) &&
+              equals(fieldOf(m, 'mincarnation', $852_27), incarnation, $852_27b)) {
+              // raftkvs.tla:835
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $829_7), origins, $829_24, $829_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $847_22), $847_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $853_22), $853_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $847_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $853_53) ? 'empty' : 'new',
                   'data',
-                  $829_50
+                  $835_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $829_84), $829_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69),
                     'data',
-                    $829_69b
+                    $835_69b
                   ))) {
-                // raftkvs.tla:830
+                // raftkvs.tla:836
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -8207,26 +8704,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $830_24),
-                      !asBoolean(fieldOf(m, 'misEmpty', $847_22), $847_22)
+                      fieldOf(m, 'msource', $836_24),
+                      !asBoolean(fieldOf(m, 'misEmpty', $853_22), $853_22)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $847_53) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $853_53) ? 'empty' : 'new'
                     ),
                     origins_3,
-                    $830_23
+                    $836_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:831
+                // raftkvs.tla:837
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:967
-          if (greaterThan(len(reply, $967_7), 0, $967_7b)) {
+          // raftkvs.tla:973
+          if (greaterThan(len(reply, $973_7), 0, $973_7b)) {
             // raftkvs.tla:100
             {
-              const plain = lazy(() => applyFunction(reply, 1, $967_36));
+              const plain = lazy(() => applyFunction(reply, 1, $973_36));
               const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
               // raftkvs.tla:101
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
@@ -8337,12 +8834,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:967
+            // raftkvs.tla:973
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:995
+      // raftkvs.tla:1001
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -8355,9 +8852,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:574
-      if (!notEquals(waiting, emptySet, $574_9)) return BLOCKED;
-      // raftkvs.tla:575
+      // raftkvs.tla:580
+      if (!notEquals(waiting, emptySet, $580_9)) return BLOCKED;
+      // raftkvs.tla:581
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
@@ -8366,24 +8863,24 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         const hint_set = iface.choices.recall() ?? iface.choices.keep(
           leaderHints(iface, srvId, leader_2, config)
         );
-        const hint_count = elementCount(hint_set, $575_43);
+        const hint_count = elementCount(hint_set, $581_43);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $575_43);
-        // raftkvs.tla:576
-        if (notEquals(hint, srvId, $576_9)) {
-          // raftkvs.tla:576
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $581_43);
+        // raftkvs.tla:582
+        if (notEquals(hint, srvId, $582_9)) {
+          // raftkvs.tla:582
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $576_32)) return BLOCKED;
+          if (!!asBoolean(fd, $582_32)) return BLOCKED;
         }
-        // raftkvs.tla:577
-        const request = choose(waiting, () => true, $577_21);
-        // raftkvs.tla:578
-        waiting = differenceWith(waiting, request, $578_18);
-        // raftkvs.tla:579
+        // raftkvs.tla:583
+        const request = choose(waiting, () => true, $583_21);
+        // raftkvs.tla:584
+        waiting = differenceWith(waiting, request, $584_18);
+        // raftkvs.tla:585
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $579_11),
+          fieldOf(request, 'msource', $585_11),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -8392,26 +8889,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1000
-      if (!(notEquals(reads, emptyTuple, $1000_13) && equals(asked, emptyTuple, $1000_29))) return BLOCKED;
-      // raftkvs.tla:1001
+      // raftkvs.tla:1006
+      if (!(notEquals(reads, emptyTuple, $1006_13) && equals(asked, emptyTuple, $1006_29))) return BLOCKED;
+      // raftkvs.tla:1007
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1001
-        if (!(equals(arrived, 0, $1001_46) ||
-          greaterOrEqual(len(reads, $1001_61), maxAppendEntries(iface), $1001_61b)))
+        // raftkvs.tla:1007
+        if (!(equals(arrived, 0, $1007_46) ||
+          greaterOrEqual(len(reads, $1007_61), maxAppendEntries(iface), $1007_61b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1002
+      // raftkvs.tla:1008
       asked = reads;
-      // raftkvs.tla:1002
+      // raftkvs.tla:1008
       reads = emptyTuple;
-      // raftkvs.tla:1002
-      round = add(round, 1, $1002_49);
-      // raftkvs.tla:1003
-      confirmed = makeSet([srvId], $1003_20);
-      // raftkvs.tla:1004
+      // raftkvs.tla:1008
+      round = add(round, 1, $1008_49);
+      // raftkvs.tla:1009
+      confirmed = makeSet([srvId], $1009_20);
+      // raftkvs.tla:1010
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -8421,9 +8918,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1015
-      if (!notEquals(asked, emptyTuple, $1015_13)) return BLOCKED;
-      // raftkvs.tla:1016
+      // raftkvs.tla:1021
+      if (!notEquals(asked, emptyTuple, $1021_13)) return BLOCKED;
+      // raftkvs.tla:1022
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
@@ -8470,10 +8967,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1006
+  // raftkvs.tla:1012
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1006_22), $1006_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1012_22), $1012_14)) {
     // raftkvs.tla:90
     if (asBoolean(exploreFail(iface), $90_29)) {
       // raftkvs.tla:90
@@ -8481,10 +8978,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1008
+    // raftkvs.tla:1014
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1008_13) && memberOf(next, fieldOf(members_2, 'voters', $1008_38), $1008_29)) {
+    if (notEquals(next, srvId, $1014_13) && memberOf(next, fieldOf(members_2, 'voters', $1014_38), $1014_29)) {
       // raftkvs.tla:94
       if (asBoolean(exploreFail(iface), $94_7)) {
         // raftkvs.tla:94
@@ -8524,8 +9021,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1011
-    next = add(next, 1, $1011_17);
+    // raftkvs.tla:1017
+    next = add(next, 1, $1017_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -8535,8 +9032,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1018
-  if (notEquals(asked, emptyTuple, $1018_14)) {
+  // raftkvs.tla:1024
+  if (notEquals(asked, emptyTuple, $1024_14)) {
     // raftkvs.tla:90
     if (asBoolean(exploreFail(iface), $90_29)) {
       // raftkvs.tla:90
@@ -8544,30 +9041,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
     }
-    // raftkvs.tla:1020
+    // raftkvs.tla:1026
     {
-      const request = lazy(() => head(asked, $1020_25));
-      // raftkvs.tla:1021
+      const request = lazy(() => head(asked, $1026_25));
+      // raftkvs.tla:1027
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1021_15),
+        fieldOf(request(), 'msource', $1027_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1021_48),
+          fieldOf(request(), 'mcmd', $1027_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1021_97)
+          fieldOf(request(), 'msource', $1027_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1023
-    asked = tail(asked, $1023_18);
+    // raftkvs.tla:1029
+    asked = tail(asked, $1029_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -8584,14 +9081,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1107
+  // raftkvs.tla:1115
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1108
+  // raftkvs.tla:1116
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -8604,17 +9101,17 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: 'raftkvs.tla:380' },
   { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs.tla:485' },
   { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs.tla:504' },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:597' },
-  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:601' },
-  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:621' },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:661' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:754' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:883' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:987' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1005' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1017' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1107' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1108' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:603' },
+  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:607' },
+  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:627' },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:667' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:760' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:889' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:993' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1011' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1023' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1115' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1116' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -9230,7 +9727,7 @@ export const AServerCrasher: MPCalArchetype = {
 
 // -------- types --------
 
-/** SimpleResult, RaftTypes.tla:102 */
+/** SimpleResult, RaftTypes.tla:116 */
 export type SimpleResult = {
   readonly session: number;
   readonly idx: number;
@@ -9238,7 +9735,7 @@ export type SimpleResult = {
   readonly value: string;
   readonly ok: boolean
 };
-/** SimpleResult, RaftTypes.tla:102 */
+/** SimpleResult, RaftTypes.tla:116 */
 export const SimpleResult: Schema<SimpleResult> = schema.record({
   session: schema.integer,
   idx: schema.natural,
@@ -9254,7 +9751,7 @@ export const SimpleResult: Schema<SimpleResult> = schema.record({
  */
 export type ServerId = number;
 
-/** CommandResult, RaftTypes.tla:104 */
+/** CommandResult, RaftTypes.tla:118 */
 export type CommandResult =
   | SimpleResult
   | {
@@ -9273,7 +9770,7 @@ export type CommandResult =
       readonly ok: boolean;
       readonly found: ReadonlyArray<readonly [string, string]>
     };
-/** CommandResult, RaftTypes.tla:104 */
+/** CommandResult, RaftTypes.tla:118 */
 export const CommandResult: Schema<CommandResult> = schema.union(
   SimpleResult,
   schema.record({
@@ -9295,7 +9792,7 @@ export const CommandResult: Schema<CommandResult> = schema.union(
 );
 
 /**
- * MessageToClient, RaftTypes.tla:119
+ * MessageToClient, RaftTypes.tla:133
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type MessageToClient =
@@ -9335,7 +9832,7 @@ export type MessageToClient =
     };
 
 /**
- * ElectionMessage, RaftTypes.tla:48
+ * ElectionMessage, RaftTypes.tla:61
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ElectionMessage =
@@ -9479,6 +9976,55 @@ export const Version2Command: Schema<Version2Command> = schema.union(
   })
 );
 
+/** Once, RaftTypes.tla:31 */
+export type Once = { readonly key: string; readonly digest: string };
+/** Once, RaftTypes.tla:31 */
+export const Once: Schema<Once> = schema.record({ key: schema.string, digest: schema.string });
+
+/** KeyedCommand, RaftTypes.tla:33 */
+export type KeyedCommand =
+  | {
+      readonly type: 'put' | 'delete';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly once: Once
+    }
+  | {
+      readonly type: 'cas';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly expected: readonly string[];
+      readonly once: Once
+    };
+/** KeyedCommand, RaftTypes.tla:33 */
+export const KeyedCommand: Schema<KeyedCommand> = schema.union(
+  schema.record({
+    type: schema.oneOf('put', 'delete'),
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    once: Once
+  }),
+  schema.record({
+    type: schema.oneOf('cas'),
+    session: schema.integer,
+    idx: schema.natural,
+    key: schema.string,
+    value: schema.string,
+    expected: schema.where(
+      schema.sequence(schema.string),
+      (s) => lessOrEqual(len(s, $RaftTypes_10_39), 1, $RaftTypes_10_39b),
+      '{s \\in Seq(S) : Len(s) <= 1}'
+    ),
+    once: Once
+  })
+);
+
 /**
  * Configuration, RaftTypes.tla:14
  * A configuration has an incarnation for each server, and at least one voter. Only members vote.
@@ -9494,7 +10040,7 @@ export type Configuration = {
 };
 
 /**
- * LeaderCommand, RaftTypes.tla:33
+ * LeaderCommand, RaftTypes.tla:40
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type LeaderCommand =
@@ -9533,17 +10079,17 @@ export type LeaderCommand =
     };
 
 /**
- * LogEntry, RaftTypes.tla:40
+ * LogEntry, RaftTypes.tla:47
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type LogEntry = {
   readonly term: number;
   readonly client: ClientId | 0;
-  readonly cmd: Version1Command | Version2Command | LeaderCommand
+  readonly cmd: Version1Command | Version2Command | KeyedCommand | LeaderCommand
 };
 
 /**
- * ReplicationMessage, RaftTypes.tla:60
+ * ReplicationMessage, RaftTypes.tla:73
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ReplicationMessage =
@@ -9607,21 +10153,47 @@ export type ReplicationMessage =
     };
 
 /**
- * SnapshotContent, RaftTypes.tla:42
+ * SessionTable, RaftTypes.tla:51
  * It depends on constants, so its schema is in model(constants).schemas.
  */
-export type SnapshotContent = {
-  readonly data: { readonly [key: string]: string };
-  readonly sessions: ReadonlyMap<
-    ClientId,
-    { readonly session: number; readonly idx: number; readonly ok: boolean; readonly nonce: number }
-  >;
-  readonly last: readonly Plain[];
-  readonly isLast: boolean
-};
+export type SessionTable = ReadonlyMap<
+  ClientId,
+  { readonly session: number; readonly idx: number; readonly ok: boolean; readonly nonce: number }
+>;
+
+/** ReceiptTable, RaftTypes.tla:52 */
+export type ReceiptTable = { readonly [key: string]: { readonly digest: string; readonly ok: boolean } };
+/** ReceiptTable, RaftTypes.tla:52 */
+export const ReceiptTable: Schema<ReceiptTable> = schema.object(
+  schema.string,
+  schema.record({ digest: schema.string, ok: schema.boolean })
+);
 
 /**
- * SnapshotMessage, RaftTypes.tla:74
+ * SnapshotContent, RaftTypes.tla:54
+ * It depends on constants, so its schema is in model(constants).schemas.
+ */
+export type SnapshotContent =
+  | {
+      readonly data: { readonly [key: string]: string };
+      readonly sessions: SessionTable;
+      readonly last: readonly Plain[];
+      readonly isLast: boolean
+    }
+  | {
+      readonly data: { readonly [key: string]: string };
+      readonly sessions: SessionTable;
+      readonly last: readonly Plain[];
+      readonly isLast: boolean;
+      readonly receipts: {
+        readonly count: number;
+        readonly recent: ReceiptTable;
+        readonly earlier: ReceiptTable
+      }
+    };
+
+/**
+ * SnapshotMessage, RaftTypes.tla:87
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotMessage =
@@ -9673,7 +10245,7 @@ export type SnapshotMessage =
     };
 
 /**
- * JoinMessage, RaftTypes.tla:85
+ * JoinMessage, RaftTypes.tla:98
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type JoinMessage =
@@ -9705,7 +10277,7 @@ export type JoinMessage =
       readonly mlearner: string
     };
 
-/** ChangeRequest, RaftTypes.tla:31 */
+/** ChangeRequest, RaftTypes.tla:38 */
 export type ChangeRequest = {
   readonly type: 'server';
   readonly session: number;
@@ -9714,7 +10286,7 @@ export type ChangeRequest = {
   readonly value: string;
   readonly server: number
 };
-/** ChangeRequest, RaftTypes.tla:31 */
+/** ChangeRequest, RaftTypes.tla:38 */
 export const ChangeRequest: Schema<ChangeRequest> = schema.record({
   type: schema.oneOf('server'),
   session: schema.integer,
@@ -9725,7 +10297,7 @@ export const ChangeRequest: Schema<ChangeRequest> = schema.record({
 });
 
 /**
- * RequestMessage, RaftTypes.tla:98
+ * RequestMessage, RaftTypes.tla:111
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type RequestMessage =
@@ -9754,10 +10326,23 @@ export type RequestMessage =
       readonly msource: ClientId;
       readonly mdest: ServerId;
       readonly mcluster: string
+    }
+  | {
+      readonly mtype: 'cpq' | 'ccq';
+      readonly mcmd: KeyedCommand;
+      readonly msource: ClientId;
+      readonly mdest: ServerId
+    }
+  | {
+      readonly mtype: 'cpq' | 'ccq';
+      readonly mcmd: KeyedCommand;
+      readonly msource: ClientId;
+      readonly mdest: ServerId;
+      readonly mcluster: string
     };
 
 /**
- * MessageToServer, RaftTypes.tla:115
+ * MessageToServer, RaftTypes.tla:129
  * A server sends itself a message only to step down.
  * It depends on constants, so its schema is in model(constants).schemas.
  */
@@ -9924,7 +10509,7 @@ function set$schemas(iface: ArchetypeInterface) {
   const LogEntry: Schema<LogEntry> = schema.record({
     term: schema.natural,
     client: schema.union(ClientId, schema.oneOf(0)),
-    cmd: schema.union(Version1Command, Version2Command, LeaderCommand)
+    cmd: schema.union(Version1Command, Version2Command, KeyedCommand, LeaderCommand)
   });
   const ReplicationMessage: Schema<ReplicationMessage> = schema.union(
     schema.record({
@@ -9986,20 +10571,25 @@ function set$schemas(iface: ArchetypeInterface) {
       mlearner: schema.string
     })
   );
-  const SnapshotContent: Schema<SnapshotContent> = schema.record({
-    data: schema.object(schema.string, schema.string),
-    sessions: schema.map(
-      ClientId,
-      schema.record({
-        session: schema.integer,
-        idx: schema.natural,
-        ok: schema.boolean,
-        nonce: schema.natural
-      })
-    ),
-    last: schema.sequence(schema.any),
-    isLast: schema.boolean
-  });
+  const SessionTable: Schema<SessionTable> = schema.map(
+    ClientId,
+    schema.record({ session: schema.integer, idx: schema.natural, ok: schema.boolean, nonce: schema.natural })
+  );
+  const SnapshotContent: Schema<SnapshotContent> = schema.union(
+    schema.record({
+      data: schema.object(schema.string, schema.string),
+      sessions: SessionTable,
+      last: schema.sequence(schema.any),
+      isLast: schema.boolean
+    }),
+    schema.record({
+      data: schema.object(schema.string, schema.string),
+      sessions: SessionTable,
+      last: schema.sequence(schema.any),
+      isLast: schema.boolean,
+      receipts: schema.record({ count: schema.natural, recent: ReceiptTable, earlier: ReceiptTable })
+    })
+  );
   const SnapshotMessage: Schema<SnapshotMessage> = schema.union(
     schema.record({
       mtype: schema.oneOf('isq'),
@@ -10111,16 +10701,29 @@ function set$schemas(iface: ArchetypeInterface) {
       msource: ClientId,
       mdest: ServerId,
       mcluster: schema.string
+    }),
+    schema.record({
+      mtype: schema.oneOf('cpq', 'ccq'),
+      mcmd: KeyedCommand,
+      msource: ClientId,
+      mdest: ServerId
+    }),
+    schema.record({
+      mtype: schema.oneOf('cpq', 'ccq'),
+      mcmd: KeyedCommand,
+      msource: ClientId,
+      mdest: ServerId,
+      mcluster: schema.string
     })
   );
   const MessageToServer: Schema<MessageToServer> = schema.where(
     schema.union(ElectionMessage, ReplicationMessage, SnapshotMessage, JoinMessage, RequestMessage),
     (message) => notEquals(
-      fieldOf(message, 'msource', $RaftTypes_117_6),
-      fieldOf(message, 'mdest', $RaftTypes_117_24),
-      $RaftTypes_117_6b
+      fieldOf(message, 'msource', $RaftTypes_131_6),
+      fieldOf(message, 'mdest', $RaftTypes_131_24),
+      $RaftTypes_131_6b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_117_41), requestVoteResponse(iface), $RaftTypes_117_41b),
+      equals(fieldOf(message, 'mtype', $RaftTypes_131_41), requestVoteResponse(iface), $RaftTypes_131_41b),
     '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...'
   );
   return {
@@ -10132,6 +10735,7 @@ function set$schemas(iface: ArchetypeInterface) {
     LeaderCommand,
     LogEntry,
     ReplicationMessage,
+    SessionTable,
     SnapshotContent,
     SnapshotMessage,
     JoinMessage,
@@ -10591,6 +11195,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
     CommandResult,
     Version1Command,
     Version2Command,
+    Once,
+    KeyedCommand,
+    ReceiptTable,
     ChangeRequest,
     ...set$schemas(iface)
   };
@@ -10631,6 +11238,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Members: (): string => fromValue(members(iface)) as string,
       NoOperation: (): string => fromValue(noOperation(iface)) as string,
       EndSessions: (): string => fromValue(endSessions(iface)) as string,
+      IsKeyed: (cmd: Plain): boolean => fromValue(isKeyed(iface, toValue(cmd, 'cmd of IsKeyed'))) as boolean,
       IsRead: (cmd: Plain): boolean => fromValue(isRead(iface, toValue(cmd, 'cmd of IsRead'))) as boolean,
       IsVersion1Command: (cmd: Plain): boolean =>
         fromValue(isVersion1Command(iface, toValue(cmd, 'cmd of IsVersion1Command'))) as boolean,
@@ -11315,6 +11923,30 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(versions, 'versions of IsUpgraded'),
           toValue(server, 'server of IsUpgraded')
         )) as boolean,
+      AllAreCurrent: (versions: Plain, members_2: Plain): boolean =>
+        fromValue(allAreCurrent(
+          iface,
+          toValue(versions, 'versions of AllAreCurrent'),
+          toValue(members_2, 'members of AllAreCurrent')
+        )) as boolean,
+      MaxReceipts: (): number => fromValue(maxReceipts(iface)) as number,
+      HasReceipts: (xsm: Plain): boolean =>
+        fromValue(hasReceipts(iface, toValue(xsm, 'xsm of HasReceipts'))) as boolean,
+      ReceiptsOf: (xsm: Plain): Plain => fromValue(receiptsOf(iface, toValue(xsm, 'xsm of ReceiptsOf'))),
+      ReceiptFor: (cmd: Plain, xsm: Plain): readonly [Plain] | readonly [Plain] | readonly [] =>
+        schema.union(schema.tuple(schema.any), schema.tuple(schema.any), schema.tuple()).fromValue(
+          receiptFor(iface, toValue(cmd, 'cmd of ReceiptFor'), toValue(xsm, 'xsm of ReceiptFor')),
+          'the result of ReceiptFor'
+        ),
+      IsRepeated: (cmd: Plain, xsm: Plain): boolean =>
+        fromValue(isRepeated(iface, toValue(cmd, 'cmd of IsRepeated'), toValue(xsm, 'xsm of IsRepeated'))) as boolean,
+      WithReceipt: (cmd: Plain, ok: Plain, xsm: Plain): Plain =>
+        fromValue(withReceipt(
+          iface,
+          toValue(cmd, 'cmd of WithReceipt'),
+          toValue(ok, 'ok of WithReceipt'),
+          toValue(xsm, 'xsm of WithReceipt')
+        )),
       EmptyStateMachine: (): {
         readonly data: readonly [];
         readonly sessions: readonly [];
@@ -11352,21 +11984,14 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(unused, 'unused of WithoutSessions'),
           toValue(xsm, 'xsm of WithoutSessions')
         )),
-      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): {
-        readonly data: Plain;
-        readonly sessions: Plain;
-        readonly opened: Plain
-      } =>
-        schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }).fromValue(
-          afterRequest(
-            iface,
-            toValue(xentry, 'xentry of AfterRequest'),
-            toValue(xsm, 'xsm of AfterRequest'),
-            toValue(data, 'data of AfterRequest'),
-            toValue(ok, 'ok of AfterRequest')
-          ),
-          'the result of AfterRequest'
-        ),
+      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): Plain =>
+        fromValue(afterRequest(
+          iface,
+          toValue(xentry, 'xentry of AfterRequest'),
+          toValue(xsm, 'xsm of AfterRequest'),
+          toValue(data, 'data of AfterRequest'),
+          toValue(ok, 'ok of AfterRequest')
+        )),
       IsAsExpected: (cmd: Plain, data: Plain): boolean =>
         fromValue(isAsExpected(
           iface,
@@ -11383,25 +12008,18 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): readonly [Plain, Plain]
         | readonly [Plain, Plain]
         | readonly [Plain, Plain]
-        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain]
-        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain]
-        | readonly [{ readonly data: Plain; readonly sessions: Plain; readonly opened: Plain }, Plain] =>
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain] =>
         schema.union(
           schema.tuple(schema.any, schema.any),
           schema.tuple(schema.any, schema.any),
           schema.tuple(schema.any, schema.any),
-          schema.tuple(
-            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
-            schema.any
-          ),
-          schema.tuple(
-            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
-            schema.any
-          ),
-          schema.tuple(
-            schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }),
-            schema.any
-          )
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.any, schema.any),
+          schema.tuple(schema.any, schema.any)
         ).fromValue(
           applyLogEntry(
             iface,
@@ -11525,19 +12143,22 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(incoming, 'incoming of PartsSoFar'),
           toValue(request, 'request of PartsSoFar')
         )),
-      WithPart: (had: Plain, content: Plain, opened: Plain): {
-        readonly data: Plain;
-        readonly sessions: Plain;
-        readonly opened: Plain
-      } =>
-        schema.record({ data: schema.any, sessions: schema.any, opened: schema.any }).fromValue(
-          withPart(
-            iface,
-            toValue(had, 'had of WithPart'),
-            toValue(content, 'content of WithPart'),
-            toValue(opened, 'opened of WithPart')
-          ),
-          'the result of WithPart'
+      WithPart: (had: Plain, content: Plain, opened: Plain): Plain =>
+        fromValue(withPart(
+          iface,
+          toValue(had, 'had of WithPart'),
+          toValue(content, 'content of WithPart'),
+          toValue(opened, 'opened of WithPart')
+        )),
+      StoreFull: (): string => fromValue(storeFull(iface)) as string,
+      KeyReused: (): string => fromValue(keyReused(iface)) as string,
+      NotUpgraded: (): string => fromValue(notUpgraded(iface)) as string,
+      SessionEnded: (): string => fromValue(sessionEnded(iface)) as string,
+      Abandoned: (): string => fromValue(abandoned(iface)) as string,
+      Refusals: (): ReadonlySet<'full' | 'reused' | 'outdated'> =>
+        schema.subset(schema.oneOf('full', 'reused', 'outdated')).fromValue(
+          refusals(iface),
+          'the result of Refusals'
         ),
       ClientRequest: (req: Plain, session: Plain, idx: Plain, cluster: Plain, source: Plain, dest: Plain): {
           readonly mtype: Plain;
@@ -11623,6 +12244,43 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           ),
           'the result of ClientResponse'
         ),
+      FailureResponse: (cmd: Plain, cause: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'cpp' | 'cgp' | 'ccp';
+        readonly msuccess: Plain;
+        readonly mresponse: {
+          readonly session: Plain;
+          readonly idx: Plain;
+          readonly key: Plain;
+          readonly value: Plain;
+          readonly ok: Plain
+        };
+        readonly mleaderHint: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
+          msuccess: schema.any,
+          mresponse: schema.record({
+            session: schema.any,
+            idx: schema.any,
+            key: schema.any,
+            value: schema.any,
+            ok: schema.any
+          }),
+          mleaderHint: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          failureResponse(
+            iface,
+            toValue(cmd, 'cmd of FailureResponse'),
+            toValue(cause, 'cause of FailureResponse'),
+            toValue(source, 'source of FailureResponse'),
+            toValue(dest, 'dest of FailureResponse')
+          ),
+          'the result of FailureResponse'
+        ),
       ReadResponse: (cmd: Plain, xsm: Plain, xsmDomain: Plain, source: Plain, dest: Plain): Plain =>
         fromValue(readResponse(
           iface,
@@ -11675,9 +12333,6 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(req, 'req of Answer'),
           toValue(response, 'response of Answer')
         )),
-      StoreFull: (): string => fromValue(storeFull(iface)) as string,
-      SessionEnded: (): string => fromValue(sessionEnded(iface)) as string,
-      Abandoned: (): string => fromValue(abandoned(iface)) as string,
       Failure: (client: Plain, idx: Plain, cause: Plain, isInDoubt: Plain): {
         readonly client: Plain;
         readonly idx: Plain;
@@ -11721,6 +12376,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       RequestsMayFail: (): boolean => fromValue(requestsMayFail(iface)) as boolean,
       EmptiedServers: (): ReadonlySet<never> =>
         schema.subset(schema.oneOf()).fromValue(emptiedServers(iface), 'the result of EmptiedServers'),
+      IdempotencyKeys: (): ReadonlySet<never> =>
+        schema.subset(schema.oneOf()).fromValue(idempotencyKeys(iface), 'the result of IdempotencyKeys'),
       InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
       InitialLogs: (): Plain => fromValue(initialLogs(iface)),
       Always: (): boolean => fromValue(always(iface)) as boolean,
@@ -11730,14 +12387,33 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         schema.subset(schema.oneOf(2)).fromValue(secondServer(iface), 'the result of SecondServer'),
       AllServers: (): ReadonlySet<number> =>
         schema.subset(schema.integer).fromValue(allServers(iface), 'the result of AllServers'),
+      TwoKeys: (): ReadonlySet<'a' | 'b'> =>
+        schema.subset(schema.oneOf('a', 'b')).fromValue(twoKeys(iface), 'the result of TwoKeys'),
+      OneReceipt: (): number => fromValue(oneReceipt(iface)) as number,
       InitialPersistentLogs: (): Plain => fromValue(initialPersistentLogs(iface)),
       InitialConfigurations: (): Plain => fromValue(initialConfigurations(iface)),
       InitialIncarnations: (): Plain => fromValue(initialIncarnations(iface)),
-      InitialVersions: (): { readonly old: ReadonlySet<never>; readonly new: ReadonlySet<number> }
-        | { readonly old: ReadonlySet<number>; readonly new: ReadonlySet<never> } =>
+      InitialVersions: (): {
+          readonly old: ReadonlySet<never>;
+          readonly new: ReadonlySet<number>;
+          readonly current: ReadonlySet<number>
+        }
+        | {
+          readonly old: ReadonlySet<number>;
+          readonly new: ReadonlySet<never>;
+          readonly current: ReadonlySet<never>
+        } =>
         schema.union(
-          schema.record({ old: schema.subset(schema.oneOf()), new: schema.subset(schema.integer) }),
-          schema.record({ old: schema.subset(schema.integer), new: schema.subset(schema.oneOf()) })
+          schema.record({
+            old: schema.subset(schema.oneOf()),
+            new: schema.subset(schema.integer),
+            current: schema.subset(schema.integer)
+          }),
+          schema.record({
+            old: schema.subset(schema.integer),
+            new: schema.subset(schema.oneOf()),
+            current: schema.subset(schema.oneOf())
+          })
         ).fromValue(initialVersions(iface), 'the result of InitialVersions'),
       InitialKnownServers: (): Plain => fromValue(initialKnownServers(iface)),
       Key1: (): string => fromValue(key1(iface)) as string,
@@ -11752,6 +12428,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(key, 'key of ModelRequest'),
           toValue(n, 'n of ModelRequest')
         )),
+      Keyed: (request: Plain): Plain => fromValue(keyed(iface, toValue(request, 'request of Keyed'))),
       AsGuest: (request: Plain): Plain => fromValue(asGuest(iface, toValue(request, 'request of AsGuest'))),
       Sent: (link: Plain, message: Plain): Plain =>
         fromValue(sent(iface, toValue(link, 'link of Sent'), toValue(message, 'message of Sent'))),
@@ -11765,35 +12442,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         )),
       ModelFitting: (entries: Plain): number =>
         fromValue(modelFitting(iface, toValue(entries, 'entries of ModelFitting'))) as number,
-      ModelPart: (xsm: Plain, after: Plain): {
-          readonly data: Plain;
-          readonly sessions: readonly [];
-          readonly last: readonly ['data'];
-          readonly isLast: false
-        }
-        | {
-          readonly data: readonly [];
-          readonly sessions: Plain;
-          readonly last: readonly ['sessions'];
-          readonly isLast: true
-        } =>
-        schema.union(
-          schema.record({
-            data: schema.any,
-            sessions: schema.tuple(),
-            last: schema.tuple(schema.oneOf('data')),
-            isLast: schema.oneOf(false)
-          }),
-          schema.record({
-            data: schema.tuple(),
-            sessions: schema.any,
-            last: schema.tuple(schema.oneOf('sessions')),
-            isLast: schema.oneOf(true)
-          })
-        ).fromValue(
-          modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart')),
-          'the result of ModelPart'
-        ),
+      ModelPart: (xsm: Plain, after: Plain): Plain =>
+        fromValue(modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart'))),
       ModelListing: (cmd: Plain, data: Plain, xsmDomain: Plain): Plain =>
         fromValue(modelListing(
           iface,
@@ -11917,7 +12567,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get network(): Plain {
         return fromValue(makeFunction(
           nodeSet(iface),
-          () => record$47(/* bag: */ emptyBag, /* enabled: */ true),
+          () => record$53(/* bag: */ emptyBag, /* enabled: */ true),
           $80_13
         ));
       },
@@ -11976,16 +12626,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 
 const $RaftReplication_7_33 = site('RaftReplication.tla', 7, 33, 'prev + 1');
 const $RaftReplication_7_67 = site('RaftReplication.tla', 7, 67, 'prev + MaxAppendEntries');
-const $RaftClients_7_61 = site('RaftClients.tla', 7, 61, 'req.type');
 const $RaftTypes_7_13 = site('RaftTypes.tla', 7, 13, '1..MaxServerId');
-const $RaftClients_7_79 = site('RaftClients.tla', 7, 79, 'req.key');
 const $RaftTypes_8_13 = site('RaftTypes.tla', 8, 13, '{id \\in Nat : id > MaxServerId}');
-const $RaftClients_7_98 = site('RaftClients.tla', 7, 98, 'req.value');
 const $RaftReplication_9_9 = site('RaftReplication.tla', 9, 9, 'fit = Len(next)');
 const $RaftTypes_8_27 = site('RaftTypes.tla', 8, 27, 'id > MaxServerId');
 const $RaftReplication_9_15 = site('RaftReplication.tla', 9, 15, 'Len(next)');
-const $RaftClients_8_22 = site('RaftClients.tla', 8, 22, 'req.type');
-const $RaftClients_8_22b = site('RaftClients.tla', 8, 22, 'req.type = Put');
 const $RaftReplication_9_40 = site('RaftReplication.tla', 9, 40, 'SubSeq(next, 1, fit)');
 const $RaftTypes_10_23 = site('RaftTypes.tla', 10, 23, '{s \\in Seq(S) : Len(s) <= 1}');
 const $RaftBase_18_21 = site('RaftBase.tla', 18, 21, 'a < b');
@@ -11993,112 +12638,133 @@ const $RaftTypes_10_30 = site('RaftTypes.tla', 10, 30, 'Seq(S)');
 const $RaftTypes_10_39 = site('RaftTypes.tla', 10, 39, 'Len(s)');
 const $RaftTypes_10_39b = site('RaftTypes.tla', 10, 39, 'Len(s) <= 1');
 const $RaftBase_19_21 = site('RaftBase.tla', 19, 21, 'a > b');
-const $RaftClients_9_22 = site('RaftClients.tla', 9, 22, 'req.type');
-const $RaftClients_9_22b = site('RaftClients.tla', 9, 22, 'req.type = Get');
 const $RaftTypes_11_23 = site('RaftTypes.tla', 11, 23, 'UNION {[D -> S] : D \\in SUBSET Keys}');
 const $RaftTypes_11_29 = site('RaftTypes.tla', 11, 29, '{[D -> S] : D \\in SUBSET Keys}');
 const $RaftTypes_11_30 = site('RaftTypes.tla', 11, 30, '[D -> S]');
 const $RaftTypes_11_47 = site('RaftTypes.tla', 11, 47, 'SUBSET Keys');
+const $RaftClients_14_13 = site('RaftClients.tla', 14, 13, '{StoreFull, KeyReused, NotUpgraded}');
 const $RaftBase_22_21 = site('RaftBase.tla', 22, 21, 's = {}');
 const $RaftBase_22_51 = site('RaftBase.tla', 22, 51, 'CHOOSE e \\in s : TRUE');
+const $RaftReceipts_12_21 = site('RaftReceipts.tla', 12, 21, '"receipts" \\in DOMAIN xsm');
 const $RaftBase_22_83 = site('RaftBase.tla', 22, 83, 's \\ {e2}');
+const $RaftReceipts_12_36 = site('RaftReceipts.tla', 12, 36, 'DOMAIN xsm');
 const $RaftReplication_12_82 = site('RaftReplication.tla', 12, 82, 'written + 1');
 const $RaftMembership_15_21 = site('RaftMembership.tla', 15, 21, '[i \\in Founders |-> Unknown]');
-const $RaftClients_11_60 = site('RaftClients.tla', 11, 60, 'common @@ Without(req, "nonce")');
 const $RaftTypes_15_3 = site('RaftTypes.tla', 15, 3, '{c \\in [index: Nat, cluster: STRING, servers: Seq(STRING), incarnatio...');
 const $RaftTypes_15_10 = site('RaftTypes.tla', 15, 10, '[index: Nat, cluster: STRING, servers: Seq(STRING), incarnations: Seq...');
-const $RaftClients_12_9 = site('RaftClients.tla', 12, 9, 'cluster = Unknown');
 const $RaftBase_25_21 = site('RaftBase.tla', 25, 21, 's = {}');
 const $RaftTypes_15_49 = site('RaftTypes.tla', 15, 49, 'Seq(STRING)');
 const $RaftMembership_16_21 = site('RaftMembership.tla', 16, 21, '[i \\in Founders |-> NoIncarnation]');
 const $RaftBase_25_51 = site('RaftBase.tla', 25, 51, 'CHOOSE e \\in s : TRUE');
 const $RaftTypes_15_76 = site('RaftTypes.tla', 15, 76, 'Seq([name: STRING, index: Nat])');
-const $RaftStateMachine_14_6 = site('RaftStateMachine.tla', 14, 6, 'client \\in DOMAIN sessions');
 const $RaftTypes_15_80 = site('RaftTypes.tla', 15, 80, '[name: STRING, index: Nat]');
-const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
-const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN sessions');
+const $RaftStateMachine_14_6 = site('RaftStateMachine.tla', 14, 6, 'client \\in DOMAIN sessions');
+const $RaftReceipts_15_45 = site('RaftReceipts.tla', 15, 45, 'xsm.receipts');
 const $RaftBase_25_83 = site('RaftBase.tla', 25, 83, 's \\ {e2}');
-const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
+const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN sessions');
+const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
+const $RaftClients_18_61 = site('RaftClients.tla', 18, 61, 'req.type');
+const $RaftClients_18_79 = site('RaftClients.tla', 18, 79, 'req.key');
 const $RaftTypes_16_19 = site('RaftTypes.tla', 16, 19, 'SUBSET ServerId');
+const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
 const $RaftReplication_16_3 = site('RaftReplication.tla', 16, 3, '\\E k \\in (committed + 1)..LastIndex(xlog) : EntryAt(xlog, k) = [term ...');
+const $RaftClients_18_98 = site('RaftClients.tla', 18, 98, 'req.value');
 const $RaftReplication_16_12 = site('RaftReplication.tla', 16, 12, '(committed + 1)..LastIndex(xlog)');
 const $RaftReplication_16_13 = site('RaftReplication.tla', 16, 13, 'committed + 1');
 const $RaftTypes_16_45 = site('RaftTypes.tla', 16, 45, 'SUBSET ServerId');
 const $RaftStateMachine_16_14 = site('RaftStateMachine.tla', 16, 14, 'cmd.session');
 const $RaftStateMachine_16_14b = site('RaftStateMachine.tla', 16, 14, 'cmd.session = last.session');
 const $RaftStateMachine_16_28 = site('RaftStateMachine.tla', 16, 28, 'last.session');
+const $RaftClients_19_22 = site('RaftClients.tla', 19, 22, 'req.type');
+const $RaftClients_19_22b = site('RaftClients.tla', 19, 22, 'req.type = Put');
 const $RaftTypes_17_6 = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations)');
 const $RaftTypes_17_6b = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations) = Len(c.servers)');
 const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
-const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
-const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftMessages_27_22 = site('RaftMessages.tla', 27, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
-const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
+const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
+const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
+const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
 const $RaftTypes_17_32 = site('RaftTypes.tla', 17, 32, 'c.servers');
 const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
 const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
 const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
 const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
-const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
 const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
+const $RaftClients_20_22 = site('RaftClients.tla', 20, 22, 'req.type');
+const $RaftClients_20_22b = site('RaftClients.tla', 20, 22, 'req.type = Get');
 const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
-const $RaftClients_16_8 = site('RaftClients.tla', 16, 8, 'type = Put');
-const $RaftLog_21_27 = site('RaftLog.tla', 21, 27, 'cmd.type');
-const $RaftLog_21_27b = site('RaftLog.tla', 21, 27, 'cmd.type = Get');
+const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
 const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
-const $RaftLog_21_45 = site('RaftLog.tla', 21, 45, 'cmd.type');
-const $RaftLog_21_45b = site('RaftLog.tla', 21, 45, 'cmd.type = List');
 const $RaftMessages_28_22 = site('RaftMessages.tla', 28, 22, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
 const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
 const $RaftStateMachine_18_8b = site('RaftStateMachine.tla', 18, 8, 'cmd.session >= 0');
-const $RaftClients_16_43 = site('RaftClients.tla', 16, 43, 'type = Get');
 const $RaftBase_31_20 = site('RaftBase.tla', 31, 20, 'CHOOSE e \\in s : TRUE');
-const $RaftLog_22_27 = site('RaftLog.tla', 22, 27, 'cmd.type');
-const $RaftLog_22_27b = site('RaftLog.tla', 22, 27, 'cmd.type = Get');
+const $RaftReceipts_20_19 = site('RaftReceipts.tla', 20, 19, 'cmd.once');
+const $RaftReceipts_20_19b = site('RaftReceipts.tla', 20, 19, 'cmd.once.key');
 const $RaftStateMachine_20_28 = site('RaftStateMachine.tla', 20, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
-const $RaftLog_22_45 = site('RaftLog.tla', 22, 45, 'cmd.type');
-const $RaftLog_22_45b = site('RaftLog.tla', 22, 45, 'cmd.type = Put');
 const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
+const $RaftReceipts_21_9 = site('RaftReceipts.tla', 21, 9, 'key \\in DOMAIN receipts.recent');
 const $RaftMembership_20_26 = site('RaftMembership.tla', 20, 26, 'entry.cmd');
 const $RaftMembership_20_26b = site('RaftMembership.tla', 20, 26, 'entry.cmd.type');
 const $RaftMembership_20_26c = site('RaftMembership.tla', 20, 26, 'entry.cmd.type = Members');
+const $RaftReceipts_21_17 = site('RaftReceipts.tla', 21, 17, 'DOMAIN receipts.recent');
+const $RaftReceipts_21_24 = site('RaftReceipts.tla', 21, 24, 'receipts.recent');
+const $RaftLog_22_17 = site('RaftLog.tla', 22, 17, '"once" \\in DOMAIN cmd');
 const $RaftTypes_21_25 = site('RaftTypes.tla', 21, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
 const $RaftMessages_29_22 = site('RaftMessages.tla', 29, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
 const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
-const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
-const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
+const $RaftLog_22_28 = site('RaftLog.tla', 22, 28, 'DOMAIN cmd');
 const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
 const $RaftMembership_20_54 = site('RaftMembership.tla', 20, 54, 'entry.cmd');
 const $RaftMembership_20_54b = site('RaftMembership.tla', 20, 54, 'entry.cmd.type');
 const $RaftBase_33_27b = site('RaftBase.tla', 33, 27, 'DOMAIN f \\ {key}');
 const $RaftMembership_20_54c = site('RaftMembership.tla', 20, 54, 'entry.cmd.type = ChangeServer');
+const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
+const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
+const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
+const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[key]');
+const $RaftClients_22_60 = site('RaftClients.tla', 22, 60, 'common @@ Without(req, "nonce")');
 const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
+const $RaftLog_24_27 = site('RaftLog.tla', 24, 27, 'cmd.type');
+const $RaftLog_24_27b = site('RaftLog.tla', 24, 27, 'cmd.type = Get');
+const $RaftReceipts_22_14 = site('RaftReceipts.tla', 22, 14, 'key \\in DOMAIN receipts.earlier');
+const $RaftReceipts_22_22 = site('RaftReceipts.tla', 22, 22, 'DOMAIN receipts.earlier');
 const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
+const $RaftLog_24_45 = site('RaftLog.tla', 24, 45, 'cmd.type');
+const $RaftLog_24_45b = site('RaftLog.tla', 24, 45, 'cmd.type = List');
+const $RaftClients_23_9 = site('RaftClients.tla', 23, 9, 'cluster = Unknown');
+const $RaftReceipts_22_29 = site('RaftReceipts.tla', 22, 29, 'receipts.earlier');
 const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
 const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
+const $RaftReceipts_22_53 = site('RaftReceipts.tla', 22, 53, 'receipts.earlier');
+const $RaftReceipts_22_53b = site('RaftReceipts.tla', 22, 53, 'receipts.earlier[key]');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
 const $RaftTypes_23_34 = site('RaftTypes.tla', 23, 34, '{Get, Put}');
 const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
 const $RaftMembership_22_66 = site('RaftMembership.tla', 22, 66, 'entries[k]');
+const $RaftLog_25_27 = site('RaftLog.tla', 25, 27, 'cmd.type');
+const $RaftLog_25_27b = site('RaftLog.tla', 25, 27, 'cmd.type = Get');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
+const $RaftLog_25_46 = site('RaftLog.tla', 25, 46, 'cmd.type');
+const $RaftLog_25_46b = site('RaftLog.tla', 25, 46, 'cmd.type = Put');
 const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
 const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
 const $RaftSnapshots_22_6 = site('RaftSnapshots.tla', 22, 6, 'part >= transfer.part');
 const $RaftSnapshots_22_14 = site('RaftSnapshots.tla', 22, 14, 'transfer.part');
+const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
 const $RaftSnapshots_22_32 = site('RaftSnapshots.tla', 22, 32, 'transfer.isLast');
 const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
-const $RaftClients_20_26 = site('RaftClients.tla', 20, 26, 'cmd.type');
-const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
 const $RaftTypes_27_17 = site('RaftTypes.tla', 27, 17, '{Delete, OpenSession}');
+const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
 const $RaftMessages_33_6 = site('RaftMessages.tla', 33, 6, 'cluster = Unknown');
@@ -12112,22 +12778,21 @@ const $RaftMessages_33_27 = site('RaftMessages.tla', 33, 27, 'learner = Unknown'
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
 const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
-const $RaftClients_21_31 = site('RaftClients.tla', 21, 31, 'cmd.session');
 const $RaftSnapshots_23_39 = site('RaftSnapshots.tla', 23, 39, 'part > 0');
 const $RaftSnapshots_23_53 = site('RaftSnapshots.tla', 23, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
-const $RaftClients_21_52 = site('RaftClients.tla', 21, 52, 'cmd.idx');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
+const $RaftMessages_33_63 = site('RaftMessages.tla', 33, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
-const $RaftMessages_33_63 = site('RaftMessages.tla', 33, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
-const $RaftClients_21_69 = site('RaftClients.tla', 21, 69, 'cmd.key');
+const $RaftClients_27_8 = site('RaftClients.tla', 27, 8, 'type = Put');
 const $RaftSnapshots_23_92 = site('RaftSnapshots.tla', 23, 92, 'transfer.from');
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftReplication_26_6 = site('RaftReplication.tla', 26, 6, 'known = Len(entries)');
+const $RaftClients_27_43 = site('RaftClients.tla', 27, 43, 'type = Get');
 const $RaftReplication_26_14 = site('RaftReplication.tla', 26, 14, 'Len(entries)');
 const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
 const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
@@ -12140,6 +12805,8 @@ const $RaftReplication_27_11 = site('RaftReplication.tla', 27, 11, 'prev + known
 const $RaftReplication_27_11b = site('RaftReplication.tla', 27, 11, 'prev + known = LastIndex(xlog)');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
 const $RaftSnapshots_27_3 = site('RaftSnapshots.tla', 27, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
+const $RaftReceipts_29_21 = site('RaftReceipts.tla', 29, 21, 'had.count');
+const $RaftReceipts_29_21b = site('RaftReceipts.tla', 29, 21, 'had.count < MaxReceipts');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
 const $RaftSnapshots_27_29 = site('RaftSnapshots.tla', 27, 29, '@ + 1');
@@ -12147,659 +12814,713 @@ const $RaftReplication_27_47 = site('RaftReplication.tla', 27, 47, 'prev + known
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
-const $ModelEnvironment_45_26 = site('ModelEnvironment.tla', 45, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftSnapshots_27_45 = site('RaftSnapshots.tla', 27, 45, 'transfer.to');
 const $RaftReplication_28_11 = site('RaftReplication.tla', 28, 11, 'prev + known');
 const $RaftReplication_28_11b = site('RaftReplication.tla', 28, 11, 'prev + known >= xlog.index');
 const $RaftMessages_36_26 = site('RaftMessages.tla', 36, 26, '"mlearner" \\in DOMAIN message');
 const $RaftSnapshots_27_65 = site('RaftSnapshots.tla', 27, 65, 'content.last');
-const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
 const $RaftReplication_28_27 = site('RaftReplication.tla', 28, 27, 'xlog.index');
+const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
+const $RaftTypes_31_9 = site('RaftTypes.tla', 31, 9, '[key: STRING, digest: STRING]');
 const $RaftMessages_36_41 = site('RaftMessages.tla', 36, 41, 'DOMAIN message');
-const $ModelEnvironment_45_60 = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i]');
-const $ModelEnvironment_45_60b = site('ModelEnvironment.tla', 45, 60, 'InitialLogs[i].index');
-const $RaftTypes_31_18 = site('RaftTypes.tla', 31, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftReplication_28_41 = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_28_41b = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
+const $RaftReceipts_29_102 = site('RaftReceipts.tla', 29, 102, 'had.recent');
 const $RaftSnapshots_27_90 = site('RaftSnapshots.tla', 27, 90, 'content.isLast');
-const $RaftTypes_31_25 = site('RaftTypes.tla', 31, 25, '{ChangeServer}');
-const $RaftLog_34_20 = site('RaftLog.tla', 34, 20, 'xlog.index');
-const $RaftLog_34_20b = site('RaftLog.tla', 34, 20, 'xlog.index + Len(xlog.entries)');
 const $RaftMessages_36_61 = site('RaftMessages.tla', 36, 61, 'message.mlearner');
+const $RaftReplication_28_55 = site('RaftReplication.tla', 28, 55, 'prev + known');
+const $RaftReplication_28_55b = site('RaftReplication.tla', 28, 55, 'prev + known + 1');
+const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
 const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
 const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
 const $RaftStateMachine_28_20c = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce');
 const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce = cmd.idx');
-const $RaftReplication_28_55 = site('RaftReplication.tla', 28, 55, 'prev + known');
-const $RaftReplication_28_55b = site('RaftReplication.tla', 28, 55, 'prev + known + 1');
-const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
-const $RaftLog_34_33 = site('RaftLog.tla', 34, 33, 'Len(xlog.entries)');
-const $RaftLog_34_37 = site('RaftLog.tla', 34, 37, 'xlog.entries');
-const $ModelEnvironment_45_94 = site('ModelEnvironment.tla', 45, 94, 'InitialLogs[i]');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
-const $ModelEnvironment_45_94b = site('ModelEnvironment.tla', 45, 94, 'InitialLogs[i].entries');
-const $RaftClients_26_19 = site('RaftClients.tla', 26, 19, 'cmd.type');
-const $RaftClients_26_19b = site('RaftClients.tla', 26, 19, 'cmd.type = Get');
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
-const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
+const $RaftTypes_34_3 = site('RaftTypes.tla', 34, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $RaftTypes_34_3b = site('RaftTypes.tla', 34, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftReplication_28_80 = site('RaftReplication.tla', 28, 80, 'entries[known + 1]');
 const $RaftReplication_28_80b = site('RaftReplication.tla', 28, 80, 'entries[known + 1].term');
+const $RaftReceipts_30_30 = site('RaftReceipts.tla', 30, 30, 'cmd.once');
+const $RaftTypes_34_10 = site('RaftTypes.tla', 34, 10, '{Put, Delete}');
+const $RaftReceipts_30_30b = site('RaftReceipts.tla', 30, 30, 'cmd.once.digest');
+const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
 const $RaftReplication_28_88 = site('RaftReplication.tla', 28, 88, 'known + 1');
-const $RaftClients_26_37 = site('RaftClients.tla', 26, 37, 'cmd.key');
-const $RaftClients_26_37b = site('RaftClients.tla', 26, 37, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
-const $RaftLog_36_25 = site('RaftLog.tla', 36, 25, 'xlog.entries');
-const $RaftLog_36_25b = site('RaftLog.tla', 36, 25, 'xlog.entries[index - xlog.index]');
-const $RaftClients_26_49 = site('RaftClients.tla', 26, 49, 'DOMAIN xsm.data');
 const $RaftMessages_38_26 = site('RaftMessages.tla', 38, 26, '"mcluster" \\in DOMAIN message');
-const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $RaftClients_26_56 = site('RaftClients.tla', 26, 56, 'xsm.data');
 const $RaftReplication_29_8 = site('RaftReplication.tla', 29, 8, 'prev + known');
-const $RaftLog_36_38 = site('RaftLog.tla', 36, 38, 'index - xlog.index');
-const $ModelEnvironment_46_26 = site('ModelEnvironment.tla', 46, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
+const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
+const $RaftReceipts_31_6 = site('RaftReceipts.tla', 31, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
 const $RaftMessages_38_41 = site('RaftMessages.tla', 38, 41, 'DOMAIN message');
-const $RaftLog_36_46 = site('RaftLog.tla', 36, 46, 'xlog.index');
+const $RaftReceipts_31_20 = site('RaftReceipts.tla', 31, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftMessages_38_61 = site('RaftMessages.tla', 38, 61, 'message.mcluster');
-const $RaftTypes_34_3 = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
-const $RaftTypes_34_3b = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
-const $RaftTypes_34_3c = site('RaftTypes.tla', 34, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
-const $ModelEnvironment_46_59 = site('ModelEnvironment.tla', 46, 59, 'InitialLogs[i]');
-const $RaftTypes_34_17 = site('RaftTypes.tla', 34, 17, '{NoOperation}');
-const $RaftLog_38_27 = site('RaftLog.tla', 38, 27, 'index = xlog.index');
-const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
+const $RaftReceipts_31_43 = site('RaftReceipts.tla', 31, 43, '@ + 1');
+const $ModelEnvironment_50_26 = site('ModelEnvironment.tla', 50, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
+const $RaftClients_31_26 = site('RaftClients.tla', 31, 26, 'cmd.type');
 const $RaftReplication_30_47 = site('RaftReplication.tla', 30, 47, 'known + 1');
-const $RaftLog_38_35 = site('RaftLog.tla', 38, 35, 'xlog.index');
-const $RaftClients_27_59 = site('RaftClients.tla', 27, 59, 'xsm.data');
-const $RaftClients_27_59b = site('RaftClients.tla', 27, 59, 'xsm.data[cmd.key]');
-const $RaftTypes_35_8 = site('RaftTypes.tla', 35, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
-const $RaftClients_27_68 = site('RaftClients.tla', 27, 68, 'cmd.key');
-const $RaftLog_38_51 = site('RaftLog.tla', 38, 51, 'xlog.term');
-const $RaftTypes_35_15 = site('RaftTypes.tla', 35, 15, '{Members}');
+const $RaftTypes_35_8 = site('RaftTypes.tla', 35, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
+const $RaftReceipts_31_61 = site('RaftReceipts.tla', 31, 61, '(cmd.once.key :> receipt) @@ @');
+const $RaftReceipts_31_62 = site('RaftReceipts.tla', 31, 62, 'cmd.once');
+const $RaftReceipts_31_62b = site('RaftReceipts.tla', 31, 62, 'cmd.once.key');
+const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
+const $RaftTypes_35_15 = site('RaftTypes.tla', 35, 15, '{CompareAndSet}');
+const $ModelEnvironment_50_60 = site('ModelEnvironment.tla', 50, 60, 'InitialLogs[i]');
+const $ModelEnvironment_50_60b = site('ModelEnvironment.tla', 50, 60, 'InitialLogs[i].index');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
-const $RaftLog_38_66 = site('RaftLog.tla', 38, 66, 'xlog.entries');
-const $RaftLog_38_66b = site('RaftLog.tla', 38, 66, 'xlog.entries[index - xlog.index]');
-const $RaftLog_38_66c = site('RaftLog.tla', 38, 66, 'xlog.entries[index - xlog.index].term');
-const $ModelEnvironment_47_26 = site('ModelEnvironment.tla', 47, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
-const $RaftLog_38_79 = site('RaftLog.tla', 38, 79, 'index - xlog.index');
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
-const $RaftLog_38_87 = site('RaftLog.tla', 38, 87, 'xlog.index');
-const $ModelEnvironment_47_47 = site('ModelEnvironment.tla', 47, 47, '"directory" \\o ToString(i)');
+const $RaftLog_37_20 = site('RaftLog.tla', 37, 20, 'xlog.index');
+const $RaftLog_37_20b = site('RaftLog.tla', 37, 20, 'xlog.index + Len(xlog.entries)');
+const $ModelEnvironment_50_94 = site('ModelEnvironment.tla', 50, 94, 'InitialLogs[i]');
+const $ModelEnvironment_50_94b = site('ModelEnvironment.tla', 50, 94, 'InitialLogs[i].entries');
+const $RaftClients_32_31 = site('RaftClients.tla', 32, 31, 'cmd.session');
+const $RaftLog_37_33 = site('RaftLog.tla', 37, 33, 'Len(xlog.entries)');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
-const $RaftClients_28_9 = site('RaftClients.tla', 28, 9, 'cmd.type');
-const $RaftClients_28_9b = site('RaftClients.tla', 28, 9, 'cmd.type = List');
+const $RaftLog_37_37 = site('RaftLog.tla', 37, 37, 'xlog.entries');
 const $RaftMessages_42_3 = site('RaftMessages.tla', 42, 3, '"mcluster" \\in DOMAIN message');
+const $RaftClients_32_52 = site('RaftClients.tla', 32, 52, 'cmd.idx');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
 const $RaftMessages_42_18 = site('RaftMessages.tla', 42, 18, 'DOMAIN message');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
-const $RaftClients_28_30 = site('RaftClients.tla', 28, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
+const $RaftClients_32_69 = site('RaftClients.tla', 32, 69, 'cmd.key');
+const $RaftLog_39_25 = site('RaftLog.tla', 39, 25, 'xlog.entries');
+const $RaftLog_39_25b = site('RaftLog.tla', 39, 25, 'xlog.entries[index - xlog.index]');
+const $ModelEnvironment_51_26 = site('ModelEnvironment.tla', 51, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftMessages_42_36 = site('RaftMessages.tla', 42, 36, 'message.mcluster');
 const $RaftMessages_42_36b = site('RaftMessages.tla', 42, 36, 'message.mcluster # cluster');
-const $RaftTypes_36_8 = site('RaftTypes.tla', 36, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
-const $RaftTypes_36_15 = site('RaftTypes.tla', 36, 15, '{ChangeServer}');
-const $RaftClients_28_61 = site('RaftClients.tla', 28, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $RaftLog_39_38 = site('RaftLog.tla', 39, 38, 'index - xlog.index');
+const $RaftLog_39_46 = site('RaftLog.tla', 39, 46, 'xlog.index');
+const $ModelEnvironment_51_59 = site('ModelEnvironment.tla', 51, 59, 'InitialLogs[i]');
 const $RaftMessages_42_66 = site('RaftMessages.tla', 42, 66, 'Unknown \\notin {message.mcluster, cluster}');
+const $RaftTypes_38_18 = site('RaftTypes.tla', 38, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
+const $RaftTypes_38_25 = site('RaftTypes.tla', 38, 25, '{ChangeServer}');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
 const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
 const $RaftMessages_42_81 = site('RaftMessages.tla', 42, 81, '{message.mcluster, cluster}');
 const $RaftMessages_42_82 = site('RaftMessages.tla', 42, 82, 'message.mcluster');
-const $RaftClients_28_90 = site('RaftClients.tla', 28, 90, 'xsm.data');
+const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
+const $RaftLog_41_27 = site('RaftLog.tla', 41, 27, 'index = xlog.index');
+const $RaftLog_41_35 = site('RaftLog.tla', 41, 35, 'xlog.index');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
+const $RaftLog_41_51 = site('RaftLog.tla', 41, 51, 'xlog.term');
 const $RaftReplication_35_6 = site('RaftReplication.tla', 35, 6, 'index <= low');
+const $ModelEnvironment_52_26 = site('ModelEnvironment.tla', 52, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
+const $RaftLog_41_66 = site('RaftLog.tla', 41, 66, 'xlog.entries');
+const $RaftLog_41_66b = site('RaftLog.tla', 41, 66, 'xlog.entries[index - xlog.index]');
+const $RaftLog_41_66c = site('RaftLog.tla', 41, 66, 'xlog.entries[index - xlog.index].term');
+const $RaftLog_41_79 = site('RaftLog.tla', 41, 79, 'index - xlog.index');
+const $ModelEnvironment_52_47 = site('ModelEnvironment.tla', 52, 47, '"directory" \\o ToString(i)');
 const $RaftStateMachine_34_20 = site('RaftStateMachine.tla', 34, 20, 'now.sessions');
 const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c]');
 const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session');
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
-const $RaftLog_43_35 = site('RaftLog.tla', 43, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
-const $RaftLog_43_42 = site('RaftLog.tla', 43, 42, 'xlog.entries');
+const $RaftLog_41_87 = site('RaftLog.tla', 41, 87, 'xlog.index');
 const $RaftReplication_36_11 = site('RaftReplication.tla', 36, 11, 'TermAt(xlog, index) # term');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftLog_43_56 = site('RaftLog.tla', 43, 56, 'first - xlog.index');
 const $RaftSnapshots_36_6 = site('RaftSnapshots.tla', 36, 6, 'incoming.index');
 const $RaftSnapshots_36_6b = site('RaftSnapshots.tla', 36, 6, 'incoming.index = request.mindex');
+const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $RaftTypes_41_3 = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
+const $RaftTypes_41_3b = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
+const $RaftTypes_41_3c = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
 const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
 const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c]');
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
-const $RaftLog_43_64 = site('RaftLog.tla', 43, 64, 'xlog.index');
-const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftTypes_38_8 = site('RaftTypes.tla', 38, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
-const $RaftLog_43_76 = site('RaftLog.tla', 43, 76, 'last - xlog.index');
 const $RaftSnapshots_36_23 = site('RaftSnapshots.tla', 36, 23, 'request.mindex');
-const $RaftTypes_38_15 = site('RaftTypes.tla', 38, 15, '{EndSessions}');
+const $RaftTypes_41_17 = site('RaftTypes.tla', 41, 17, '{NoOperation}');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
-const $RaftLog_43_83 = site('RaftLog.tla', 43, 83, 'xlog.index');
 const $RaftSnapshots_36_41 = site('RaftSnapshots.tla', 36, 41, 'incoming.term');
 const $RaftSnapshots_36_41b = site('RaftSnapshots.tla', 36, 41, 'incoming.term = request.mterm');
-const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
+const $RaftTypes_42_8 = site('RaftTypes.tla', 42, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $RaftReplication_37_30 = site('RaftReplication.tla', 37, 30, 'index - 1');
+const $RaftTypes_42_15 = site('RaftTypes.tla', 42, 15, '{Members}');
+const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
 const $RaftSnapshots_36_57 = site('RaftSnapshots.tla', 36, 57, 'request.mterm');
-const $RaftLog_45_29 = site('RaftLog.tla', 45, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
-const $RaftLog_45_54 = site('RaftLog.tla', 45, 54, 'Append(@, entry)');
-const $RaftClients_33_3 = site('RaftClients.tla', 33, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftSnapshots_37_16 = site('RaftSnapshots.tla', 37, 16, 'request.mindex');
 const $RaftStateMachine_35_60 = site('RaftStateMachine.tla', 35, 60, 'now.sessions');
 const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c]');
 const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
 const $RaftSnapshots_37_32 = site('RaftSnapshots.tla', 37, 32, 'request.mterm');
-const $ModelEnvironment_55_11 = site('ModelEnvironment.tla', 55, 11, '{Key1, Key2}');
-const $RaftTypes_40_13 = site('RaftTypes.tla', 40, 13, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
-const $RaftTypes_40_33 = site('RaftTypes.tla', 40, 33, 'ClientId \\cup {Nil}');
-const $RaftClients_33_88 = site('RaftClients.tla', 33, 88, '@ @@ [opened |-> session]');
-const $RaftTypes_40_59 = site('RaftTypes.tla', 40, 59, 'Version1Command \\cup Version2Command');
-const $RaftTypes_40_59b = site('RaftTypes.tla', 40, 59, 'Version1Command \\cup Version2Command \\cup LeaderCommand');
-const $RaftLog_48_43 = site('RaftLog.tla', 48, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
+const $RaftTypes_43_8 = site('RaftTypes.tla', 43, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $RaftLog_46_35 = site('RaftLog.tla', 46, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
+const $RaftTypes_43_15 = site('RaftTypes.tla', 43, 15, '{ChangeServer}');
+const $RaftLog_46_42 = site('RaftLog.tla', 46, 42, 'xlog.entries');
+const $RaftClients_39_19 = site('RaftClients.tla', 39, 19, 'cmd.type');
+const $RaftClients_39_19b = site('RaftClients.tla', 39, 19, 'cmd.type = Get');
+const $RaftLog_46_56 = site('RaftLog.tla', 46, 56, 'first - xlog.index');
+const $RaftClients_39_37 = site('RaftClients.tla', 39, 37, 'cmd.key');
+const $RaftClients_39_37b = site('RaftClients.tla', 39, 37, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftLog_46_64 = site('RaftLog.tla', 46, 64, 'xlog.index');
+const $RaftClients_39_49 = site('RaftClients.tla', 39, 49, 'DOMAIN xsm.data');
+const $RaftLog_46_76 = site('RaftLog.tla', 46, 76, 'last - xlog.index');
+const $RaftClients_39_56 = site('RaftClients.tla', 39, 56, 'xsm.data');
+const $RaftLog_46_83 = site('RaftLog.tla', 46, 83, 'xlog.index');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
-const $RaftLog_48_68 = site('RaftLog.tla', 48, 68, 'SubSeq(@, 1, last - xlog.index)');
-const $RaftLog_48_68b = site('RaftLog.tla', 48, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
-const $RaftSnapshots_41_13 = site('RaftSnapshots.tla', 41, 13, 'had.data');
-const $RaftSnapshots_41_13b = site('RaftSnapshots.tla', 41, 13, 'had.data @@ content.data');
-const $RaftLog_48_81 = site('RaftLog.tla', 48, 81, 'last - xlog.index');
-const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $RaftLog_48_29 = site('RaftLog.tla', 48, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
-const $RaftSnapshots_41_25 = site('RaftSnapshots.tla', 41, 25, 'content.data');
-const $RaftLog_48_88 = site('RaftLog.tla', 48, 88, 'xlog.index');
+const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
+const $RaftClients_40_59 = site('RaftClients.tla', 40, 59, 'xsm.data');
+const $RaftClients_40_59b = site('RaftClients.tla', 40, 59, 'xsm.data[cmd.key]');
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
-const $RaftTypes_43_3 = site('RaftTypes.tla', 43, 3, '[data: FiniteMap(STRING, STRING), sessions: FiniteMap(ClientId, [sess...');
+const $RaftLog_48_54 = site('RaftLog.tla', 48, 54, 'Append(@, entry)');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
+const $RaftClients_40_68 = site('RaftClients.tla', 40, 68, 'cmd.key');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
-const $RaftSnapshots_41_52 = site('RaftSnapshots.tla', 41, 52, 'had.sessions');
-const $RaftSnapshots_41_52b = site('RaftSnapshots.tla', 41, 52, 'had.sessions @@ content.sessions');
+const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
+const $RaftSnapshots_41_24 = site('RaftSnapshots.tla', 41, 24, 'had.data');
+const $RaftTypes_45_15 = site('RaftTypes.tla', 45, 15, '{EndSessions}');
+const $RaftSnapshots_41_24b = site('RaftSnapshots.tla', 41, 24, 'had.data @@ content.data');
 const $RaftConstants_40_32 = site('RaftConstants.tla', 40, 32, '1..NumServers');
-const $RaftSnapshots_41_68 = site('RaftSnapshots.tla', 41, 68, 'content.sessions');
+const $RaftSnapshots_41_36 = site('RaftSnapshots.tla', 41, 36, 'content.data');
 const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
-const $RaftTypes_43_67 = site('RaftTypes.tla', 43, 67, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
-const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
 const $RaftReplication_42_6 = site('RaftReplication.tla', 42, 6, 'prev > LastIndex(xlog)');
+const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
+const $RaftClients_41_9 = site('RaftClients.tla', 41, 9, 'cmd.type');
+const $RaftClients_41_9b = site('RaftClients.tla', 41, 9, 'cmd.type = List');
+const $RaftSnapshots_41_63 = site('RaftSnapshots.tla', 41, 63, 'had.sessions');
+const $RaftSnapshots_41_63b = site('RaftSnapshots.tla', 41, 63, 'had.sessions @@ content.sessions');
+const $ModelEnvironment_61_11 = site('ModelEnvironment.tla', 61, 11, '{Key1, Key2}');
 const $RaftConstants_41_32 = site('RaftConstants.tla', 41, 32, '(1 * NumServers + 1)..(2 * NumServers)');
-const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
 const $RaftConstants_41_33 = site('RaftConstants.tla', 41, 33, '1 * NumServers');
 const $RaftConstants_41_33b = site('RaftConstants.tla', 41, 33, '1 * NumServers + 1');
-const $RaftClients_37_17 = site('RaftClients.tla', 37, 17, 'entry.cmd');
+const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
+const $RaftSnapshots_41_79 = site('RaftSnapshots.tla', 41, 79, 'content.sessions');
+const $RaftClients_41_30 = site('RaftClients.tla', 41, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
 const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
+const $RaftClients_41_61 = site('RaftClients.tla', 41, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
+const $RaftLog_51_43 = site('RaftLog.tla', 51, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
-const $RaftTypes_44_10 = site('RaftTypes.tla', 44, 10, 'Seq(Any)');
-const $RaftClients_38_17 = site('RaftClients.tla', 38, 17, 'entry.client');
-const $ModelEnvironment_61_32 = site('ModelEnvironment.tla', 61, 32, 'type \\in {Put, CompareAndSet}');
-const $ModelEnvironment_61_41 = site('ModelEnvironment.tla', 61, 41, '{Put, CompareAndSet}');
+const $RaftLog_51_68 = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index)');
+const $RaftLog_51_68b = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '(2 * NumServers + 1)..(3 * NumServers)');
+const $RaftTypes_48_3 = site('RaftTypes.tla', 48, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
 const $RaftConstants_42_33 = site('RaftConstants.tla', 42, 33, '2 * NumServers');
 const $RaftConstants_42_33b = site('RaftConstants.tla', 42, 33, '2 * NumServers + 1');
-const $RaftLog_52_81 = site('RaftLog.tla', 52, 81, 'index + 1');
-const $ModelEnvironment_61_67 = site('ModelEnvironment.tla', 61, 67, 'Value1 \\o ToString(n)');
+const $RaftClients_41_90 = site('RaftClients.tla', 41, 90, 'xsm.data');
+const $RaftLog_51_81 = site('RaftLog.tla', 51, 81, 'last - xlog.index');
+const $RaftLog_51_88 = site('RaftLog.tla', 51, 88, 'xlog.index');
+const $RaftTypes_48_23 = site('RaftTypes.tla', 48, 23, 'ClientId \\cup {Nil}');
 const $RaftConstants_42_55 = site('RaftConstants.tla', 42, 55, '3 * NumServers');
-const $ModelEnvironment_62_11 = site('ModelEnvironment.tla', 62, 11, 'type = CompareAndSet');
+const $RaftTypes_49_9 = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command');
+const $RaftTypes_49_9b = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
+const $RaftTypes_49_9c = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup LeaderCom...');
+const $RaftSnapshots_44_11 = site('RaftSnapshots.tla', 44, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(3 * NumServers + 1)..(4 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '3 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '3 * NumServers + 1');
-const $RaftClients_40_9 = site('RaftClients.tla', 40, 9, 'client = Nil');
-const $ModelEnvironment_62_35 = site('ModelEnvironment.tla', 62, 35, 'request @@ [expected |-> <<>>]');
+const $RaftSnapshots_44_32 = site('RaftSnapshots.tla', 44, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
+const $RaftSnapshots_44_33 = site('RaftSnapshots.tla', 44, 33, 'content.receipts');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '4 * NumServers');
 const $RaftReplication_45_16 = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
 const $RaftReplication_45_16b = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
 const $RaftReplication_45_16c = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftReplication_45_28 = site('RaftReplication.tla', 45, 28, '{k \\in DOMAIN s : s[k]}');
+const $RaftSnapshots_44_68 = site('RaftSnapshots.tla', 44, 68, 'old.recent');
+const $RaftSnapshots_44_68b = site('RaftSnapshots.tla', 44, 68, 'old.recent @@ @');
 const $RaftReplication_45_35 = site('RaftReplication.tla', 45, 35, 'DOMAIN s');
-const $RaftTypes_49_3 = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_49_3b = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_49_3c = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_49_3d = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_49_3e = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_49_3f = site('RaftTypes.tla', 49, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftReplication_45_46 = site('RaftReplication.tla', 45, 46, 's[k]');
-const $RaftStateMachine_44_17 = site('RaftStateMachine.tla', 44, 17, 'xentry.client');
-const $ModelEnvironment_63_11 = site('ModelEnvironment.tla', 63, 11, 'type = List');
-const $RaftTypes_49_11 = site('RaftTypes.tla', 49, 11, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
 const $RaftReplication_45_59 = site('RaftReplication.tla', 45, 59, 'Cardinality(DOMAIN s)');
+const $RaftSnapshots_44_97 = site('RaftSnapshots.tla', 44, 97, 'old.earlier');
+const $RaftSnapshots_44_97b = site('RaftSnapshots.tla', 44, 97, 'old.earlier @@ @');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(4 * NumServers + 1)..(5 * NumServers)');
 const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '4 * NumServers');
 const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '4 * NumServers + 1');
-const $ModelEnvironment_63_26 = site('ModelEnvironment.tla', 63, 26, '[request EXCEPT !.key = NoValue]');
-const $ModelEnvironment_63_26b = site('ModelEnvironment.tla', 63, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
 const $RaftReplication_45_71 = site('RaftReplication.tla', 45, 71, 'DOMAIN s');
-const $RaftStateMachine_45_20 = site('RaftStateMachine.tla', 45, 20, 'client \\in DOMAIN xsm.sessions');
+const $RaftTypes_51_37 = site('RaftTypes.tla', 51, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '5 * NumServers');
+const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
-const $RaftStateMachine_45_31 = site('RaftStateMachine.tla', 45, 31, 'DOMAIN xsm.sessions');
-const $RaftStateMachine_45_38 = site('RaftStateMachine.tla', 45, 38, 'xsm.sessions');
-const $RaftLog_56_6 = site('RaftLog.tla', 56, 6, 'request.mlastLogTerm');
-const $RaftLog_56_6b = site('RaftLog.tla', 56, 6, 'request.mlastLogTerm > LastTerm(xlog)');
+const $RaftClients_46_3 = site('RaftClients.tla', 46, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
+const $RaftLog_55_81 = site('RaftLog.tla', 55, 81, 'index + 1');
 const $RaftMembership_44_61 = site('RaftMembership.tla', 44, 61, 'members.voters');
-const $RaftStateMachine_45_56 = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions');
-const $RaftStateMachine_45_56b = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions[client]');
-const $RaftStateMachine_45_56c = site('RaftStateMachine.tla', 45, 56, 'xsm.sessions[client].nonce');
-const $RaftClients_42_14 = site('RaftClients.tla', 42, 14, 'client \\notin DOMAIN xsm.sessions');
+const $RaftStateMachine_45_18 = site('RaftStateMachine.tla', 45, 18, 'xentry.cmd');
+const $ModelEnvironment_67_32 = site('ModelEnvironment.tla', 67, 32, 'type \\in {Put, CompareAndSet}');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
 const $RaftConstants_45_35 = site('RaftConstants.tla', 45, 35, 'ExploreFail');
-const $RaftClients_42_28 = site('RaftClients.tla', 42, 28, 'DOMAIN xsm.sessions');
-const $ModelEnvironment_64_11 = site('ModelEnvironment.tla', 64, 11, 'type = ChangeServer');
-const $RaftClients_42_35 = site('RaftClients.tla', 42, 35, 'xsm.sessions');
-const $RaftLog_57_6 = site('RaftLog.tla', 57, 6, 'request.mlastLogTerm');
-const $RaftLog_57_6b = site('RaftLog.tla', 57, 6, 'request.mlastLogTerm = LastTerm(xlog)');
+const $ModelEnvironment_67_41 = site('ModelEnvironment.tla', 67, 41, '{Put, CompareAndSet}');
+const $RaftStateMachine_46_21 = site('RaftStateMachine.tla', 46, 21, 'client \\in DOMAIN xsm.sessions');
 const $RaftMembership_44_99 = site('RaftMembership.tla', 44, 99, '{server}');
 const $RaftConstants_45_52 = site('RaftConstants.tla', 45, 52, '(5 * NumServers + 1)..(6 * NumServers)');
 const $RaftConstants_45_53 = site('RaftConstants.tla', 45, 53, '5 * NumServers');
 const $RaftConstants_45_53b = site('RaftConstants.tla', 45, 53, '5 * NumServers + 1');
-const $ModelEnvironment_64_37 = site('ModelEnvironment.tla', 64, 37, 'n = 1');
+const $RaftStateMachine_46_32 = site('RaftStateMachine.tla', 46, 32, 'DOMAIN xsm.sessions');
+const $ModelEnvironment_67_67 = site('ModelEnvironment.tla', 67, 67, 'Value1 \\o ToString(n)');
+const $RaftStateMachine_46_39 = site('RaftStateMachine.tla', 46, 39, 'xsm.sessions');
+const $RaftTypes_52_35 = site('RaftTypes.tla', 52, 35, '[digest: STRING, ok: BOOLEAN]');
 const $RaftConstants_45_75 = site('RaftConstants.tla', 45, 75, '6 * NumServers');
-const $ModelEnvironment_64_46 = site('ModelEnvironment.tla', 64, 46, 'NumServers \\notin Founders');
-const $RaftTypes_51_8 = site('RaftTypes.tla', 51, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftLog_57_47 = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex');
-const $RaftLog_57_47b = site('RaftLog.tla', 57, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $RaftClients_43_24 = site('RaftClients.tla', 43, 24, 'xsm.sessions');
-const $RaftClients_43_24b = site('RaftClients.tla', 43, 24, 'xsm.sessions[client]');
-const $RaftTypes_51_16 = site('RaftTypes.tla', 51, 16, '{RequestVoteRequest, PreVoteRequest}');
-const $RaftStateMachine_47_20 = site('RaftStateMachine.tla', 47, 20, '(client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, o...');
-const $RaftStateMachine_47_44 = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd');
-const $RaftStateMachine_47_44b = site('RaftStateMachine.tla', 47, 44, 'xentry.cmd.session');
+const $RaftStateMachine_46_57 = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions');
+const $RaftStateMachine_46_57b = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client]');
+const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client].nonce');
+const $RaftClients_46_88 = site('RaftClients.tla', 46, 88, '@ @@ [opened |-> session]');
+const $ModelEnvironment_68_11 = site('ModelEnvironment.tla', 68, 11, 'type = CompareAndSet');
+const $RaftTypes_55_3 = site('RaftTypes.tla', 55, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_55_3b = site('RaftTypes.tla', 55, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '6 * NumServers');
 const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '6 * NumServers + 1');
-const $ModelEnvironment_65_39 = site('ModelEnvironment.tla', 65, 39, '[value |-> "address", server |-> NumServers] @@ request');
+const $ModelEnvironment_68_35 = site('ModelEnvironment.tla', 68, 35, 'request @@ [expected |-> <<>>]');
 const $RaftReplication_49_6 = site('RaftReplication.tla', 49, 6, 'Len(matched)');
 const $RaftReplication_49_6b = site('RaftReplication.tla', 49, 6, 'Len(matched) = Cardinality(voters)');
-const $RaftStateMachine_47_72 = site('RaftStateMachine.tla', 47, 72, 'xentry.cmd');
-const $RaftStateMachine_47_72b = site('RaftStateMachine.tla', 47, 72, 'xentry.cmd.idx');
+const $RaftStateMachine_47_31 = site('RaftStateMachine.tla', 47, 31, 'cmd.session');
 const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '6 * NumServers');
 const $RaftConstants_46_55b = site('RaftConstants.tla', 46, 55, '6 * NumServers + NumClients');
 const $RaftReplication_49_21 = site('RaftReplication.tla', 49, 21, 'Cardinality(voters)');
+const $RaftStateMachine_47_52 = site('RaftStateMachine.tla', 47, 52, 'cmd.idx');
+const $ModelEnvironment_69_11 = site('ModelEnvironment.tla', 69, 11, 'type = List');
+const $RaftLog_59_6 = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm');
+const $RaftLog_59_6b = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm > LastTerm(xlog)');
+const $RaftTypes_55_67 = site('RaftTypes.tla', 55, 67, 'Seq(Any)');
 const $RaftReplication_49_44 = site('RaftReplication.tla', 49, 44, 'joining = <<>>');
-const $RaftClients_45_27 = site('RaftClients.tla', 45, 27, 'cmd.type');
-const $RaftClients_45_27b = site('RaftClients.tla', 45, 27, 'cmd.type = ChangeServer');
+const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[request EXCEPT !.key = NoValue]');
+const $ModelEnvironment_69_26b = site('ModelEnvironment.tla', 69, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftConstants_47_32 = site('RaftConstants.tla', 47, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
 const $RaftConstants_47_33 = site('RaftConstants.tla', 47, 33, '6 * NumServers');
 const $RaftConstants_47_33b = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients');
 const $RaftConstants_47_33c = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients + 1');
-const $RaftStateMachine_48_23 = site('RaftStateMachine.tla', 48, 23, 'xsm.sessions');
+const $RaftTypes_56_8 = site('RaftTypes.tla', 56, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftReplication_50_8 = site('RaftReplication.tla', 50, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
-const $RaftClients_45_56 = site('RaftClients.tla', 45, 56, 'cmd.refusal');
-const $ModelEnvironment_66_39 = site('ModelEnvironment.tla', 66, 39, '[value |-> Removed, server |-> 1] @@ request');
+const $RaftLog_60_6 = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm');
+const $RaftLog_60_6b = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm = LastTerm(xlog)');
+const $RaftStateMachine_48_18 = site('RaftStateMachine.tla', 48, 18, '[xsm EXCEPT !.data = data, !.sessions = (client :> session) @@ @]');
 const $RaftReplication_50_29 = site('RaftReplication.tla', 50, 29, 'k \\in DOMAIN joining');
 const $RaftReplication_50_35 = site('RaftReplication.tla', 50, 35, 'DOMAIN joining');
 const $RaftConstants_47_68 = site('RaftConstants.tla', 47, 68, '6 * NumServers');
 const $RaftConstants_47_68b = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients');
 const $RaftConstants_47_68c = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients + NumGuests');
-const $RaftStateMachine_49_20 = site('RaftStateMachine.tla', 49, 20, 'xsm.opened');
-const $RaftTypes_53_8 = site('RaftTypes.tla', 53, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftClients_46_32 = site('RaftClients.tla', 46, 32, 'last.nonce');
-const $RaftClients_46_32b = site('RaftClients.tla', 46, 32, 'last.nonce = Nil');
+const $RaftLog_60_47 = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex');
+const $RaftLog_60_47b = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $RaftStateMachine_48_58 = site('RaftStateMachine.tla', 48, 58, '(client :> session) @@ @');
+const $ModelEnvironment_70_11 = site('ModelEnvironment.tla', 70, 11, 'type = ChangeServer');
 const $RaftReplication_50_59 = site('RaftReplication.tla', 50, 59, '{matched[j] : j \\in voters}');
 const $RaftReplication_50_60 = site('RaftReplication.tla', 50, 60, 'matched[j]');
-const $RaftTypes_53_16 = site('RaftTypes.tla', 53, 16, '{RequestVoteResponse}');
-const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
-const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
-const $RaftClients_46_52 = site('RaftClients.tla', 46, 52, 'cmd.session');
-const $RaftClients_46_52b = site('RaftClients.tla', 46, 52, 'cmd.session > xsm.opened');
+const $RaftClients_50_17 = site('RaftClients.tla', 50, 17, 'entry.cmd');
+const $RaftTypes_56_72 = site('RaftTypes.tla', 56, 72, 'Seq(Any)');
+const $ModelEnvironment_70_37 = site('ModelEnvironment.tla', 70, 37, 'n = 1');
+const $RaftClients_51_17 = site('RaftClients.tla', 51, 17, 'entry.client');
 const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
+const $ModelEnvironment_70_46 = site('ModelEnvironment.tla', 70, 46, 'NumServers \\notin Founders');
 const $RaftReplication_50_93 = site('RaftReplication.tla', 50, 93, 'matched[k]');
-const $RaftClients_46_66 = site('RaftClients.tla', 46, 66, 'xsm.opened');
-const $RaftStateMachine_51_47 = site('RaftStateMachine.tla', 51, 47, 'cmd.key');
-const $RaftStateMachine_51_47b = site('RaftStateMachine.tla', 51, 47, 'cmd.key \\in DOMAIN data');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
-const $RaftStateMachine_51_59 = site('RaftStateMachine.tla', 51, 59, 'DOMAIN data');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(-NumServers)..(-1)');
-const $RaftClients_46_82 = site('RaftClients.tla', 46, 82, 'cmd.value');
 const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '-NumServers');
-const $RaftLog_61_32 = site('RaftLog.tla', 61, 32, 'index <= LastIndex(xlog)');
-const $ModelEnvironment_69_21 = site('ModelEnvironment.tla', 69, 21, '[request EXCEPT !.session = Nil]');
+const $RaftTypes_57_19 = site('RaftTypes.tla', 57, 19, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
-const $RaftStateMachine_51_78 = site('RaftStateMachine.tla', 51, 78, 'data[cmd.key]');
-const $RaftStateMachine_51_83 = site('RaftStateMachine.tla', 51, 83, 'cmd.key');
-const $RaftLog_61_61 = site('RaftLog.tla', 61, 61, 'index < xlog.index');
-const $RaftClients_47_17 = site('RaftClients.tla', 47, 17, 'cmd.type');
-const $RaftClients_47_17b = site('RaftClients.tla', 47, 17, 'cmd.type = OpenSession');
-const $RaftLog_61_69 = site('RaftLog.tla', 61, 69, 'xlog.index');
+const $ModelEnvironment_71_39 = site('ModelEnvironment.tla', 71, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(-2 * NumServers)..(-NumServers - 1)');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '-2 * NumServers');
 const $RaftConstants_49_34 = site('RaftConstants.tla', 49, 34, '2 * NumServers');
-const $RaftLog_61_83 = site('RaftLog.tla', 61, 83, 'TermAt(xlog, index) = term');
-const $RaftTypes_54_8 = site('RaftTypes.tla', 54, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftTypes_54_16 = site('RaftTypes.tla', 54, 16, '{RequestVoteResponse}');
+const $RaftClients_53_9 = site('RaftClients.tla', 53, 9, 'client = Nil');
 const $RaftConstants_49_52 = site('RaftConstants.tla', 49, 52, '-NumServers');
 const $RaftConstants_49_52b = site('RaftConstants.tla', 49, 52, '-NumServers - 1');
-const $RaftClients_47_67 = site('RaftClients.tla', 47, 67, 'last.session');
+const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
+const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $RaftStateMachine_51_47 = site('RaftStateMachine.tla', 51, 47, 'cmd.key');
+const $RaftStateMachine_51_47b = site('RaftStateMachine.tla', 51, 47, 'cmd.key \\in DOMAIN data');
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
+const $RaftStateMachine_51_59 = site('RaftStateMachine.tla', 51, 59, 'DOMAIN data');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-3 * NumServers');
 const $RaftConstants_50_34 = site('RaftConstants.tla', 50, 34, '3 * NumServers');
-const $RaftStateMachine_55_6 = site('RaftStateMachine.tla', 55, 6, 'cmd.type');
-const $RaftStateMachine_55_6b = site('RaftStateMachine.tla', 55, 6, 'cmd.type = Put');
+const $RaftStateMachine_51_78 = site('RaftStateMachine.tla', 51, 78, 'data[cmd.key]');
 const $RaftConstants_50_52 = site('RaftConstants.tla', 50, 52, '-2 * NumServers');
 const $RaftConstants_50_52b = site('RaftConstants.tla', 50, 52, '-2 * NumServers - 1');
 const $RaftConstants_50_53 = site('RaftConstants.tla', 50, 53, '2 * NumServers');
-const $RaftClients_48_22 = site('RaftClients.tla', 48, 22, 'last.session');
-const $RaftClients_48_22b = site('RaftClients.tla', 48, 22, 'last.session # cmd.session');
+const $ModelEnvironment_72_39 = site('ModelEnvironment.tla', 72, 39, '[value |-> Removed, server |-> 1] @@ request');
+const $RaftStateMachine_51_83 = site('RaftStateMachine.tla', 51, 83, 'cmd.key');
+const $RaftLog_64_32 = site('RaftLog.tla', 64, 32, 'index <= LastIndex(xlog)');
+const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
+const $RaftClients_55_14 = site('RaftClients.tla', 55, 14, 'client \\notin DOMAIN xsm.sessions');
+const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3b = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3c = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3d = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3e = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3f = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_11 = site('RaftTypes.tla', 62, 11, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftClients_55_28 = site('RaftClients.tla', 55, 28, 'DOMAIN xsm.sessions');
+const $RaftClients_55_35 = site('RaftClients.tla', 55, 35, 'xsm.sessions');
+const $RaftLog_64_61 = site('RaftLog.tla', 64, 61, 'index < xlog.index');
+const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
+const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
+const $RaftLog_64_69 = site('RaftLog.tla', 64, 69, 'xlog.index');
+const $RaftLog_64_83 = site('RaftLog.tla', 64, 83, 'TermAt(xlog, index) = term');
+const $RaftStateMachine_55_6 = site('RaftStateMachine.tla', 55, 6, 'cmd.type');
+const $RaftStateMachine_55_6b = site('RaftStateMachine.tla', 55, 6, 'cmd.type = Put');
+const $RaftReplication_56_20 = site('RaftReplication.tla', 56, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
+const $RaftClients_56_24 = site('RaftClients.tla', 56, 24, 'xsm.sessions');
+const $RaftReplication_56_27 = site('RaftReplication.tla', 56, 27, 'DOMAIN matchIndex');
+const $RaftClients_56_24b = site('RaftClients.tla', 56, 24, 'xsm.sessions[client]');
 const $RaftStateMachine_55_24 = site('RaftStateMachine.tla', 55, 24, 'cmd.type');
 const $RaftStateMachine_55_24b = site('RaftStateMachine.tla', 55, 24, 'cmd.type = CompareAndSet');
-const $RaftClients_48_37 = site('RaftClients.tla', 48, 37, 'cmd.session');
-const $RaftLog_64_30 = site('RaftLog.tla', 64, 30, '(Greater(a.index, b.index) + 1)..last');
-const $RaftStateMachine_56_6 = site('RaftStateMachine.tla', 56, 6, 'cmd.key');
-const $RaftStateMachine_56_6b = site('RaftStateMachine.tla', 56, 6, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftLog_64_31 = site('RaftLog.tla', 64, 31, 'Greater(a.index, b.index) + 1');
-const $RaftClients_48_58 = site('RaftClients.tla', 48, 58, 'xsm.opened');
-const $RaftClients_48_58b = site('RaftClients.tla', 48, 58, 'xsm.opened > 0');
-const $RaftLog_64_39 = site('RaftLog.tla', 64, 39, 'a.index');
-const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
-const $RaftStateMachine_56_18 = site('RaftStateMachine.tla', 56, 18, 'DOMAIN xsm.data');
-const $RaftLog_64_48 = site('RaftLog.tla', 64, 48, 'b.index');
-const $RaftStateMachine_56_25 = site('RaftStateMachine.tla', 56, 25, 'xsm.data');
-const $ModelEnvironment_74_27 = site('ModelEnvironment.tla', 74, 27, 'link.enabled');
-const $RaftStateMachine_56_37 = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value)');
-const $RaftStateMachine_56_37b = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
-const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
-const $RaftStateMachine_56_41 = site('RaftStateMachine.tla', 56, 41, 'cmd.value');
-const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $RaftTypes_56_8 = site('RaftTypes.tla', 56, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
-const $RaftTypes_56_16 = site('RaftTypes.tla', 56, 16, '{PreVoteResponse}');
-const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
-const $ModelEnvironment_74_45 = site('ModelEnvironment.tla', 74, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
-const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data');
-const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
-const $RaftStateMachine_56_67 = site('RaftStateMachine.tla', 56, 67, 'cmd.key');
-const $RaftClients_49_22 = site('RaftClients.tla', 49, 22, 'last.idx');
-const $RaftClients_49_22b = site('RaftClients.tla', 49, 22, 'last.idx = cmd.idx');
-const $ModelEnvironment_74_66 = site('ModelEnvironment.tla', 74, 66, '@ (+) SetToBag({message})');
-const $RaftReplication_56_20 = site('RaftReplication.tla', 56, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
-const $RaftClients_49_33 = site('RaftClients.tla', 49, 33, 'cmd.idx');
-const $ModelEnvironment_74_72 = site('ModelEnvironment.tla', 74, 72, 'SetToBag({message})');
-const $RaftReplication_56_27 = site('RaftReplication.tla', 56, 27, 'DOMAIN matchIndex');
-const $ModelEnvironment_74_81 = site('ModelEnvironment.tla', 74, 81, '{message}');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
-const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
 const $RaftReplication_56_49 = site('RaftReplication.tla', 56, 49, 'matchIndex[k]');
 const $RaftReplication_56_49b = site('RaftReplication.tla', 56, 49, 'matchIndex[k] >= index');
 const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
-const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
-const $RaftClients_49_81 = site('RaftClients.tla', 49, 81, 'last.ok');
-const $RaftStateMachine_57_63 = site('RaftStateMachine.tla', 57, 63, 'DOMAIN xsm.sessions');
-const $ModelEnvironment_76_28 = site('ModelEnvironment.tla', 76, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $RaftStateMachine_56_6 = site('RaftStateMachine.tla', 56, 6, 'cmd.key');
+const $RaftStateMachine_56_6b = site('RaftStateMachine.tla', 56, 6, 'cmd.key \\in DOMAIN xsm.data');
+const $RaftStateMachine_56_18 = site('RaftStateMachine.tla', 56, 18, 'DOMAIN xsm.data');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
-const $ModelEnvironment_76_49 = site('ModelEnvironment.tla', 76, 49, '@ (-) SetToBag({message})');
-const $RaftTypes_57_8 = site('RaftTypes.tla', 57, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftStateMachine_56_25 = site('RaftStateMachine.tla', 56, 25, 'xsm.data');
+const $RaftStateMachine_56_37 = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value)');
+const $RaftStateMachine_56_37b = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
+const $RaftStateMachine_56_41 = site('RaftStateMachine.tla', 56, 41, 'cmd.value');
 const $RaftReplication_57_20 = site('RaftReplication.tla', 57, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
 const $RaftReplication_57_21 = site('RaftReplication.tla', 57, 21, 'matchIndex[k]');
-const $ModelEnvironment_76_55 = site('ModelEnvironment.tla', 76, 55, 'SetToBag({message})');
-const $RaftTypes_57_16 = site('RaftTypes.tla', 57, 16, '{PreVoteResponse}');
+const $RaftTypes_64_8 = site('RaftTypes.tla', 64, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_64_16 = site('RaftTypes.tla', 64, 16, '{RequestVoteRequest, PreVoteRequest}');
+const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $RaftLog_67_25 = site('RaftLog.tla', 67, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
-const $ModelEnvironment_76_64 = site('ModelEnvironment.tla', 76, 64, '{message}');
+const $ModelEnvironment_77_6 = site('ModelEnvironment.tla', 77, 6, 'IdempotencyKeys = {}');
+const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data');
+const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
+const $RaftLog_67_30 = site('RaftLog.tla', 67, 30, '(Greater(a.index, b.index) + 1)..last');
+const $RaftLog_67_31 = site('RaftLog.tla', 67, 31, 'Greater(a.index, b.index) + 1');
 const $RaftConstants_56_13 = site('RaftConstants.tla', 56, 13, 'Founders \\cup AddedServers');
 const $RaftReplication_57_43 = site('RaftReplication.tla', 57, 43, 'DOMAIN matchIndex');
-const $RaftLog_67_62 = site('RaftLog.tla', 67, 62, 'EntryAt(a, k) = EntryAt(b, k)');
+const $RaftStateMachine_56_67 = site('RaftStateMachine.tla', 56, 67, 'cmd.key');
+const $RaftLog_67_39 = site('RaftLog.tla', 67, 39, 'a.index');
+const $RaftClients_58_27 = site('RaftClients.tla', 58, 27, 'cmd.type');
+const $RaftClients_58_27b = site('RaftClients.tla', 58, 27, 'cmd.type = ChangeServer');
+const $RaftLog_67_48 = site('RaftLog.tla', 67, 48, 'b.index');
+const $ModelEnvironment_77_32 = site('ModelEnvironment.tla', 77, 32, '{request}');
+const $ModelEnvironment_78_8 = site('ModelEnvironment.tla', 78, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
+const $ModelEnvironment_78_9 = site('ModelEnvironment.tla', 78, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
+const $RaftClients_58_56 = site('RaftClients.tla', 58, 56, 'cmd.refusal');
+const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
+const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
 const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
+const $RaftStateMachine_57_63 = site('RaftStateMachine.tla', 57, 63, 'DOMAIN xsm.sessions');
+const $RaftClients_59_32 = site('RaftClients.tla', 59, 32, 'last.nonce');
+const $RaftClients_59_32b = site('RaftClients.tla', 59, 32, 'last.nonce = Nil');
 const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, '{0} \\cup {e \\in ends : e < index}');
+const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
+const $ModelEnvironment_78_60 = site('ModelEnvironment.tla', 78, 60, 'request.type');
+const $ModelEnvironment_78_60b = site('ModelEnvironment.tla', 78, 60, 'request.type \\o request.key');
 const $RaftReplication_58_70 = site('RaftReplication.tla', 58, 70, '{e \\in ends : e < index}');
-const $RaftStateMachine_61_14 = site('RaftStateMachine.tla', 61, 14, 'xentry.cmd');
+const $RaftClients_59_52 = site('RaftClients.tla', 59, 52, 'cmd.session');
+const $RaftClients_59_52b = site('RaftClients.tla', 59, 52, 'cmd.session > xsm.opened');
+const $ModelEnvironment_78_76 = site('ModelEnvironment.tla', 78, 76, 'request.key');
 const $RaftReplication_58_84 = site('RaftReplication.tla', 58, 84, 'e < index');
-const $RaftStateMachine_62_9 = site('RaftStateMachine.tla', 62, 9, 'xentry.client');
-const $RaftStateMachine_62_9b = site('RaftStateMachine.tla', 62, 9, 'xentry.client = Nil');
-const $ModelEnvironment_80_3 = site('ModelEnvironment.tla', 80, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
-const $ModelEnvironment_80_8 = site('ModelEnvironment.tla', 80, 8, 'command.cmd');
-const $ModelEnvironment_80_8b = site('ModelEnvironment.tla', 80, 8, 'command.cmd = LogConcat');
-const $RaftClients_54_6 = site('RaftClients.tla', 54, 6, 'DOMAIN members.servers');
-const $RaftClients_54_6b = site('RaftClients.tla', 54, 6, 'DOMAIN members.servers = Founders');
+const $RaftClients_59_66 = site('RaftClients.tla', 59, 66, 'xsm.opened');
+const $RaftClients_59_82 = site('RaftClients.tla', 59, 82, 'cmd.value');
 const $RaftConstants_62_12 = site('RaftConstants.tla', 62, 12, 'ServerSet \\cup ClientSet');
 const $RaftConstants_62_12b = site('RaftConstants.tla', 62, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
-const $RaftClients_54_13 = site('RaftClients.tla', 54, 13, 'members.servers');
-const $RaftStateMachine_63_16 = site('RaftStateMachine.tla', 63, 16, 'cmd.type');
-const $RaftStateMachine_63_16b = site('RaftStateMachine.tla', 63, 16, 'cmd.type = EndSessions');
-const $ModelEnvironment_80_35 = site('ModelEnvironment.tla', 80, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
-const $RaftTypes_61_3 = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_3b = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_3c = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_3d = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_3e = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_3f = site('RaftTypes.tla', 61, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_61_11 = site('RaftTypes.tla', 61, 11, '{AppendEntriesRequest}');
-const $ModelEnvironment_80_60 = site('ModelEnvironment.tla', 80, 60, '@ \\o command.entries');
-const $ModelEnvironment_80_65 = site('ModelEnvironment.tla', 80, 65, 'command.entries');
-const $RaftStateMachine_63_60 = site('RaftStateMachine.tla', 63, 60, 'cmd.unused');
-const $RaftClients_54_59 = site('RaftClients.tla', 54, 59, 'response @@ [mservers |-> members.servers]');
-const $ModelEnvironment_81_8 = site('ModelEnvironment.tla', 81, 8, 'command.cmd');
-const $ModelEnvironment_81_8b = site('ModelEnvironment.tla', 81, 8, 'command.cmd = LogPop');
-const $RaftClients_54_85 = site('RaftClients.tla', 54, 85, 'members.servers');
-const $ModelEnvironment_81_35 = site('ModelEnvironment.tla', 81, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftTypes_66_8 = site('RaftTypes.tla', 66, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftLog_70_25 = site('RaftLog.tla', 70, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $RaftClients_60_17 = site('RaftClients.tla', 60, 17, 'cmd.type');
+const $RaftClients_60_17b = site('RaftClients.tla', 60, 17, 'cmd.type = OpenSession');
+const $RaftTypes_66_16 = site('RaftTypes.tla', 66, 16, '{RequestVoteResponse}');
+const $ModelEnvironment_81_21 = site('ModelEnvironment.tla', 81, 21, '[request EXCEPT !.session = Nil]');
+const $RaftLog_70_62 = site('RaftLog.tla', 70, 62, 'EntryAt(a, k) = EntryAt(b, k)');
+const $RaftClients_60_67 = site('RaftClients.tla', 60, 67, 'last.session');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
-const $RaftStateMachine_64_14 = site('RaftStateMachine.tla', 64, 14, 'cmd.type');
-const $RaftStateMachine_64_14b = site('RaftStateMachine.tla', 64, 14, 'cmd.type = OpenSession');
+const $RaftStateMachine_62_14 = site('RaftStateMachine.tla', 62, 14, 'xentry.cmd');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
-const $ModelEnvironment_81_60 = site('ModelEnvironment.tla', 81, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
-const $ModelEnvironment_81_73 = site('ModelEnvironment.tla', 81, 73, 'Len(@)');
-const $ModelEnvironment_81_73b = site('ModelEnvironment.tla', 81, 73, 'Len(@) - command.cnt');
+const $RaftStateMachine_63_9 = site('RaftStateMachine.tla', 63, 9, 'xentry.client');
+const $RaftStateMachine_63_9b = site('RaftStateMachine.tla', 63, 9, 'xentry.client = Nil');
+const $RaftClients_61_22 = site('RaftClients.tla', 61, 22, 'last.session');
+const $RaftClients_61_22b = site('RaftClients.tla', 61, 22, 'last.session # cmd.session');
+const $RaftTypes_67_8 = site('RaftTypes.tla', 67, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
 const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
-const $ModelEnvironment_81_82 = site('ModelEnvironment.tla', 81, 82, 'command.cnt');
-const $RaftTypes_62_53 = site('RaftTypes.tla', 62, 53, 'Seq(LogEntry)');
+const $RaftTypes_67_16 = site('RaftTypes.tla', 67, 16, '{RequestVoteResponse}');
+const $RaftClients_61_37 = site('RaftClients.tla', 61, 37, 'cmd.session');
+const $RaftStateMachine_64_16 = site('RaftStateMachine.tla', 64, 16, 'cmd.type');
 const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
+const $RaftStateMachine_64_16b = site('RaftStateMachine.tla', 64, 16, 'cmd.type = EndSessions');
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
-const $RaftStateMachine_65_30 = site('RaftStateMachine.tla', 65, 30, 'xentry.client');
-const $ModelEnvironment_82_8 = site('ModelEnvironment.tla', 82, 8, 'command.cmd');
-const $ModelEnvironment_82_8b = site('ModelEnvironment.tla', 82, 8, 'command.cmd = LogDrop');
-const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_63_16 = site('RaftTypes.tla', 63, 16, '{AppendEntriesRequest}');
-const $ModelEnvironment_82_48 = site('ModelEnvironment.tla', 82, 48, 'disk.dropped');
-const $ModelEnvironment_82_48b = site('ModelEnvironment.tla', 82, 48, 'disk.dropped + command.cnt');
-const $ModelEnvironment_82_63 = site('ModelEnvironment.tla', 82, 63, 'command.cnt');
-const $RaftStateMachine_66_33 = site('RaftStateMachine.tla', 66, 33, 'xentry.client');
-const $RaftStateMachine_66_48 = site('RaftStateMachine.tla', 66, 48, 'xsm.sessions');
-const $ModelEnvironment_83_48 = site('ModelEnvironment.tla', 83, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
-const $ModelEnvironment_83_55 = site('ModelEnvironment.tla', 83, 55, 'disk.entries');
-const $RaftClients_57_75 = site('RaftClients.tla', 57, 75, 'members.voters');
-const $RaftStateMachine_68_14 = site('RaftStateMachine.tla', 68, 14, 'cmd.type');
-const $RaftStateMachine_68_14b = site('RaftStateMachine.tla', 68, 14, 'cmd.type = Put');
+const $RaftClients_61_58 = site('RaftClients.tla', 61, 58, 'xsm.opened');
+const $RaftClients_61_58b = site('RaftClients.tla', 61, 58, 'xsm.opened > 0');
+const $RaftStateMachine_64_60 = site('RaftStateMachine.tla', 64, 60, 'cmd.unused');
+const $RaftClients_62_22 = site('RaftClients.tla', 62, 22, 'last.idx');
+const $RaftClients_62_22b = site('RaftClients.tla', 62, 22, 'last.idx # cmd.idx');
+const $ModelEnvironment_86_27 = site('ModelEnvironment.tla', 86, 27, 'link.enabled');
+const $RaftClients_62_33 = site('RaftClients.tla', 62, 33, 'cmd.idx');
+const $RaftStateMachine_65_14 = site('RaftStateMachine.tla', 65, 14, 'cmd.type');
+const $RaftStateMachine_65_14b = site('RaftStateMachine.tla', 65, 14, 'cmd.type = OpenSession');
+const $ModelEnvironment_86_45 = site('ModelEnvironment.tla', 86, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
+const $ModelEnvironment_86_66 = site('ModelEnvironment.tla', 86, 66, '@ (+) SetToBag({message})');
+const $ModelEnvironment_86_72 = site('ModelEnvironment.tla', 86, 72, 'SetToBag({message})');
+const $RaftTypes_69_8 = site('RaftTypes.tla', 69, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $ModelEnvironment_86_81 = site('ModelEnvironment.tla', 86, 81, '{message}');
 const $RaftMessages_74_15 = site('RaftMessages.tla', 74, 15, 'snapshot.index');
-const $ModelEnvironment_83_69 = site('ModelEnvironment.tla', 83, 69, 'command.cnt');
-const $ModelEnvironment_83_69b = site('ModelEnvironment.tla', 83, 69, 'command.cnt + 1');
-const $RaftClients_57_95 = site('RaftClients.tla', 57, 95, '{known}');
-const $RaftClients_57_95b = site('RaftClients.tla', 57, 95, '{known} \\ {Nil}');
-const $RaftStateMachine_68_33 = site('RaftStateMachine.tla', 68, 33, 'cmd.type');
-const $RaftStateMachine_68_33b = site('RaftStateMachine.tla', 68, 33, 'cmd.type = CompareAndSet');
-const $ModelEnvironment_83_86 = site('ModelEnvironment.tla', 83, 86, 'Len(disk.entries)');
-const $ModelEnvironment_83_90 = site('ModelEnvironment.tla', 83, 90, 'disk.entries');
+const $RaftTypes_69_16 = site('RaftTypes.tla', 69, 16, '{PreVoteResponse}');
+const $RaftStateMachine_66_30 = site('RaftStateMachine.tla', 66, 30, 'xentry.client');
 const $RaftMessages_74_46 = site('RaftMessages.tla', 74, 46, 'snapshot.term');
-const $RaftTypes_64_58 = site('RaftTypes.tla', 64, 58, 'Seq(LogEntry)');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
-const $ModelEnvironment_84_8 = site('ModelEnvironment.tla', 84, 8, 'command.cmd');
-const $ModelEnvironment_84_8b = site('ModelEnvironment.tla', 84, 8, 'command.cmd = LogReset');
+const $ModelEnvironment_88_28 = site('ModelEnvironment.tla', 88, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
 const $RaftMessages_74_74 = site('RaftMessages.tla', 74, 74, 'snapshot.members');
-const $RaftStateMachine_68_79 = site('RaftStateMachine.tla', 68, 79, 'xsm.data');
-const $ModelEnvironment_84_48 = site('ModelEnvironment.tla', 84, 48, 'command.dropped');
+const $ModelEnvironment_88_49 = site('ModelEnvironment.tla', 88, 49, '@ (-) SetToBag({message})');
+const $RaftStateMachine_67_33 = site('RaftStateMachine.tla', 67, 33, 'xentry.client');
+const $ModelEnvironment_88_55 = site('ModelEnvironment.tla', 88, 55, 'SetToBag({message})');
+const $ModelEnvironment_88_64 = site('ModelEnvironment.tla', 88, 64, '{message}');
+const $RaftStateMachine_67_48 = site('RaftStateMachine.tla', 67, 48, 'xsm.sessions');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
 const $RaftMessages_75_16 = site('RaftMessages.tla', 75, 16, 'snapshot.sm');
 const $RaftMessages_75_16b = site('RaftMessages.tla', 75, 16, 'snapshot.sm.opened');
-const $RaftClients_60_34 = site('RaftClients.tla', 60, 34, 'request.mcmd');
-const $RaftStateMachine_69_39 = site('RaftStateMachine.tla', 69, 39, '(cmd.key :> cmd.value) @@ xsm.data');
-const $RaftStateMachine_69_40 = site('RaftStateMachine.tla', 69, 40, 'cmd.key');
-const $RaftTypes_66_8 = site('RaftTypes.tla', 66, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftStateMachine_69_51 = site('RaftStateMachine.tla', 69, 51, 'cmd.value');
-const $RaftTypes_66_16 = site('RaftTypes.tla', 66, 16, '{AppendEntriesResponse}');
-const $RaftStateMachine_69_65 = site('RaftStateMachine.tla', 69, 65, 'xsm.data');
-const $RaftClients_60_77 = site('RaftClients.tla', 60, 77, 'request.mdest');
-const $RaftClients_60_92 = site('RaftClients.tla', 60, 92, 'request.msource');
-const $RaftStateMachine_70_16 = site('RaftStateMachine.tla', 70, 16, 'cmd.key');
-const $RaftStateMachine_70_16b = site('RaftStateMachine.tla', 70, 16, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftStateMachine_70_28 = site('RaftStateMachine.tla', 70, 28, 'DOMAIN xsm.data');
-const $RaftClients_61_9 = site('RaftClients.tla', 61, 9, 'hint \\in Founders');
-const $RaftStateMachine_70_35 = site('RaftStateMachine.tla', 70, 35, 'xsm.data');
-const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, 'Len(entries)');
-const $RaftStateMachine_70_64 = site('RaftStateMachine.tla', 70, 64, 'xsmDomain \\cup {cmd.key}');
-const $RaftStateMachine_70_80 = site('RaftStateMachine.tla', 70, 80, 'cmd.key');
+const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{PreVoteResponse}');
+const $RaftClients_65_38 = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1]');
+const $RaftClients_65_38b = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest');
+const $RaftClients_65_38c = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
+const $RaftClients_65_71 = site('RaftClients.tla', 65, 71, 'cmd.once');
+const $RaftClients_65_71b = site('RaftClients.tla', 65, 71, 'cmd.once.digest');
+const $RaftStateMachine_70_39 = site('RaftStateMachine.tla', 70, 39, 'xsm.data');
+const $RaftStateMachine_70_49 = site('RaftStateMachine.tla', 70, 49, 'ReceiptFor(cmd, xsm)[1]');
+const $RaftStateMachine_70_49b = site('RaftStateMachine.tla', 70, 49, 'ReceiptFor(cmd, xsm)[1].ok');
+const $ModelEnvironment_92_3 = site('ModelEnvironment.tla', 92, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
+const $ModelEnvironment_92_8 = site('ModelEnvironment.tla', 92, 8, 'command.cmd');
+const $ModelEnvironment_92_8b = site('ModelEnvironment.tla', 92, 8, 'command.cmd = LogConcat');
+const $ModelEnvironment_92_35 = site('ModelEnvironment.tla', 92, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
 const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
-const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Delete');
-const $RaftTypes_68_8 = site('RaftTypes.tla', 68, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftStateMachine_71_35 = site('RaftStateMachine.tla', 71, 35, 'cmd.key');
-const $RaftStateMachine_71_35b = site('RaftStateMachine.tla', 71, 35, 'cmd.key \\in xsmDomain');
-const $RaftTypes_68_16 = site('RaftTypes.tla', 68, 16, '{AppendEntriesResponse}');
-const $ModelEnvironment_92_6 = site('ModelEnvironment.tla', 92, 6, 'after = <<>>');
-const $ModelEnvironment_93_18 = site('ModelEnvironment.tla', 93, 18, 'xsm.data');
-const $RaftStateMachine_72_50 = site('RaftStateMachine.tla', 72, 50, 'xsm.data');
-const $RaftStateMachine_72_60 = site('RaftStateMachine.tla', 72, 60, 'cmd.key');
-const $RaftClients_65_17 = site('RaftClients.tla', 65, 17, 'response.mresponse');
-const $RaftStateMachine_72_77 = site('RaftStateMachine.tla', 72, 77, 'xsmDomain \\ {cmd.key}');
-const $RaftStateMachine_72_90 = site('RaftStateMachine.tla', 72, 90, 'cmd.key');
+const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Put');
+const $ModelEnvironment_92_60 = site('ModelEnvironment.tla', 92, 60, '@ \\o command.entries');
+const $ModelEnvironment_92_65 = site('ModelEnvironment.tla', 92, 65, 'command.entries');
+const $RaftStateMachine_71_33 = site('RaftStateMachine.tla', 71, 33, 'cmd.type');
+const $RaftStateMachine_71_33b = site('RaftStateMachine.tla', 71, 33, 'cmd.type = CompareAndSet');
+const $RaftTypes_74_3 = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_3b = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_3c = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_3d = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_3e = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_3f = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_74_11 = site('RaftTypes.tla', 74, 11, '{AppendEntriesRequest}');
+const $ModelEnvironment_93_8 = site('ModelEnvironment.tla', 93, 8, 'command.cmd');
+const $ModelEnvironment_93_8b = site('ModelEnvironment.tla', 93, 8, 'command.cmd = LogPop');
+const $ModelEnvironment_93_35 = site('ModelEnvironment.tla', 93, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftStateMachine_71_79 = site('RaftStateMachine.tla', 71, 79, 'xsm.data');
+const $RaftClients_67_54 = site('RaftClients.tla', 67, 54, 'last.ok');
+const $ModelEnvironment_93_60 = site('ModelEnvironment.tla', 93, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
+const $ModelEnvironment_93_73 = site('ModelEnvironment.tla', 93, 73, 'Len(@)');
+const $ModelEnvironment_93_73b = site('ModelEnvironment.tla', 93, 73, 'Len(@) - command.cnt');
+const $ModelEnvironment_93_82 = site('ModelEnvironment.tla', 93, 82, 'command.cnt');
+const $RaftStateMachine_72_39 = site('RaftStateMachine.tla', 72, 39, '(cmd.key :> cmd.value) @@ xsm.data');
+const $RaftStateMachine_72_40 = site('RaftStateMachine.tla', 72, 40, 'cmd.key');
+const $RaftStateMachine_72_51 = site('RaftStateMachine.tla', 72, 51, 'cmd.value');
+const $ModelEnvironment_94_8 = site('ModelEnvironment.tla', 94, 8, 'command.cmd');
+const $ModelEnvironment_94_8b = site('ModelEnvironment.tla', 94, 8, 'command.cmd = LogDrop');
 const $RaftMessages_79_66 = site('RaftMessages.tla', 79, 66, 'request.mindex');
-const $RaftStateMachine_73_39 = site('RaftStateMachine.tla', 73, 39, 'xsm.data');
-const $RaftClients_66_49 = site('RaftClients.tla', 66, 49, 'result.session');
-const $RaftStateMachine_73_49 = site('RaftStateMachine.tla', 73, 49, 'cmd.type');
+const $RaftStateMachine_72_65 = site('RaftStateMachine.tla', 72, 65, 'xsm.data');
+const $RaftTypes_75_53 = site('RaftTypes.tla', 75, 53, 'Seq(LogEntry)');
+const $ModelEnvironment_94_48 = site('ModelEnvironment.tla', 94, 48, 'disk.dropped');
+const $ModelEnvironment_94_48b = site('ModelEnvironment.tla', 94, 48, 'disk.dropped + command.cnt');
+const $RaftStateMachine_73_16 = site('RaftStateMachine.tla', 73, 16, 'cmd.key');
+const $RaftStateMachine_73_16b = site('RaftStateMachine.tla', 73, 16, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftMessages_80_31 = site('RaftMessages.tla', 80, 31, 'request.mpart');
-const $RaftStateMachine_73_49b = site('RaftStateMachine.tla', 73, 49, 'cmd.type = ChangeServer');
-const $ModelEnvironment_94_37 = site('ModelEnvironment.tla', 94, 37, 'xsm.sessions');
+const $ModelEnvironment_94_63 = site('ModelEnvironment.tla', 94, 63, 'command.cnt');
+const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'DOMAIN xsm.data');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
-const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftClients_66_73 = site('RaftClients.tla', 66, 73, 'result.idx');
+const $RaftStateMachine_73_35 = site('RaftStateMachine.tla', 73, 35, 'xsm.data');
+const $RaftTypes_76_8 = site('RaftTypes.tla', 76, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
-const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftStateMachine_73_76 = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal');
+const $RaftTypes_76_16 = site('RaftTypes.tla', 76, 16, '{AppendEntriesRequest}');
 const $RaftMessages_80_58 = site('RaftMessages.tla', 80, 58, 'request.mdest');
-const $RaftStateMachine_73_76b = site('RaftStateMachine.tla', 73, 76, 'cmd.refusal = NoValue');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
+const $RaftStateMachine_73_64 = site('RaftStateMachine.tla', 73, 64, 'xsmDomain \\cup {cmd.key}');
 const $RaftMessages_80_83 = site('RaftMessages.tla', 80, 83, 'request.msource');
-const $RaftClients_67_27 = site('RaftClients.tla', 67, 27, 'req.type');
-const $RaftClients_67_45 = site('RaftClients.tla', 67, 45, 'req.key');
-const $RaftClients_67_61 = site('RaftClients.tla', 67, 61, 'result.ok');
-const $RaftTypes_71_8 = site('RaftTypes.tla', 71, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftClients_68_31 = site('RaftClients.tla', 68, 31, 'req.type');
-const $RaftClients_68_31b = site('RaftClients.tla', 68, 31, 'req.type = Put');
-const $RaftTypes_71_16 = site('RaftTypes.tla', 71, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftClients_68_51 = site('RaftClients.tla', 68, 51, 'req.value');
-const $ModelEnvironment_98_15 = site('ModelEnvironment.tla', 98, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $RaftClients_68_66 = site('RaftClients.tla', 68, 66, 'result.value');
-const $RaftClients_69_9 = site('RaftClients.tla', 69, 9, 'req.type');
-const $RaftClients_69_9b = site('RaftClients.tla', 69, 9, 'req.type = List');
-const $ModelEnvironment_98_52 = site('ModelEnvironment.tla', 98, 52, 'k \\in xsmDomain');
-const $RaftClients_69_30 = site('RaftClients.tla', 69, 30, 'common @@ [found |-> result.found]');
-const $ModelEnvironment_98_72 = site('ModelEnvironment.tla', 98, 72, 'k = Key1');
-const $ModelEnvironment_98_84 = site('ModelEnvironment.tla', 98, 84, 'cmd.from');
-const $ModelEnvironment_98_84b = site('ModelEnvironment.tla', 98, 84, 'cmd.from # Key2');
-const $RaftClients_69_51 = site('RaftClients.tla', 69, 51, 'result.found');
-const $ModelEnvironment_99_6 = site('ModelEnvironment.tla', 99, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $RaftStateMachine_78_6 = site('RaftStateMachine.tla', 78, 6, 'start > end');
-const $ModelEnvironment_99_13 = site('ModelEnvironment.tla', 99, 13, '1..Lesser(cmd.limit, Len(keys))');
-const $ModelEnvironment_99_23 = site('ModelEnvironment.tla', 99, 23, 'cmd.limit');
-const $ModelEnvironment_99_34 = site('ModelEnvironment.tla', 99, 34, 'Len(keys)');
-const $ModelEnvironment_99_51 = site('ModelEnvironment.tla', 99, 51, 'keys[k]');
-const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'data[keys[k]]');
-const $RaftTypes_75_3 = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_75_3b = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_75_3c = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_75_3d = site('RaftTypes.tla', 75, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $ModelEnvironment_99_65 = site('ModelEnvironment.tla', 99, 65, 'keys[k]');
-const $RaftTypes_75_11 = site('RaftTypes.tla', 75, 11, '{InstallSnapshotRequest}');
-const $RaftStateMachine_80_26 = site('RaftStateMachine.tla', 80, 26, 'start + 1');
-const $RaftStateMachine_80_42 = site('RaftStateMachine.tla', 80, 42, 'applied[1]');
-const $RaftStateMachine_80_54 = site('RaftStateMachine.tla', 80, 54, 'applied[2]');
-const $RaftTypes_77_8 = site('RaftTypes.tla', 77, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_77_16 = site('RaftTypes.tla', 77, 16, '{InstallSnapshotRequest}');
-const $RaftClients_80_22 = site('RaftClients.tla', 80, 22, '"failure" \\in DOMAIN answer');
-const $RaftClients_80_36 = site('RaftClients.tla', 80, 36, 'DOMAIN answer');
-const $ModelEnvironment_110_36 = site('ModelEnvironment.tla', 110, 36, '6 * NumServers');
-const $ModelEnvironment_110_36b = site('ModelEnvironment.tla', 110, 36, '6 * NumServers + 1');
-const $RaftTypes_80_8 = site('RaftTypes.tla', 80, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_80_16 = site('RaftTypes.tla', 80, 16, '{InstallSnapshotResponse}');
-const $ModelEnvironment_111_88 = site('ModelEnvironment.tla', 111, 88, '"old" \\o ToString(number)');
-const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $ModelEnvironment_113_9 = site('ModelEnvironment.tla', 113, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
-const $ModelEnvironment_113_41 = site('ModelEnvironment.tla', 113, 41, 'i = 1');
-const $RaftTypes_82_8 = site('RaftTypes.tla', 82, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_82_16 = site('RaftTypes.tla', 82, 16, '{InstallSnapshotResponse}');
-const $ModelEnvironment_114_46 = site('ModelEnvironment.tla', 114, 46, 'i = 2');
-const $RaftTypes_86_3 = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
-const $RaftTypes_86_3b = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_86_3c = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_86_3d = site('RaftTypes.tla', 86, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_86_11 = site('RaftTypes.tla', 86, 11, '{JoinRequest}');
-const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_87_16 = site('RaftTypes.tla', 87, 16, '{JoinRequest}');
-const $ModelEnvironment_119_3 = site('ModelEnvironment.tla', 119, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
-const $ModelEnvironment_120_6 = site('ModelEnvironment.tla', 120, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
-const $ModelEnvironment_121_9 = site('ModelEnvironment.tla', 121, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
-const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_88_16 = site('RaftTypes.tla', 88, 16, '{JoinResponse}');
-const $ModelEnvironment_121_35 = site('ModelEnvironment.tla', 121, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $ModelEnvironment_121_68 = site('ModelEnvironment.tla', 121, 68, '[InitialMembers EXCEPT !.index = 1]');
-const $RaftTypes_89_8 = site('RaftTypes.tla', 89, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $ModelEnvironment_122_42 = site('ModelEnvironment.tla', 122, 42, '6 * NumServers');
-const $ModelEnvironment_122_42b = site('ModelEnvironment.tla', 122, 42, '6 * NumServers + 1');
-const $RaftTypes_89_16 = site('RaftTypes.tla', 89, 16, '{JoinResponse}');
-const $ModelEnvironment_124_22 = site('ModelEnvironment.tla', 124, 22, 'i = 1');
-const $ModelEnvironment_124_43 = site('ModelEnvironment.tla', 124, 43, 'i = 2');
-const $RaftTypes_95_3 = site('RaftTypes.tla', 95, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
-const $RaftTypes_95_3b = site('RaftTypes.tla', 95, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $RaftStateMachine_73_80 = site('RaftStateMachine.tla', 73, 80, 'cmd.key');
+const $RaftClients_71_6 = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers');
+const $RaftClients_71_6b = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers = Founders');
+const $ModelEnvironment_95_48 = site('ModelEnvironment.tla', 95, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
+const $RaftClients_71_13 = site('RaftClients.tla', 71, 13, 'members.servers');
+const $ModelEnvironment_95_55 = site('ModelEnvironment.tla', 95, 55, 'disk.entries');
+const $RaftStateMachine_74_14 = site('RaftStateMachine.tla', 74, 14, 'cmd.type');
+const $RaftStateMachine_74_14b = site('RaftStateMachine.tla', 74, 14, 'cmd.type = Delete');
+const $ModelEnvironment_95_69 = site('ModelEnvironment.tla', 95, 69, 'command.cnt');
+const $ModelEnvironment_95_69b = site('ModelEnvironment.tla', 95, 69, 'command.cnt + 1');
+const $RaftStateMachine_74_35 = site('RaftStateMachine.tla', 74, 35, 'cmd.key');
+const $ModelEnvironment_95_86 = site('ModelEnvironment.tla', 95, 86, 'Len(disk.entries)');
+const $RaftStateMachine_74_35b = site('RaftStateMachine.tla', 74, 35, 'cmd.key \\in xsmDomain');
+const $ModelEnvironment_95_90 = site('ModelEnvironment.tla', 95, 90, 'disk.entries');
+const $RaftClients_71_59 = site('RaftClients.tla', 71, 59, 'response @@ [mservers |-> members.servers]');
+const $ModelEnvironment_96_8 = site('ModelEnvironment.tla', 96, 8, 'command.cmd');
+const $ModelEnvironment_96_8b = site('ModelEnvironment.tla', 96, 8, 'command.cmd = LogReset');
+const $RaftClients_71_85 = site('RaftClients.tla', 71, 85, 'members.servers');
+const $RaftTypes_77_58 = site('RaftTypes.tla', 77, 58, 'Seq(LogEntry)');
+const $ModelEnvironment_96_48 = site('ModelEnvironment.tla', 96, 48, 'command.dropped');
+const $RaftStateMachine_75_50 = site('RaftStateMachine.tla', 75, 50, 'xsm.data');
+const $RaftStateMachine_75_60 = site('RaftStateMachine.tla', 75, 60, 'cmd.key');
+const $RaftStateMachine_75_77 = site('RaftStateMachine.tla', 75, 77, 'xsmDomain \\ {cmd.key}');
+const $RaftStateMachine_75_90 = site('RaftStateMachine.tla', 75, 90, 'cmd.key');
+const $RaftMembership_73_37 = site('RaftMembership.tla', 73, 37, '\\A j \\in DOMAIN members.servers : IsMember(members, j) => j \\in versi...');
+const $RaftMembership_73_46 = site('RaftMembership.tla', 73, 46, 'DOMAIN members.servers');
+const $RaftMembership_73_53 = site('RaftMembership.tla', 73, 53, 'members.servers');
+const $RaftTypes_79_8 = site('RaftTypes.tla', 79, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_79_16 = site('RaftTypes.tla', 79, 16, '{AppendEntriesResponse}');
+const $RaftStateMachine_76_39 = site('RaftStateMachine.tla', 76, 39, 'xsm.data');
+const $RaftMembership_73_95 = site('RaftMembership.tla', 73, 95, 'j \\in versions.current');
+const $RaftStateMachine_76_49 = site('RaftStateMachine.tla', 76, 49, 'cmd.type');
+const $RaftStateMachine_76_49b = site('RaftStateMachine.tla', 76, 49, 'cmd.type = ChangeServer');
+const $RaftMembership_73_101 = site('RaftMembership.tla', 73, 101, 'versions.current');
+const $ModelEnvironment_100_26 = site('ModelEnvironment.tla', 100, 26, 'Len(entries)');
+const $RaftStateMachine_76_76 = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal');
+const $RaftStateMachine_76_76b = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal = NoValue');
+const $RaftClients_74_75 = site('RaftClients.tla', 74, 75, 'members.voters');
+const $RaftClients_74_95 = site('RaftClients.tla', 74, 95, '{known}');
+const $RaftClients_74_95b = site('RaftClients.tla', 74, 95, '{known} \\ {Nil}');
+const $ModelEnvironment_104_6 = site('ModelEnvironment.tla', 104, 6, 'after = <<>>');
+const $RaftTypes_81_8 = site('RaftTypes.tla', 81, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_81_16 = site('RaftTypes.tla', 81, 16, '{AppendEntriesResponse}');
+const $ModelEnvironment_105_18 = site('ModelEnvironment.tla', 105, 18, 'xsm.data');
+const $RaftClients_77_34 = site('RaftClients.tla', 77, 34, 'request.mcmd');
+const $ModelEnvironment_106_8 = site('ModelEnvironment.tla', 106, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
+const $RaftClients_77_77 = site('RaftClients.tla', 77, 77, 'request.mdest');
+const $RaftClients_77_92 = site('RaftClients.tla', 77, 92, 'request.msource');
+const $RaftStateMachine_81_6 = site('RaftStateMachine.tla', 81, 6, 'start > end');
+const $ModelEnvironment_106_37 = site('ModelEnvironment.tla', 106, 37, 'xsm.sessions');
+const $RaftClients_78_9 = site('RaftClients.tla', 78, 9, 'hint \\in Founders');
+const $RaftTypes_83_8 = site('RaftTypes.tla', 83, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_83_16 = site('RaftTypes.tla', 83, 16, '{ReadIndexRequest, ReadIndexResponse}');
+const $ModelEnvironment_107_51 = site('ModelEnvironment.tla', 107, 51, 'xsm.receipts');
+const $RaftStateMachine_83_26 = site('RaftStateMachine.tla', 83, 26, 'start + 1');
+const $RaftStateMachine_83_42 = site('RaftStateMachine.tla', 83, 42, 'applied[1]');
+const $RaftStateMachine_83_54 = site('RaftStateMachine.tla', 83, 54, 'applied[2]');
+const $RaftTypes_84_8 = site('RaftTypes.tla', 84, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_84_16 = site('RaftTypes.tla', 84, 16, '{ReadIndexRequest, ReadIndexResponse}');
+const $RaftClients_82_17 = site('RaftClients.tla', 82, 17, 'response.mresponse');
+const $ModelEnvironment_111_15 = site('ModelEnvironment.tla', 111, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
+const $ModelEnvironment_111_52 = site('ModelEnvironment.tla', 111, 52, 'k \\in xsmDomain');
+const $RaftClients_83_49 = site('RaftClients.tla', 83, 49, 'result.session');
+const $ModelEnvironment_111_72 = site('ModelEnvironment.tla', 111, 72, 'k = Key1');
+const $ModelEnvironment_111_84 = site('ModelEnvironment.tla', 111, 84, 'cmd.from');
+const $ModelEnvironment_111_84b = site('ModelEnvironment.tla', 111, 84, 'cmd.from # Key2');
+const $RaftClients_83_73 = site('RaftClients.tla', 83, 73, 'result.idx');
+const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $ModelEnvironment_112_13 = site('ModelEnvironment.tla', 112, 13, '1..Lesser(cmd.limit, Len(keys))');
+const $ModelEnvironment_112_23 = site('ModelEnvironment.tla', 112, 23, 'cmd.limit');
+const $RaftClients_84_27 = site('RaftClients.tla', 84, 27, 'req.type');
+const $RaftTypes_88_3 = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_88_3b = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_88_3c = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_88_3d = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $ModelEnvironment_112_34 = site('ModelEnvironment.tla', 112, 34, 'Len(keys)');
+const $RaftTypes_88_11 = site('RaftTypes.tla', 88, 11, '{InstallSnapshotRequest}');
+const $RaftClients_84_45 = site('RaftClients.tla', 84, 45, 'req.key');
+const $ModelEnvironment_112_51 = site('ModelEnvironment.tla', 112, 51, 'keys[k]');
+const $RaftClients_84_61 = site('RaftClients.tla', 84, 61, 'result.ok');
+const $ModelEnvironment_112_60 = site('ModelEnvironment.tla', 112, 60, 'data[keys[k]]');
+const $ModelEnvironment_112_65 = site('ModelEnvironment.tla', 112, 65, 'keys[k]');
+const $RaftClients_85_31 = site('RaftClients.tla', 85, 31, 'req.type');
+const $RaftClients_85_31b = site('RaftClients.tla', 85, 31, 'req.type = Put');
+const $RaftClients_85_51 = site('RaftClients.tla', 85, 51, 'req.value');
+const $RaftClients_85_66 = site('RaftClients.tla', 85, 66, 'result.value');
+const $RaftClients_86_9 = site('RaftClients.tla', 86, 9, 'req.type');
+const $RaftClients_86_9b = site('RaftClients.tla', 86, 9, 'req.type = List');
+const $RaftClients_86_30 = site('RaftClients.tla', 86, 30, 'common @@ [found |-> result.found]');
+const $RaftClients_86_51 = site('RaftClients.tla', 86, 51, 'result.found');
+const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_90_16 = site('RaftTypes.tla', 90, 16, '{InstallSnapshotRequest}');
+const $ModelEnvironment_123_36 = site('ModelEnvironment.tla', 123, 36, '6 * NumServers');
+const $ModelEnvironment_123_36b = site('ModelEnvironment.tla', 123, 36, '6 * NumServers + 1');
+const $RaftClients_91_22 = site('RaftClients.tla', 91, 22, '"failure" \\in DOMAIN answer');
+const $RaftClients_91_36 = site('RaftClients.tla', 91, 36, 'DOMAIN answer');
+const $RaftTypes_93_8 = site('RaftTypes.tla', 93, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_93_16 = site('RaftTypes.tla', 93, 16, '{InstallSnapshotResponse}');
+const $ModelEnvironment_124_88 = site('ModelEnvironment.tla', 124, 88, '"old" \\o ToString(number)');
+const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $ModelEnvironment_126_9 = site('ModelEnvironment.tla', 126, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $RaftTypes_95_8 = site('RaftTypes.tla', 95, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_95_16 = site('RaftTypes.tla', 95, 16, '{InstallSnapshotResponse}');
+const $ModelEnvironment_126_41 = site('ModelEnvironment.tla', 126, 41, 'i = 1');
+const $ModelEnvironment_127_46 = site('ModelEnvironment.tla', 127, 46, 'i = 2');
+const $RaftTypes_99_3 = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
+const $RaftTypes_99_3b = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_99_3c = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_99_3d = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_99_11 = site('RaftTypes.tla', 99, 11, '{JoinRequest}');
 const $75_21 = site('raftkvs.tla', 75, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
-const $RaftTypes_96_8 = site('RaftTypes.tla', 96, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $75_42 = site('raftkvs.tla', 75, 42, 'i \\in EmptiedServers');
-const $ModelEnvironment_128_72 = site('ModelEnvironment.tla', 128, 72, '[i \\in ServerSet |-> Unknown]');
-const $RaftTypes_99_3 = site('RaftTypes.tla', 99, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_99_13 = site('RaftTypes.tla', 99, 13, '{ClientPutRequest, ClientGetRequest}');
-const $ModelEnvironment_129_34 = site('ModelEnvironment.tla', 129, 34, '[i \\in ServerSet |-> NoIncarnation]');
-const $RaftTypes_100_18 = site('RaftTypes.tla', 100, 18, '{ClientCommandRequest}');
-const $RaftTypes_100_42 = site('RaftTypes.tla', 100, 42, 'Version2Command \\cup ChangeRequest');
-const $ModelEnvironment_130_6 = site('ModelEnvironment.tla', 130, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
-const $ModelEnvironment_131_12 = site('ModelEnvironment.tla', 131, 12, 'i = 1');
-const $RaftTypes_102_17 = site('RaftTypes.tla', 102, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
-const $ModelEnvironment_131_76 = site('ModelEnvironment.tla', 131, 76, 'Command(Members) @@ [members |-> grown]');
-const $RaftTypes_105_3 = site('RaftTypes.tla', 105, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_105_3b = site('RaftTypes.tla', 105, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_106_8 = site('RaftTypes.tla', 106, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
+const $RaftTypes_100_8 = site('RaftTypes.tla', 100, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_100_16 = site('RaftTypes.tla', 100, 16, '{JoinRequest}');
+const $ModelEnvironment_132_3 = site('ModelEnvironment.tla', 132, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $ModelEnvironment_133_6 = site('ModelEnvironment.tla', 133, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
+const $RaftTypes_101_8 = site('RaftTypes.tla', 101, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_101_16 = site('RaftTypes.tla', 101, 16, '{JoinResponse}');
+const $ModelEnvironment_134_9 = site('ModelEnvironment.tla', 134, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
+const $ModelEnvironment_134_35 = site('ModelEnvironment.tla', 134, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $ModelEnvironment_134_68 = site('ModelEnvironment.tla', 134, 68, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftTypes_102_8 = site('RaftTypes.tla', 102, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_102_16 = site('RaftTypes.tla', 102, 16, '{JoinResponse}');
+const $ModelEnvironment_135_42 = site('ModelEnvironment.tla', 135, 42, '6 * NumServers');
+const $ModelEnvironment_135_42b = site('ModelEnvironment.tla', 135, 42, '6 * NumServers + 1');
 const $80_13 = site('raftkvs.tla', 80, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
-const $RaftTypes_107_8 = site('RaftTypes.tla', 107, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
+const $RaftTypes_108_3 = site('RaftTypes.tla', 108, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
+const $RaftTypes_108_3b = site('RaftTypes.tla', 108, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $ModelEnvironment_138_22 = site('ModelEnvironment.tla', 138, 22, 'i = 1');
 const $80_77 = site('raftkvs.tla', 80, 77, '[n \\in NodeSet |-> FALSE]');
-const $RaftTypes_107_81 = site('RaftTypes.tla', 107, 81, 'Seq(STRING \\X STRING)');
-const $RaftTypes_107_85 = site('RaftTypes.tla', 107, 85, 'STRING \\X STRING');
-const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_110_70 = site('RaftTypes.tla', 110, 70, 'ServerId \\cup {Nil}');
-const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_111_75 = site('RaftTypes.tla', 111, 75, 'ServerId \\cup {Nil}');
-const $RaftTypes_112_31 = site('RaftTypes.tla', 112, 31, 'Seq(STRING)');
+const $ModelEnvironment_138_43 = site('ModelEnvironment.tla', 138, 43, 'i = 2');
+const $RaftTypes_109_8 = site('RaftTypes.tla', 109, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
+const $RaftTypes_112_3 = site('RaftTypes.tla', 112, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_112_3b = site('RaftTypes.tla', 112, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_112_13 = site('RaftTypes.tla', 112, 13, '{ClientPutRequest, ClientGetRequest}');
+const $ModelEnvironment_142_72 = site('ModelEnvironment.tla', 142, 72, '[i \\in ServerSet |-> Unknown]');
+const $RaftTypes_113_18 = site('RaftTypes.tla', 113, 18, '{ClientCommandRequest}');
+const $RaftTypes_113_42 = site('RaftTypes.tla', 113, 42, 'Version2Command \\cup ChangeRequest');
+const $ModelEnvironment_143_34 = site('ModelEnvironment.tla', 143, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $RaftTypes_114_18 = site('RaftTypes.tla', 114, 18, '{ClientPutRequest, ClientCommandRequest}');
+const $ModelEnvironment_144_6 = site('ModelEnvironment.tla', 144, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
+const $RaftTypes_116_17 = site('RaftTypes.tla', 116, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
+const $ModelEnvironment_145_12 = site('ModelEnvironment.tla', 145, 12, 'i = 1');
 const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
 const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');
-const $RaftTypes_116_3 = site('RaftTypes.tla', 116, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
-const $RaftTypes_116_16 = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage');
-const $RaftTypes_116_16b = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
-const $RaftTypes_116_16c = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_116_16d = site('RaftTypes.tla', 116, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_117_6 = site('RaftTypes.tla', 117, 6, 'message.msource');
-const $RaftTypes_117_6b = site('RaftTypes.tla', 117, 6, 'message.msource # message.mdest');
+const $ModelEnvironment_145_76 = site('ModelEnvironment.tla', 145, 76, 'Command(Members) @@ [members |-> grown]');
+const $RaftTypes_119_3 = site('RaftTypes.tla', 119, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_119_3b = site('RaftTypes.tla', 119, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_120_8 = site('RaftTypes.tla', 120, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
 const $88_22 = site('raftkvs.tla', 88, 22, 'Debug');
-const $RaftTypes_117_24 = site('RaftTypes.tla', 117, 24, 'message.mdest');
-const $RaftTypes_117_41 = site('RaftTypes.tla', 117, 41, 'message.mtype');
-const $RaftTypes_117_41b = site('RaftTypes.tla', 117, 41, 'message.mtype = RequestVoteResponse');
+const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $90_29 = site('raftkvs.tla', 90, 29, 'ExploreFail');
 const $90_50 = site('raftkvs.tla', 90, 50, 'netEnabled[srvId]');
-const $RaftTypes_120_3 = site('RaftTypes.tla', 120, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
-const $RaftTypes_120_14 = site('RaftTypes.tla', 120, 14, '{ClientPutResponse, ClientGetResponse}');
-const $RaftTypes_121_19 = site('RaftTypes.tla', 121, 19, '{ClientCommandResponse}');
+const $RaftTypes_121_81 = site('RaftTypes.tla', 121, 81, 'Seq(STRING \\X STRING)');
+const $RaftTypes_121_85 = site('RaftTypes.tla', 121, 85, 'STRING \\X STRING');
+const $RaftTypes_124_3 = site('RaftTypes.tla', 124, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_124_3b = site('RaftTypes.tla', 124, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_124_70 = site('RaftTypes.tla', 124, 70, 'ServerId \\cup {Nil}');
 const $94_7 = site('raftkvs.tla', 94, 7, 'ExploreFail');
+const $RaftTypes_125_8 = site('RaftTypes.tla', 125, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
 const $94_66 = site('raftkvs.tla', 94, 66, 'fd[dest]');
+const $RaftTypes_125_75 = site('RaftTypes.tla', 125, 75, 'ServerId \\cup {Nil}');
+const $RaftTypes_126_31 = site('RaftTypes.tla', 126, 31, 'Seq(STRING)');
+const $RaftTypes_130_3 = site('RaftTypes.tla', 130, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
+const $RaftTypes_130_16 = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage');
+const $RaftTypes_130_16b = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
+const $RaftTypes_130_16c = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_130_16d = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
 const $100_31 = site('raftkvs.tla', 100, 31, 'plain.mdest');
 const $101_10 = site('raftkvs.tla', 101, 10, 'isLearner[srvId]');
+const $RaftTypes_131_6 = site('RaftTypes.tla', 131, 6, 'message.msource');
+const $RaftTypes_131_6b = site('RaftTypes.tla', 131, 6, 'message.msource # message.mdest');
+const $RaftTypes_131_24 = site('RaftTypes.tla', 131, 24, 'message.mdest');
+const $RaftTypes_131_41 = site('RaftTypes.tla', 131, 41, 'message.mtype');
+const $RaftTypes_131_41b = site('RaftTypes.tla', 131, 41, 'message.mtype = RequestVoteResponse');
+const $RaftTypes_134_3 = site('RaftTypes.tla', 134, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $RaftTypes_134_14 = site('RaftTypes.tla', 134, 14, '{ClientPutResponse, ClientGetResponse}');
+const $RaftTypes_135_19 = site('RaftTypes.tla', 135, 19, '{ClientCommandResponse}');
 const $106_18 = site('raftkvs.tla', 106, 18, 'to \\in known.old');
 const $106_25 = site('raftkvs.tla', 106, 25, 'known.old');
 const $106_38 = site('raftkvs.tla', 106, 38, 'members[srvId].index');
@@ -13150,383 +13871,388 @@ const $563_37b = site('raftkvs.tla', 563, 37, 'm.mcmd.session');
 const $563_37c = site('raftkvs.tla', 563, 37, 'm.mcmd.session <= sm[srvId].opened');
 const $563_55 = site('raftkvs.tla', 563, 55, 'sm[srvId].opened');
 const $564_13 = site('raftkvs.tla', 564, 13, 'm.msource');
-const $564_42 = site('raftkvs.tla', 564, 42, 'm.mcmd');
-const $564_87 = site('raftkvs.tla', 564, 87, 'm.msource');
-const $566_16 = site('raftkvs.tla', 566, 16, 'Len(m.mcmd.value)');
-const $566_16b = site('raftkvs.tla', 566, 16, 'Len(m.mcmd.value) < LongValue');
-const $566_20 = site('raftkvs.tla', 566, 20, 'm.mcmd');
-const $566_20b = site('raftkvs.tla', 566, 20, 'm.mcmd.value');
-const $574_9 = site('raftkvs.tla', 574, 9, 'waiting # {}');
-const $575_43 = site('raftkvs.tla', 575, 43, 'LeaderHints(srvId, leader[srvId], config)');
-const $576_9 = site('raftkvs.tla', 576, 9, 'hint # srvId');
-const $576_32 = site('raftkvs.tla', 576, 32, 'fd[hint]');
-const $577_21 = site('raftkvs.tla', 577, 21, 'CHOOSE r \\in waiting : TRUE');
-const $578_18 = site('raftkvs.tla', 578, 18, 'waiting \\ {request}');
-const $579_11 = site('raftkvs.tla', 579, 11, 'request.msource');
-const $600_15 = site('raftkvs.tla', 600, 15, 'reqIdx + 1');
-const $602_9 = site('raftkvs.tla', 602, 9, 'isAbandoned');
-const $606_11 = site('raftkvs.tla', 606, 11, 'leader = Nil');
-const $606_37 = site('raftkvs.tla', 606, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $606_44 = site('raftkvs.tla', 606, 44, 'DOMAIN known');
-const $606_59 = site('raftkvs.tla', 606, 59, 'known[j]');
-const $606_59b = site('raftkvs.tla', 606, 59, 'known[j].isMember');
-const $607_25 = site('raftkvs.tla', 607, 25, 'fd[i]');
-const $607_45 = site('raftkvs.tla', 607, 45, 'timeout');
-const $610_11 = site('raftkvs.tla', 610, 11, 'session = Nil');
-const $610_28 = site('raftkvs.tla', 610, 28, 'leader \\in DOMAIN known');
-const $610_39 = site('raftkvs.tla', 610, 39, 'DOMAIN known');
-const $610_55 = site('raftkvs.tla', 610, 55, 'known[leader]');
-const $610_55b = site('raftkvs.tla', 610, 55, 'known[leader].isOld');
-const $610_89 = site('raftkvs.tla', 610, 89, 'req.session');
-const $611_11 = site('raftkvs.tla', 611, 11, 'leader \\in DOMAIN known');
-const $611_22 = site('raftkvs.tla', 611, 22, 'DOMAIN known');
-const $611_39 = site('raftkvs.tla', 611, 39, 'known[leader]');
-const $611_39b = site('raftkvs.tla', 611, 39, 'known[leader].isOld');
-const $611_62 = site('raftkvs.tla', 611, 62, 'session # Nil');
-const $612_39 = site('raftkvs.tla', 612, 39, 'session = Nil');
-const $613_39 = site('raftkvs.tla', 613, 39, 'session = Nil');
-const $613_58 = site('raftkvs.tla', 613, 58, 'req.nonce');
-const $613_81 = site('raftkvs.tla', 613, 81, 'known[leader]');
-const $613_81b = site('raftkvs.tla', 613, 81, 'known[leader].cluster');
-const $616_15 = site('raftkvs.tla', 616, 15, 'timeout');
-const $624_38 = site('raftkvs.tla', 624, 38, 'message.mresponse');
-const $626_13 = site('raftkvs.tla', 626, 13, 'result.session');
-const $626_13b = site('raftkvs.tla', 626, 13, 'result.session # session');
-const $626_41 = site('raftkvs.tla', 626, 41, 'result.idx');
-const $626_41b = site('raftkvs.tla', 626, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $626_58 = site('raftkvs.tla', 626, 58, 'session = Nil');
-const $626_77 = site('raftkvs.tla', 626, 77, 'req.nonce');
-const $628_21 = site('raftkvs.tla', 628, 21, 'message.msuccess');
-const $628_41 = site('raftkvs.tla', 628, 41, 'result.value');
-const $628_41b = site('raftkvs.tla', 628, 41, 'result.value = StoreFull');
-const $631_21 = site('raftkvs.tla', 631, 21, 'message.mleaderHint');
-const $632_16 = site('raftkvs.tla', 632, 16, 'message.msuccess');
-const $632_37 = site('raftkvs.tla', 632, 37, 'leader # Nil');
-const $632_53 = site('raftkvs.tla', 632, 53, 'session = Nil');
-const $634_22 = site('raftkvs.tla', 634, 22, 'session = Nil');
-const $635_27 = site('raftkvs.tla', 635, 27, 'result.opened');
-const $635_27b = site('raftkvs.tla', 635, 27, 'result.opened = Nil');
-const $635_52 = site('raftkvs.tla', 635, 52, 'req.session');
-const $635_69 = site('raftkvs.tla', 635, 69, 'result.opened');
-const $637_22 = site('raftkvs.tla', 637, 22, 'message.msuccess');
-const $646_12 = site('raftkvs.tla', 646, 12, 'timeout');
-const $646_24 = site('raftkvs.tla', 646, 24, 'isAbandoned');
-const $646_45 = site('raftkvs.tla', 646, 45, 'fd[leader]');
-const $646_64 = site('raftkvs.tla', 646, 64, 'netLen[self] = 0');
-const $647_20 = site('raftkvs.tla', 647, 20, 'session # Nil');
-const $665_13 = site('raftkvs.tla', 665, 13, 'config.index');
-const $665_13b = site('raftkvs.tla', 665, 13, 'config.index > 0');
-const $667_26 = site('raftkvs.tla', 667, 26, 'state[srvId] = Leader');
-const $667_53 = site('raftkvs.tla', 667, 53, 'matchIndex[srvId][srvId]');
-const $670_15 = site('raftkvs.tla', 670, 15, 'start > xlog.index');
-const $670_23 = site('raftkvs.tla', 670, 23, 'xlog.index');
-const $670_37 = site('raftkvs.tla', 670, 37, 'written >= committed');
-const $670_61 = site('raftkvs.tla', 670, 61, 'config.index');
-const $670_61b = site('raftkvs.tla', 670, 61, 'config.index <= committed');
-const $672_50 = site('raftkvs.tla', 672, 50, 'start - xlog.index');
-const $672_58 = site('raftkvs.tla', 672, 58, 'xlog.index');
-const $673_13 = site('raftkvs.tla', 673, 13, 'state[srvId] = Leader');
-const $673_38 = site('raftkvs.tla', 673, 38, 'Cardinality(DOMAIN now.sessions)');
-const $673_38b = site('raftkvs.tla', 673, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $673_50 = site('raftkvs.tla', 673, 50, 'DOMAIN now.sessions');
-const $673_57 = site('raftkvs.tla', 673, 57, 'now.sessions');
-const $676_90 = site('raftkvs.tla', 676, 90, 'before.sm');
-const $686_49 = site('raftkvs.tla', 686, 49, 'last.index');
-const $687_17 = site('raftkvs.tla', 687, 17, 'last @@ [entries |-> <<>>]');
-const $688_22 = site('raftkvs.tla', 688, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $690_41 = site('raftkvs.tla', 690, 41, 'DOMAIN xsm.data');
-const $690_48 = site('raftkvs.tla', 690, 48, 'xsm.data');
-const $690_81 = site('raftkvs.tla', 690, 81, 'last.index');
-const $695_66 = site('raftkvs.tla', 695, 66, 'm.mterm');
-const $695_81 = site('raftkvs.tla', 695, 81, 'm.mindex');
-const $695_91 = site('raftkvs.tla', 695, 91, 'm.mindex');
-const $695_108 = site('raftkvs.tla', 695, 108, 'm.msource');
-const $696_30 = site('raftkvs.tla', 696, 30, 'm.mindex');
-const $696_40 = site('raftkvs.tla', 696, 40, 'm.mindexTerm');
-const $698_16 = site('raftkvs.tla', 698, 16, 'm.mcontent');
-const $698_16b = site('raftkvs.tla', 698, 16, 'm.mcontent = <<>>');
-const $698_37 = site('raftkvs.tla', 698, 37, 'm.mpart');
-const $698_37b = site('raftkvs.tla', 698, 37, 'm.mpart # had.part + 1');
-const $698_47 = site('raftkvs.tla', 698, 47, 'had.part');
-const $698_47b = site('raftkvs.tla', 698, 47, 'had.part + 1');
-const $699_39 = site('raftkvs.tla', 699, 39, 'm.mterm');
-const $699_51 = site('raftkvs.tla', 699, 51, 'had.part');
-const $700_28 = site('raftkvs.tla', 700, 28, 'm.mcontent');
-const $700_28b = site('raftkvs.tla', 700, 28, 'm.mcontent[1]');
-const $700_72 = site('raftkvs.tla', 700, 72, 'm.mopened');
-const $701_36 = site('raftkvs.tla', 701, 36, 'm.mindex');
-const $701_55 = site('raftkvs.tla', 701, 55, 'm.mindexTerm');
-const $702_12 = site('raftkvs.tla', 702, 12, 'content.isLast');
-const $703_21 = site('raftkvs.tla', 703, 21, '[had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.ses...');
-const $703_42 = site('raftkvs.tla', 703, 42, 'm.mpart');
-const $703_60 = site('raftkvs.tla', 703, 60, 'new.data');
-const $703_83 = site('raftkvs.tla', 703, 83, 'new.sessions');
-const $704_41 = site('raftkvs.tla', 704, 41, 'm.mterm');
-const $704_53 = site('raftkvs.tla', 704, 53, 'm.mpart');
-const $706_23 = site('raftkvs.tla', 706, 23, 'm.mmembers');
-const $716_13 = site('raftkvs.tla', 716, 13, 'm.msource');
-const $717_18 = site('raftkvs.tla', 717, 18, 'j \\in DOMAIN active');
-const $717_24 = site('raftkvs.tla', 717, 24, 'DOMAIN active');
-const $717_43 = site('raftkvs.tla', 717, 43, 'active[j]');
-const $718_9 = site('raftkvs.tla', 718, 9, 'nextIndex[srvId][j]');
-const $718_9b = site('raftkvs.tla', 718, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $718_32 = site('raftkvs.tla', 718, 32, 'log[srvId].index');
-const $718_52 = site('raftkvs.tla', 718, 52, 'm.mindex');
-const $718_52b = site('raftkvs.tla', 718, 52, 'm.mindex = was.snapshot.index');
-const $718_63 = site('raftkvs.tla', 718, 63, 'was.snapshot');
-const $718_63b = site('raftkvs.tla', 718, 63, 'was.snapshot.index');
-const $718_85 = site('raftkvs.tla', 718, 85, 'm.masked');
-const $718_85b = site('raftkvs.tla', 718, 85, 'm.masked = was.part');
-const $718_96 = site('raftkvs.tla', 718, 96, 'was.part');
-const $719_39 = site('raftkvs.tla', 719, 39, 'm.mpart');
-const $719_79 = site('raftkvs.tla', 719, 79, 'acked.snapshot');
-const $719_79b = site('raftkvs.tla', 719, 79, 'acked.snapshot.sm');
-const $719_98 = site('raftkvs.tla', 719, 98, 'acked.to');
-const $721_29 = site('raftkvs.tla', 721, 29, '(j :> sent) @@ active');
-const $722_36 = site('raftkvs.tla', 722, 36, 'm.mterm');
-const $722_45 = site('raftkvs.tla', 722, 45, 'sent.snapshot');
-const $722_60 = site('raftkvs.tla', 722, 60, 'sent.part');
-const $733_9 = site('raftkvs.tla', 733, 9, 'config.index');
-const $733_9b = site('raftkvs.tla', 733, 9, 'config.index > 0');
-const $733_29 = site('raftkvs.tla', 733, 29, 'config.index');
-const $733_29b = site('raftkvs.tla', 733, 29, 'config.index <= commitIndex[srvId]');
-const $734_9 = site('raftkvs.tla', 734, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $739_38 = site('raftkvs.tla', 739, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $739_63 = site('raftkvs.tla', 739, 63, 'LastIndex(xlog) + 1');
-const $742_46 = site('raftkvs.tla', 742, 46, 'command @@ [members |-> indexed]');
-const $743_52 = site('raftkvs.tla', 743, 52, 'Len(indexed.servers)');
-const $743_56 = site('raftkvs.tla', 743, 56, 'indexed.servers');
-const $744_50 = site('raftkvs.tla', 744, 50, 'Len(indexed.servers)');
-const $744_54 = site('raftkvs.tla', 744, 54, 'indexed.servers');
-const $757_20 = site('raftkvs.tla', 757, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $758_11 = site('raftkvs.tla', 758, 11, 'state[srvId] # Leader');
-const $759_15 = site('raftkvs.tla', 759, 15, 'changesCh[srvId].msource');
-const $759_15b = site('raftkvs.tla', 759, 15, 'changesCh[srvId].msource # Nil');
-const $760_18 = site('raftkvs.tla', 760, 18, 'config.index');
-const $760_18b = site('raftkvs.tla', 760, 18, 'config.index = 0');
-const $764_17 = site('raftkvs.tla', 764, 17, 'known.old');
-const $764_17b = site('raftkvs.tla', 764, 17, 'known.old = {}');
-const $765_15 = site('raftkvs.tla', 765, 15, 'known.new');
-const $765_15b = site('raftkvs.tla', 765, 15, 'known.new # Founders');
-const $765_45 = site('raftkvs.tla', 765, 45, 'LastIndex(log[srvId]) = 0');
-const $767_23 = site('raftkvs.tla', 767, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $770_49 = site('raftkvs.tla', 770, 49, 'request.mcmd');
-const $773_53 = site('raftkvs.tla', 773, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $773_53b = site('raftkvs.tla', 773, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $774_43 = site('raftkvs.tla', 774, 43, 'cmd.server');
-const $774_55 = site('raftkvs.tla', 774, 55, 'cmd.value');
-const $775_25 = site('raftkvs.tla', 775, 25, 'refusal = NoValue');
-const $775_64 = site('raftkvs.tla', 775, 64, 'request.msource');
-const $775_81 = site('raftkvs.tla', 775, 81, 'sm[srvId].sessions');
-const $776_60 = site('raftkvs.tla', 776, 60, 'cmd.server');
-const $776_72 = site('raftkvs.tla', 776, 72, 'cmd.value');
-const $777_27 = site('raftkvs.tla', 777, 27, 'request.msource');
-const $777_44 = site('raftkvs.tla', 777, 44, 'cmd @@ [refusal |-> refusal]');
-const $782_21 = site('raftkvs.tla', 782, 21, 'DOMAIN joining[srvId]');
-const $782_51 = site('raftkvs.tla', 782, 51, 'joining[srvId][j]');
-const $782_51b = site('raftkvs.tla', 782, 51, 'joining[srvId][j].name');
-const $785_15 = site('raftkvs.tla', 785, 15, 'config.incarnations');
-const $785_15b = site('raftkvs.tla', 785, 15, 'config.incarnations[j]');
-const $785_15c = site('raftkvs.tla', 785, 15, 'config.incarnations[j].name');
-const $785_15d = site('raftkvs.tla', 785, 15, 'config.incarnations[j].name = name');
-const $786_19 = site('raftkvs.tla', 786, 19, 'j \\notin config.voters');
-const $786_28 = site('raftkvs.tla', 786, 28, 'config.voters');
-const $786_45 = site('raftkvs.tla', 786, 45, 'joining[srvId][j]');
-const $786_45b = site('raftkvs.tla', 786, 45, 'joining[srvId][j].since');
-const $786_45c = site('raftkvs.tla', 786, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $789_54 = site('raftkvs.tla', 789, 54, 'LastIndex(log[srvId]) + 1');
-const $790_27 = site('raftkvs.tla', 790, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $795_21 = site('raftkvs.tla', 795, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $795_28 = site('raftkvs.tla', 795, 28, 'DOMAIN config.servers');
-const $795_28b = site('raftkvs.tla', 795, 28, 'DOMAIN config.servers \\ config.voters');
-const $795_35 = site('raftkvs.tla', 795, 35, 'config.servers');
-const $795_52 = site('raftkvs.tla', 795, 52, 'config.voters');
-const $797_17 = site('raftkvs.tla', 797, 17, 'j \\notin DOMAIN joining[srvId]');
-const $797_26 = site('raftkvs.tla', 797, 26, 'DOMAIN joining[srvId]');
-const $798_17 = site('raftkvs.tla', 798, 17, 'matchIndex[srvId][j]');
-const $798_17b = site('raftkvs.tla', 798, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $798_49 = site('raftkvs.tla', 798, 49, 'config.index');
-const $798_63 = site('raftkvs.tla', 798, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $799_27 = site('raftkvs.tla', 799, 27, 'heard[srvId] \\cup {j}');
-const $800_25 = site('raftkvs.tla', 800, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $800_51 = site('raftkvs.tla', 800, 51, '@ \\cup {j}');
-const $816_9 = site('raftkvs.tla', 816, 9, 'name # Unknown');
-const $817_11 = site('raftkvs.tla', 817, 11, 'j \\in DOMAIN learners');
-const $817_17 = site('raftkvs.tla', 817, 17, 'DOMAIN learners');
-const $817_36 = site('raftkvs.tla', 817, 36, 'learners[j]');
-const $817_36b = site('raftkvs.tla', 817, 36, 'learners[j].name');
-const $817_36c = site('raftkvs.tla', 817, 36, 'learners[j].name # name');
-const $818_27 = site('raftkvs.tla', 818, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $819_30 = site('raftkvs.tla', 819, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $821_16 = site('raftkvs.tla', 821, 16, 'j \\in DOMAIN learners');
-const $821_22 = site('raftkvs.tla', 821, 22, 'DOMAIN learners');
-const $821_41 = site('raftkvs.tla', 821, 41, 'm.msuccess');
-const $821_55 = site('raftkvs.tla', 821, 55, 'm.mmatchIndex');
-const $821_55b = site('raftkvs.tla', 821, 55, 'm.mmatchIndex > learners[j].since');
-const $821_71 = site('raftkvs.tla', 821, 71, 'learners[j]');
-const $821_71b = site('raftkvs.tla', 821, 71, 'learners[j].since');
-const $829_7 = site('raftkvs.tla', 829, 7, 'm.msource');
-const $829_7b = site('raftkvs.tla', 829, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $829_24 = site('raftkvs.tla', 829, 24, 'DOMAIN origins[srvId]');
-const $829_50 = site('raftkvs.tla', 829, 50, 'origin = "data"');
-const $829_69 = site('raftkvs.tla', 829, 69, 'origins[srvId][m.msource]');
-const $829_69b = site('raftkvs.tla', 829, 69, 'origins[srvId][m.msource] # "data"');
-const $829_84 = site('raftkvs.tla', 829, 84, 'm.msource');
-const $830_23 = site('raftkvs.tla', 830, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $830_24 = site('raftkvs.tla', 830, 24, 'm.msource');
-const $836_29 = site('raftkvs.tla', 836, 29, 'isLearner[srvId]');
-const $836_49 = site('raftkvs.tla', 836, 49, 'ClusterOf(m) # Unknown');
-const $840_7 = site('raftkvs.tla', 840, 7, 'isLearner[srvId]');
-const $841_9 = site('raftkvs.tla', 841, 9, 'm.msource');
-const $841_9b = site('raftkvs.tla', 841, 9, 'm.msource \\in versions.old');
-const $841_23 = site('raftkvs.tla', 841, 23, 'versions.old');
-const $841_55 = site('raftkvs.tla', 841, 55, 'm.mlastLogIndex');
-const $841_55b = site('raftkvs.tla', 841, 55, 'm.mlastLogIndex = 0');
+const $564_43 = site('raftkvs.tla', 564, 43, 'm.mcmd');
+const $564_69 = site('raftkvs.tla', 564, 69, 'm.msource');
+const $566_24 = site('raftkvs.tla', 566, 24, 'm.mcmd');
+const $569_16 = site('raftkvs.tla', 569, 16, 'TermAt(xlog, committed) = term');
+const $570_13 = site('raftkvs.tla', 570, 13, 'm.msource');
+const $570_43 = site('raftkvs.tla', 570, 43, 'm.mcmd');
+const $570_71 = site('raftkvs.tla', 570, 71, 'm.msource');
+const $572_16 = site('raftkvs.tla', 572, 16, 'Len(m.mcmd.value)');
+const $572_16b = site('raftkvs.tla', 572, 16, 'Len(m.mcmd.value) < LongValue');
+const $572_20 = site('raftkvs.tla', 572, 20, 'm.mcmd');
+const $572_20b = site('raftkvs.tla', 572, 20, 'm.mcmd.value');
+const $580_9 = site('raftkvs.tla', 580, 9, 'waiting # {}');
+const $581_43 = site('raftkvs.tla', 581, 43, 'LeaderHints(srvId, leader[srvId], config)');
+const $582_9 = site('raftkvs.tla', 582, 9, 'hint # srvId');
+const $582_32 = site('raftkvs.tla', 582, 32, 'fd[hint]');
+const $583_21 = site('raftkvs.tla', 583, 21, 'CHOOSE r \\in waiting : TRUE');
+const $584_18 = site('raftkvs.tla', 584, 18, 'waiting \\ {request}');
+const $585_11 = site('raftkvs.tla', 585, 11, 'request.msource');
+const $606_15 = site('raftkvs.tla', 606, 15, 'reqIdx + 1');
+const $608_9 = site('raftkvs.tla', 608, 9, 'isAbandoned');
+const $612_11 = site('raftkvs.tla', 612, 11, 'leader = Nil');
+const $612_37 = site('raftkvs.tla', 612, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $612_44 = site('raftkvs.tla', 612, 44, 'DOMAIN known');
+const $612_59 = site('raftkvs.tla', 612, 59, 'known[j]');
+const $612_59b = site('raftkvs.tla', 612, 59, 'known[j].isMember');
+const $613_25 = site('raftkvs.tla', 613, 25, 'fd[i]');
+const $613_45 = site('raftkvs.tla', 613, 45, 'timeout');
+const $616_11 = site('raftkvs.tla', 616, 11, 'session = Nil');
+const $616_28 = site('raftkvs.tla', 616, 28, 'leader \\in DOMAIN known');
+const $616_39 = site('raftkvs.tla', 616, 39, 'DOMAIN known');
+const $616_55 = site('raftkvs.tla', 616, 55, 'known[leader]');
+const $616_55b = site('raftkvs.tla', 616, 55, 'known[leader].isOld');
+const $616_89 = site('raftkvs.tla', 616, 89, 'req.session');
+const $617_11 = site('raftkvs.tla', 617, 11, 'leader \\in DOMAIN known');
+const $617_22 = site('raftkvs.tla', 617, 22, 'DOMAIN known');
+const $617_39 = site('raftkvs.tla', 617, 39, 'known[leader]');
+const $617_39b = site('raftkvs.tla', 617, 39, 'known[leader].isOld');
+const $617_62 = site('raftkvs.tla', 617, 62, 'session # Nil');
+const $618_39 = site('raftkvs.tla', 618, 39, 'session = Nil');
+const $619_39 = site('raftkvs.tla', 619, 39, 'session = Nil');
+const $619_58 = site('raftkvs.tla', 619, 58, 'req.nonce');
+const $619_81 = site('raftkvs.tla', 619, 81, 'known[leader]');
+const $619_81b = site('raftkvs.tla', 619, 81, 'known[leader].cluster');
+const $622_15 = site('raftkvs.tla', 622, 15, 'timeout');
+const $630_38 = site('raftkvs.tla', 630, 38, 'message.mresponse');
+const $632_13 = site('raftkvs.tla', 632, 13, 'result.session');
+const $632_13b = site('raftkvs.tla', 632, 13, 'result.session # session');
+const $632_41 = site('raftkvs.tla', 632, 41, 'result.idx');
+const $632_41b = site('raftkvs.tla', 632, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $632_58 = site('raftkvs.tla', 632, 58, 'session = Nil');
+const $632_77 = site('raftkvs.tla', 632, 77, 'req.nonce');
+const $634_21 = site('raftkvs.tla', 634, 21, 'message.msuccess');
+const $634_41 = site('raftkvs.tla', 634, 41, 'result.value');
+const $634_41b = site('raftkvs.tla', 634, 41, 'result.value \\in Refusals');
+const $635_40 = site('raftkvs.tla', 635, 40, 'result.value');
+const $637_21 = site('raftkvs.tla', 637, 21, 'message.mleaderHint');
+const $638_16 = site('raftkvs.tla', 638, 16, 'message.msuccess');
+const $638_37 = site('raftkvs.tla', 638, 37, 'leader # Nil');
+const $638_53 = site('raftkvs.tla', 638, 53, 'session = Nil');
+const $640_22 = site('raftkvs.tla', 640, 22, 'session = Nil');
+const $641_27 = site('raftkvs.tla', 641, 27, 'result.opened');
+const $641_27b = site('raftkvs.tla', 641, 27, 'result.opened = Nil');
+const $641_52 = site('raftkvs.tla', 641, 52, 'req.session');
+const $641_69 = site('raftkvs.tla', 641, 69, 'result.opened');
+const $643_22 = site('raftkvs.tla', 643, 22, 'message.msuccess');
+const $652_12 = site('raftkvs.tla', 652, 12, 'timeout');
+const $652_24 = site('raftkvs.tla', 652, 24, 'isAbandoned');
+const $652_45 = site('raftkvs.tla', 652, 45, 'fd[leader]');
+const $652_64 = site('raftkvs.tla', 652, 64, 'netLen[self] = 0');
+const $653_20 = site('raftkvs.tla', 653, 20, 'session # Nil');
+const $671_13 = site('raftkvs.tla', 671, 13, 'config.index');
+const $671_13b = site('raftkvs.tla', 671, 13, 'config.index > 0');
+const $673_26 = site('raftkvs.tla', 673, 26, 'state[srvId] = Leader');
+const $673_53 = site('raftkvs.tla', 673, 53, 'matchIndex[srvId][srvId]');
+const $676_15 = site('raftkvs.tla', 676, 15, 'start > xlog.index');
+const $676_23 = site('raftkvs.tla', 676, 23, 'xlog.index');
+const $676_37 = site('raftkvs.tla', 676, 37, 'written >= committed');
+const $676_61 = site('raftkvs.tla', 676, 61, 'config.index');
+const $676_61b = site('raftkvs.tla', 676, 61, 'config.index <= committed');
+const $678_50 = site('raftkvs.tla', 678, 50, 'start - xlog.index');
+const $678_58 = site('raftkvs.tla', 678, 58, 'xlog.index');
+const $679_13 = site('raftkvs.tla', 679, 13, 'state[srvId] = Leader');
+const $679_38 = site('raftkvs.tla', 679, 38, 'Cardinality(DOMAIN now.sessions)');
+const $679_38b = site('raftkvs.tla', 679, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $679_50 = site('raftkvs.tla', 679, 50, 'DOMAIN now.sessions');
+const $679_57 = site('raftkvs.tla', 679, 57, 'now.sessions');
+const $682_90 = site('raftkvs.tla', 682, 90, 'before.sm');
+const $692_49 = site('raftkvs.tla', 692, 49, 'last.index');
+const $693_17 = site('raftkvs.tla', 693, 17, 'last @@ [entries |-> <<>>]');
+const $694_22 = site('raftkvs.tla', 694, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $696_41 = site('raftkvs.tla', 696, 41, 'DOMAIN xsm.data');
+const $696_48 = site('raftkvs.tla', 696, 48, 'xsm.data');
+const $696_81 = site('raftkvs.tla', 696, 81, 'last.index');
+const $701_66 = site('raftkvs.tla', 701, 66, 'm.mterm');
+const $701_81 = site('raftkvs.tla', 701, 81, 'm.mindex');
+const $701_91 = site('raftkvs.tla', 701, 91, 'm.mindex');
+const $701_108 = site('raftkvs.tla', 701, 108, 'm.msource');
+const $702_30 = site('raftkvs.tla', 702, 30, 'm.mindex');
+const $702_40 = site('raftkvs.tla', 702, 40, 'm.mindexTerm');
+const $704_16 = site('raftkvs.tla', 704, 16, 'm.mcontent');
+const $704_16b = site('raftkvs.tla', 704, 16, 'm.mcontent = <<>>');
+const $704_37 = site('raftkvs.tla', 704, 37, 'm.mpart');
+const $704_37b = site('raftkvs.tla', 704, 37, 'm.mpart # had.part + 1');
+const $704_47 = site('raftkvs.tla', 704, 47, 'had.part');
+const $704_47b = site('raftkvs.tla', 704, 47, 'had.part + 1');
+const $705_39 = site('raftkvs.tla', 705, 39, 'm.mterm');
+const $705_51 = site('raftkvs.tla', 705, 51, 'had.part');
+const $706_28 = site('raftkvs.tla', 706, 28, 'm.mcontent');
+const $706_28b = site('raftkvs.tla', 706, 28, 'm.mcontent[1]');
+const $706_72 = site('raftkvs.tla', 706, 72, 'm.mopened');
+const $707_36 = site('raftkvs.tla', 707, 36, 'm.mindex');
+const $707_55 = site('raftkvs.tla', 707, 55, 'm.mindexTerm');
+const $708_12 = site('raftkvs.tla', 708, 12, 'content.isLast');
+const $709_21 = site('raftkvs.tla', 709, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
+const $709_28 = site('raftkvs.tla', 709, 28, '[had EXCEPT !.part = m.mpart]');
+const $709_49 = site('raftkvs.tla', 709, 49, 'm.mpart');
+const $710_41 = site('raftkvs.tla', 710, 41, 'm.mterm');
+const $710_53 = site('raftkvs.tla', 710, 53, 'm.mpart');
+const $712_23 = site('raftkvs.tla', 712, 23, 'm.mmembers');
+const $722_13 = site('raftkvs.tla', 722, 13, 'm.msource');
+const $723_18 = site('raftkvs.tla', 723, 18, 'j \\in DOMAIN active');
+const $723_24 = site('raftkvs.tla', 723, 24, 'DOMAIN active');
+const $723_43 = site('raftkvs.tla', 723, 43, 'active[j]');
+const $724_9 = site('raftkvs.tla', 724, 9, 'nextIndex[srvId][j]');
+const $724_9b = site('raftkvs.tla', 724, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $724_32 = site('raftkvs.tla', 724, 32, 'log[srvId].index');
+const $724_52 = site('raftkvs.tla', 724, 52, 'm.mindex');
+const $724_52b = site('raftkvs.tla', 724, 52, 'm.mindex = was.snapshot.index');
+const $724_63 = site('raftkvs.tla', 724, 63, 'was.snapshot');
+const $724_63b = site('raftkvs.tla', 724, 63, 'was.snapshot.index');
+const $724_85 = site('raftkvs.tla', 724, 85, 'm.masked');
+const $724_85b = site('raftkvs.tla', 724, 85, 'm.masked = was.part');
+const $724_96 = site('raftkvs.tla', 724, 96, 'was.part');
+const $725_39 = site('raftkvs.tla', 725, 39, 'm.mpart');
+const $725_79 = site('raftkvs.tla', 725, 79, 'acked.snapshot');
+const $725_79b = site('raftkvs.tla', 725, 79, 'acked.snapshot.sm');
+const $725_98 = site('raftkvs.tla', 725, 98, 'acked.to');
+const $727_29 = site('raftkvs.tla', 727, 29, '(j :> sent) @@ active');
+const $728_36 = site('raftkvs.tla', 728, 36, 'm.mterm');
+const $728_45 = site('raftkvs.tla', 728, 45, 'sent.snapshot');
+const $728_60 = site('raftkvs.tla', 728, 60, 'sent.part');
+const $739_9 = site('raftkvs.tla', 739, 9, 'config.index');
+const $739_9b = site('raftkvs.tla', 739, 9, 'config.index > 0');
+const $739_29 = site('raftkvs.tla', 739, 29, 'config.index');
+const $739_29b = site('raftkvs.tla', 739, 29, 'config.index <= commitIndex[srvId]');
+const $740_9 = site('raftkvs.tla', 740, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $745_38 = site('raftkvs.tla', 745, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $745_63 = site('raftkvs.tla', 745, 63, 'LastIndex(xlog) + 1');
+const $748_46 = site('raftkvs.tla', 748, 46, 'command @@ [members |-> indexed]');
+const $749_52 = site('raftkvs.tla', 749, 52, 'Len(indexed.servers)');
+const $749_56 = site('raftkvs.tla', 749, 56, 'indexed.servers');
+const $750_50 = site('raftkvs.tla', 750, 50, 'Len(indexed.servers)');
+const $750_54 = site('raftkvs.tla', 750, 54, 'indexed.servers');
+const $763_20 = site('raftkvs.tla', 763, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $764_11 = site('raftkvs.tla', 764, 11, 'state[srvId] # Leader');
+const $765_15 = site('raftkvs.tla', 765, 15, 'changesCh[srvId].msource');
+const $765_15b = site('raftkvs.tla', 765, 15, 'changesCh[srvId].msource # Nil');
+const $766_18 = site('raftkvs.tla', 766, 18, 'config.index');
+const $766_18b = site('raftkvs.tla', 766, 18, 'config.index = 0');
+const $770_17 = site('raftkvs.tla', 770, 17, 'known.old');
+const $770_17b = site('raftkvs.tla', 770, 17, 'known.old = {}');
+const $771_15 = site('raftkvs.tla', 771, 15, 'known.new');
+const $771_15b = site('raftkvs.tla', 771, 15, 'known.new # Founders');
+const $771_45 = site('raftkvs.tla', 771, 45, 'LastIndex(log[srvId]) = 0');
+const $773_23 = site('raftkvs.tla', 773, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $776_49 = site('raftkvs.tla', 776, 49, 'request.mcmd');
+const $779_53 = site('raftkvs.tla', 779, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $779_53b = site('raftkvs.tla', 779, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $780_43 = site('raftkvs.tla', 780, 43, 'cmd.server');
+const $780_55 = site('raftkvs.tla', 780, 55, 'cmd.value');
+const $781_25 = site('raftkvs.tla', 781, 25, 'refusal = NoValue');
+const $781_64 = site('raftkvs.tla', 781, 64, 'request.msource');
+const $781_81 = site('raftkvs.tla', 781, 81, 'sm[srvId].sessions');
+const $782_60 = site('raftkvs.tla', 782, 60, 'cmd.server');
+const $782_72 = site('raftkvs.tla', 782, 72, 'cmd.value');
+const $783_27 = site('raftkvs.tla', 783, 27, 'request.msource');
+const $783_44 = site('raftkvs.tla', 783, 44, 'cmd @@ [refusal |-> refusal]');
+const $788_21 = site('raftkvs.tla', 788, 21, 'DOMAIN joining[srvId]');
+const $788_51 = site('raftkvs.tla', 788, 51, 'joining[srvId][j]');
+const $788_51b = site('raftkvs.tla', 788, 51, 'joining[srvId][j].name');
+const $791_15 = site('raftkvs.tla', 791, 15, 'config.incarnations');
+const $791_15b = site('raftkvs.tla', 791, 15, 'config.incarnations[j]');
+const $791_15c = site('raftkvs.tla', 791, 15, 'config.incarnations[j].name');
+const $791_15d = site('raftkvs.tla', 791, 15, 'config.incarnations[j].name = name');
+const $792_19 = site('raftkvs.tla', 792, 19, 'j \\notin config.voters');
+const $792_28 = site('raftkvs.tla', 792, 28, 'config.voters');
+const $792_45 = site('raftkvs.tla', 792, 45, 'joining[srvId][j]');
+const $792_45b = site('raftkvs.tla', 792, 45, 'joining[srvId][j].since');
+const $792_45c = site('raftkvs.tla', 792, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $795_54 = site('raftkvs.tla', 795, 54, 'LastIndex(log[srvId]) + 1');
+const $796_27 = site('raftkvs.tla', 796, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $801_21 = site('raftkvs.tla', 801, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $801_28 = site('raftkvs.tla', 801, 28, 'DOMAIN config.servers');
+const $801_28b = site('raftkvs.tla', 801, 28, 'DOMAIN config.servers \\ config.voters');
+const $801_35 = site('raftkvs.tla', 801, 35, 'config.servers');
+const $801_52 = site('raftkvs.tla', 801, 52, 'config.voters');
+const $803_17 = site('raftkvs.tla', 803, 17, 'j \\notin DOMAIN joining[srvId]');
+const $803_26 = site('raftkvs.tla', 803, 26, 'DOMAIN joining[srvId]');
+const $804_17 = site('raftkvs.tla', 804, 17, 'matchIndex[srvId][j]');
+const $804_17b = site('raftkvs.tla', 804, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $804_49 = site('raftkvs.tla', 804, 49, 'config.index');
+const $804_63 = site('raftkvs.tla', 804, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $805_27 = site('raftkvs.tla', 805, 27, 'heard[srvId] \\cup {j}');
+const $806_25 = site('raftkvs.tla', 806, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $806_51 = site('raftkvs.tla', 806, 51, '@ \\cup {j}');
+const $822_9 = site('raftkvs.tla', 822, 9, 'name # Unknown');
+const $823_11 = site('raftkvs.tla', 823, 11, 'j \\in DOMAIN learners');
+const $823_17 = site('raftkvs.tla', 823, 17, 'DOMAIN learners');
+const $823_36 = site('raftkvs.tla', 823, 36, 'learners[j]');
+const $823_36b = site('raftkvs.tla', 823, 36, 'learners[j].name');
+const $823_36c = site('raftkvs.tla', 823, 36, 'learners[j].name # name');
+const $824_27 = site('raftkvs.tla', 824, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $825_30 = site('raftkvs.tla', 825, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $827_16 = site('raftkvs.tla', 827, 16, 'j \\in DOMAIN learners');
+const $827_22 = site('raftkvs.tla', 827, 22, 'DOMAIN learners');
+const $827_41 = site('raftkvs.tla', 827, 41, 'm.msuccess');
+const $827_55 = site('raftkvs.tla', 827, 55, 'm.mmatchIndex');
+const $827_55b = site('raftkvs.tla', 827, 55, 'm.mmatchIndex > learners[j].since');
+const $827_71 = site('raftkvs.tla', 827, 71, 'learners[j]');
+const $827_71b = site('raftkvs.tla', 827, 71, 'learners[j].since');
+const $835_7 = site('raftkvs.tla', 835, 7, 'm.msource');
+const $835_7b = site('raftkvs.tla', 835, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $835_24 = site('raftkvs.tla', 835, 24, 'DOMAIN origins[srvId]');
+const $835_50 = site('raftkvs.tla', 835, 50, 'origin = "data"');
+const $835_69 = site('raftkvs.tla', 835, 69, 'origins[srvId][m.msource]');
+const $835_69b = site('raftkvs.tla', 835, 69, 'origins[srvId][m.msource] # "data"');
+const $835_84 = site('raftkvs.tla', 835, 84, 'm.msource');
+const $836_23 = site('raftkvs.tla', 836, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $836_24 = site('raftkvs.tla', 836, 24, 'm.msource');
+const $842_29 = site('raftkvs.tla', 842, 29, 'isLearner[srvId]');
+const $842_49 = site('raftkvs.tla', 842, 49, 'ClusterOf(m) # Unknown');
 const $846_7 = site('raftkvs.tla', 846, 7, 'isLearner[srvId]');
-const $846_27 = site('raftkvs.tla', 846, 27, 'm.mincarnation');
-const $846_27b = site('raftkvs.tla', 846, 27, 'm.mincarnation = incarnation[srvId]');
-const $847_22 = site('raftkvs.tla', 847, 22, 'm.misEmpty');
-const $847_53 = site('raftkvs.tla', 847, 53, 'LearnerOf(m) = Unknown');
-const $853_22 = site('raftkvs.tla', 853, 22, 'silent \\ greeted');
-const $856_16 = site('raftkvs.tla', 856, 16, 'greeted \\cup {j}');
-const $859_11 = site('raftkvs.tla', 859, 11, 'greeted # {}');
-const $859_27 = site('raftkvs.tla', 859, 27, 'joinTimeout');
-const $868_34 = site('raftkvs.tla', 868, 34, 'commitIndex[srvId] + 1');
-const $868_58 = site('raftkvs.tla', 868, 58, 'last.index');
-const $869_17 = site('raftkvs.tla', 869, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $869_75 = site('raftkvs.tla', 869, 75, '{srvId}');
-const $870_26 = site('raftkvs.tla', 870, 26, 'applied[1]');
-const $871_23 = site('raftkvs.tla', 871, 23, 'alone.cluster');
-const $888_15 = site('raftkvs.tla', 888, 15, 'cluster[srvId] = Unknown');
-const $888_43 = site('raftkvs.tla', 888, 43, 'config.cluster');
-const $888_43b = site('raftkvs.tla', 888, 43, 'config.cluster # Unknown');
-const $889_15 = site('raftkvs.tla', 889, 15, 'commitIndex[srvId] >= config.index');
-const $889_37 = site('raftkvs.tla', 889, 37, 'config.index');
-const $890_27 = site('raftkvs.tla', 890, 27, 'config.cluster');
-const $892_15 = site('raftkvs.tla', 892, 15, 'isLearner[srvId]');
-const $892_35 = site('raftkvs.tla', 892, 35, 'srvId \\in DOMAIN config.incarnations');
-const $892_45 = site('raftkvs.tla', 892, 45, 'DOMAIN config.incarnations');
-const $892_52 = site('raftkvs.tla', 892, 52, 'config.incarnations');
-const $893_15 = site('raftkvs.tla', 893, 15, 'config.incarnations');
-const $893_15b = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId]');
-const $893_15c = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId].name');
-const $893_15d = site('raftkvs.tla', 893, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $894_15 = site('raftkvs.tla', 894, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $894_37 = site('raftkvs.tla', 894, 37, 'config.incarnations');
-const $894_37b = site('raftkvs.tla', 894, 37, 'config.incarnations[srvId]');
-const $894_37c = site('raftkvs.tla', 894, 37, 'config.incarnations[srvId].index');
-const $897_15 = site('raftkvs.tla', 897, 15, 'isLearner[srvId]');
-const $897_35 = site('raftkvs.tla', 897, 35, 'isVouchedFor[srvId]');
-const $899_15 = site('raftkvs.tla', 899, 15, 'config.index');
-const $899_15b = site('raftkvs.tla', 899, 15, 'config.index = 0');
-const $899_53 = site('raftkvs.tla', 899, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $899_53b = site('raftkvs.tla', 899, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $899_60 = site('raftkvs.tla', 899, 60, 'DOMAIN known');
-const $899_75 = site('raftkvs.tla', 899, 75, 'known[j]');
-const $899_75b = site('raftkvs.tla', 899, 75, 'known[j] # "new"');
-const $902_46 = site('raftkvs.tla', 902, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $902_55 = site('raftkvs.tla', 902, 55, 'DOMAIN known');
-const $902_70 = site('raftkvs.tla', 902, 70, 'known[j]');
-const $902_70b = site('raftkvs.tla', 902, 70, 'known[j] # "data"');
-const $903_19 = site('raftkvs.tla', 903, 19, 'foundingTimeout');
-const $905_27 = site('raftkvs.tla', 905, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $905_49 = site('raftkvs.tla', 905, 49, 'DOMAIN known');
-const $905_49b = site('raftkvs.tla', 905, 49, 'DOMAIN known \\cup {srvId}');
-const $908_15 = site('raftkvs.tla', 908, 15, 'isLearner[srvId]');
-const $908_35 = site('raftkvs.tla', 908, 35, 'srvId \\in Founders');
-const $909_15 = site('raftkvs.tla', 909, 15, 'LastIndex(log[srvId]) = 0');
-const $910_23 = site('raftkvs.tla', 910, 23, '(srvId :> "new") @@ origins[srvId]');
-const $911_17 = site('raftkvs.tla', 911, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $911_26 = site('raftkvs.tla', 911, 26, 'DOMAIN known');
-const $911_41 = site('raftkvs.tla', 911, 41, 'known[j]');
-const $911_41b = site('raftkvs.tla', 911, 41, 'known[j] # "data"');
-const $912_15 = site('raftkvs.tla', 912, 15, 'Contacts = {srvId}');
-const $912_26 = site('raftkvs.tla', 912, 26, '{srvId}');
-const $913_19 = site('raftkvs.tla', 913, 19, 'foundingTimeout');
-const $915_22 = site('raftkvs.tla', 915, 22, 'Contacts \\subseteq DOMAIN known');
-const $915_41 = site('raftkvs.tla', 915, 41, 'DOMAIN known');
-const $918_28 = site('raftkvs.tla', 918, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $918_35 = site('raftkvs.tla', 918, 35, 'DOMAIN known');
-const $918_50 = site('raftkvs.tla', 918, 50, 'known[j]');
-const $918_50b = site('raftkvs.tla', 918, 50, 'known[j] = "new"');
+const $847_9 = site('raftkvs.tla', 847, 9, 'm.msource');
+const $847_9b = site('raftkvs.tla', 847, 9, 'm.msource \\in versions.old');
+const $847_23 = site('raftkvs.tla', 847, 23, 'versions.old');
+const $847_55 = site('raftkvs.tla', 847, 55, 'm.mlastLogIndex');
+const $847_55b = site('raftkvs.tla', 847, 55, 'm.mlastLogIndex = 0');
+const $852_7 = site('raftkvs.tla', 852, 7, 'isLearner[srvId]');
+const $852_27 = site('raftkvs.tla', 852, 27, 'm.mincarnation');
+const $852_27b = site('raftkvs.tla', 852, 27, 'm.mincarnation = incarnation[srvId]');
+const $853_22 = site('raftkvs.tla', 853, 22, 'm.misEmpty');
+const $853_53 = site('raftkvs.tla', 853, 53, 'LearnerOf(m) = Unknown');
+const $859_22 = site('raftkvs.tla', 859, 22, 'silent \\ greeted');
+const $862_16 = site('raftkvs.tla', 862, 16, 'greeted \\cup {j}');
+const $865_11 = site('raftkvs.tla', 865, 11, 'greeted # {}');
+const $865_27 = site('raftkvs.tla', 865, 27, 'joinTimeout');
+const $874_34 = site('raftkvs.tla', 874, 34, 'commitIndex[srvId] + 1');
+const $874_58 = site('raftkvs.tla', 874, 58, 'last.index');
+const $875_17 = site('raftkvs.tla', 875, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $875_75 = site('raftkvs.tla', 875, 75, '{srvId}');
+const $876_26 = site('raftkvs.tla', 876, 26, 'applied[1]');
+const $877_23 = site('raftkvs.tla', 877, 23, 'alone.cluster');
+const $894_15 = site('raftkvs.tla', 894, 15, 'cluster[srvId] = Unknown');
+const $894_43 = site('raftkvs.tla', 894, 43, 'config.cluster');
+const $894_43b = site('raftkvs.tla', 894, 43, 'config.cluster # Unknown');
+const $895_15 = site('raftkvs.tla', 895, 15, 'commitIndex[srvId] >= config.index');
+const $895_37 = site('raftkvs.tla', 895, 37, 'config.index');
+const $896_27 = site('raftkvs.tla', 896, 27, 'config.cluster');
+const $898_15 = site('raftkvs.tla', 898, 15, 'isLearner[srvId]');
+const $898_35 = site('raftkvs.tla', 898, 35, 'srvId \\in DOMAIN config.incarnations');
+const $898_45 = site('raftkvs.tla', 898, 45, 'DOMAIN config.incarnations');
+const $898_52 = site('raftkvs.tla', 898, 52, 'config.incarnations');
+const $899_15 = site('raftkvs.tla', 899, 15, 'config.incarnations');
+const $899_15b = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId]');
+const $899_15c = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId].name');
+const $899_15d = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $900_15 = site('raftkvs.tla', 900, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $900_37 = site('raftkvs.tla', 900, 37, 'config.incarnations');
+const $900_37b = site('raftkvs.tla', 900, 37, 'config.incarnations[srvId]');
+const $900_37c = site('raftkvs.tla', 900, 37, 'config.incarnations[srvId].index');
+const $903_15 = site('raftkvs.tla', 903, 15, 'isLearner[srvId]');
+const $903_35 = site('raftkvs.tla', 903, 35, 'isVouchedFor[srvId]');
+const $905_15 = site('raftkvs.tla', 905, 15, 'config.index');
+const $905_15b = site('raftkvs.tla', 905, 15, 'config.index = 0');
+const $905_53 = site('raftkvs.tla', 905, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $905_53b = site('raftkvs.tla', 905, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $905_60 = site('raftkvs.tla', 905, 60, 'DOMAIN known');
+const $905_75 = site('raftkvs.tla', 905, 75, 'known[j]');
+const $905_75b = site('raftkvs.tla', 905, 75, 'known[j] # "new"');
+const $908_46 = site('raftkvs.tla', 908, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $908_55 = site('raftkvs.tla', 908, 55, 'DOMAIN known');
+const $908_70 = site('raftkvs.tla', 908, 70, 'known[j]');
+const $908_70b = site('raftkvs.tla', 908, 70, 'known[j] # "data"');
+const $909_19 = site('raftkvs.tla', 909, 19, 'foundingTimeout');
+const $911_27 = site('raftkvs.tla', 911, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $911_49 = site('raftkvs.tla', 911, 49, 'DOMAIN known');
+const $911_49b = site('raftkvs.tla', 911, 49, 'DOMAIN known \\cup {srvId}');
+const $914_15 = site('raftkvs.tla', 914, 15, 'isLearner[srvId]');
+const $914_35 = site('raftkvs.tla', 914, 35, 'srvId \\in Founders');
+const $915_15 = site('raftkvs.tla', 915, 15, 'LastIndex(log[srvId]) = 0');
+const $916_23 = site('raftkvs.tla', 916, 23, '(srvId :> "new") @@ origins[srvId]');
+const $917_17 = site('raftkvs.tla', 917, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $917_26 = site('raftkvs.tla', 917, 26, 'DOMAIN known');
+const $917_41 = site('raftkvs.tla', 917, 41, 'known[j]');
+const $917_41b = site('raftkvs.tla', 917, 41, 'known[j] # "data"');
+const $918_15 = site('raftkvs.tla', 918, 15, 'Contacts = {srvId}');
+const $918_26 = site('raftkvs.tla', 918, 26, '{srvId}');
 const $919_19 = site('raftkvs.tla', 919, 19, 'foundingTimeout');
-const $921_27 = site('raftkvs.tla', 921, 27, 'Contacts \\ DOMAIN known');
-const $921_38 = site('raftkvs.tla', 921, 38, 'DOMAIN known');
-const $931_7 = site('raftkvs.tla', 931, 7, 'm.mterm');
-const $931_7b = site('raftkvs.tla', 931, 7, 'm.mterm < currentTerm[srvId]');
-const $933_75 = site('raftkvs.tla', 933, 75, 'm.msource');
-const $935_18 = site('raftkvs.tla', 935, 18, 'm.msource');
-const $936_9 = site('raftkvs.tla', 936, 9, 'm.mtype');
-const $936_9b = site('raftkvs.tla', 936, 9, 'm.mtype = AppendEntriesRequest');
-const $937_14 = site('raftkvs.tla', 937, 14, 'm.mtype');
-const $937_14b = site('raftkvs.tla', 937, 14, 'm.mtype = ReadIndexRequest');
-const $937_70 = site('raftkvs.tla', 937, 70, 'm.mterm');
-const $937_79 = site('raftkvs.tla', 937, 79, 'm.mround');
-const $937_96 = site('raftkvs.tla', 937, 96, 'm.msource');
-const $944_7 = site('raftkvs.tla', 944, 7, 'm.mterm');
-const $944_7b = site('raftkvs.tla', 944, 7, 'm.mterm = currentTerm[srvId]');
-const $944_39 = site('raftkvs.tla', 944, 39, 'state[srvId] = Leader');
-const $944_64 = site('raftkvs.tla', 944, 64, 'm.msource');
-const $944_64b = site('raftkvs.tla', 944, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $944_78 = site('raftkvs.tla', 944, 78, 'DOMAIN matchIndex[srvId]');
-const $945_9 = site('raftkvs.tla', 945, 9, 'm.mtype');
-const $945_9b = site('raftkvs.tla', 945, 9, 'm.mtype = AppendEntriesResponse');
-const $946_11 = site('raftkvs.tla', 946, 11, 'm.mmatchIndex');
-const $946_11b = site('raftkvs.tla', 946, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $946_66 = site('raftkvs.tla', 946, 66, 'm.msource');
-const $948_14 = site('raftkvs.tla', 948, 14, 'm.mtype');
-const $948_14b = site('raftkvs.tla', 948, 14, 'm.mtype = InstallSnapshotResponse');
-const $949_14 = site('raftkvs.tla', 949, 14, 'm.mround');
-const $949_14b = site('raftkvs.tla', 949, 14, 'm.mround = 0');
-const $949_46 = site('raftkvs.tla', 949, 46, 'heard[srvId] \\cup {m.msource}');
-const $949_65 = site('raftkvs.tla', 949, 65, 'm.msource');
-const $950_14 = site('raftkvs.tla', 950, 14, 'm.mround');
-const $950_14b = site('raftkvs.tla', 950, 14, 'm.mround = round');
-const $950_34 = site('raftkvs.tla', 950, 34, 'LearnerOf(m) = Unknown');
-const $950_73 = site('raftkvs.tla', 950, 73, 'confirmed \\cup {m.msource}');
-const $950_89 = site('raftkvs.tla', 950, 89, 'm.msource');
-const $955_7 = site('raftkvs.tla', 955, 7, 'm.mtype');
-const $955_7b = site('raftkvs.tla', 955, 7, 'm.mtype # PreVoteRequest');
-const $955_46 = site('raftkvs.tla', 955, 46, 'm.mterm');
-const $956_7 = site('raftkvs.tla', 956, 7, 'm.mtype');
-const $956_7b = site('raftkvs.tla', 956, 7, 'm.mtype \\in FollowerResponses');
-const $957_12 = site('raftkvs.tla', 957, 12, 'm.mtype');
-const $957_12b = site('raftkvs.tla', 957, 12, 'm.mtype \\in LeaderRequests');
-const $958_12 = site('raftkvs.tla', 958, 12, 'm.mtype');
-const $958_12b = site('raftkvs.tla', 958, 12, 'm.mtype = RequestVoteRequest');
-const $959_12 = site('raftkvs.tla', 959, 12, 'm.mtype');
-const $959_12b = site('raftkvs.tla', 959, 12, 'm.mtype = RequestVoteResponse');
-const $960_12 = site('raftkvs.tla', 960, 12, 'm.mtype');
-const $960_12b = site('raftkvs.tla', 960, 12, 'm.mtype = PreVoteRequest');
-const $961_12 = site('raftkvs.tla', 961, 12, 'm.mtype');
-const $961_12b = site('raftkvs.tla', 961, 12, 'm.mtype = PreVoteResponse');
-const $962_12 = site('raftkvs.tla', 962, 12, 'm.mtype');
-const $962_12b = site('raftkvs.tla', 962, 12, 'm.mtype = JoinRequest');
-const $963_60 = site('raftkvs.tla', 963, 60, 'LastIndex(log[srvId]) = 0');
-const $963_94 = site('raftkvs.tla', 963, 94, 'm.msource');
-const $967_7 = site('raftkvs.tla', 967, 7, 'Len(reply)');
-const $967_7b = site('raftkvs.tla', 967, 7, 'Len(reply) > 0');
-const $967_36 = site('raftkvs.tla', 967, 36, 'reply[1]');
-const $992_11 = site('raftkvs.tla', 992, 11, 'm.mtype');
-const $992_11b = site('raftkvs.tla', 992, 11, 'm.mtype \\in ClientRequests');
-const $1000_13 = site('raftkvs.tla', 1000, 13, 'reads # <<>>');
-const $1000_29 = site('raftkvs.tla', 1000, 29, 'asked = <<>>');
-const $1001_46 = site('raftkvs.tla', 1001, 46, 'arrived = 0');
-const $1001_61 = site('raftkvs.tla', 1001, 61, 'Len(reads)');
-const $1001_61b = site('raftkvs.tla', 1001, 61, 'Len(reads) >= MaxAppendEntries');
-const $1002_49 = site('raftkvs.tla', 1002, 49, 'round + 1');
-const $1003_20 = site('raftkvs.tla', 1003, 20, '{srvId}');
-const $1006_14 = site('raftkvs.tla', 1006, 14, 'next <= Len(matchIndex[srvId])');
-const $1006_22 = site('raftkvs.tla', 1006, 22, 'Len(matchIndex[srvId])');
-const $1008_13 = site('raftkvs.tla', 1008, 13, 'next # srvId');
-const $1008_29 = site('raftkvs.tla', 1008, 29, 'next \\in members[srvId].voters');
-const $1008_38 = site('raftkvs.tla', 1008, 38, 'members[srvId].voters');
-const $1011_17 = site('raftkvs.tla', 1011, 17, 'next + 1');
-const $1015_13 = site('raftkvs.tla', 1015, 13, 'asked # <<>>');
-const $1018_14 = site('raftkvs.tla', 1018, 14, 'asked # <<>>');
-const $1020_25 = site('raftkvs.tla', 1020, 25, 'Head(asked)');
-const $1021_15 = site('raftkvs.tla', 1021, 15, 'request.msource');
-const $1021_48 = site('raftkvs.tla', 1021, 48, 'request.mcmd');
-const $1021_97 = site('raftkvs.tla', 1021, 97, 'request.msource');
-const $1023_18 = site('raftkvs.tla', 1023, 18, 'Tail(asked)');
+const $921_22 = site('raftkvs.tla', 921, 22, 'Contacts \\subseteq DOMAIN known');
+const $921_41 = site('raftkvs.tla', 921, 41, 'DOMAIN known');
+const $924_28 = site('raftkvs.tla', 924, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $924_35 = site('raftkvs.tla', 924, 35, 'DOMAIN known');
+const $924_50 = site('raftkvs.tla', 924, 50, 'known[j]');
+const $924_50b = site('raftkvs.tla', 924, 50, 'known[j] = "new"');
+const $925_19 = site('raftkvs.tla', 925, 19, 'foundingTimeout');
+const $927_27 = site('raftkvs.tla', 927, 27, 'Contacts \\ DOMAIN known');
+const $927_38 = site('raftkvs.tla', 927, 38, 'DOMAIN known');
+const $937_7 = site('raftkvs.tla', 937, 7, 'm.mterm');
+const $937_7b = site('raftkvs.tla', 937, 7, 'm.mterm < currentTerm[srvId]');
+const $939_75 = site('raftkvs.tla', 939, 75, 'm.msource');
+const $941_18 = site('raftkvs.tla', 941, 18, 'm.msource');
+const $942_9 = site('raftkvs.tla', 942, 9, 'm.mtype');
+const $942_9b = site('raftkvs.tla', 942, 9, 'm.mtype = AppendEntriesRequest');
+const $943_14 = site('raftkvs.tla', 943, 14, 'm.mtype');
+const $943_14b = site('raftkvs.tla', 943, 14, 'm.mtype = ReadIndexRequest');
+const $943_70 = site('raftkvs.tla', 943, 70, 'm.mterm');
+const $943_79 = site('raftkvs.tla', 943, 79, 'm.mround');
+const $943_96 = site('raftkvs.tla', 943, 96, 'm.msource');
+const $950_7 = site('raftkvs.tla', 950, 7, 'm.mterm');
+const $950_7b = site('raftkvs.tla', 950, 7, 'm.mterm = currentTerm[srvId]');
+const $950_39 = site('raftkvs.tla', 950, 39, 'state[srvId] = Leader');
+const $950_64 = site('raftkvs.tla', 950, 64, 'm.msource');
+const $950_64b = site('raftkvs.tla', 950, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $950_78 = site('raftkvs.tla', 950, 78, 'DOMAIN matchIndex[srvId]');
+const $951_9 = site('raftkvs.tla', 951, 9, 'm.mtype');
+const $951_9b = site('raftkvs.tla', 951, 9, 'm.mtype = AppendEntriesResponse');
+const $952_11 = site('raftkvs.tla', 952, 11, 'm.mmatchIndex');
+const $952_11b = site('raftkvs.tla', 952, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $952_66 = site('raftkvs.tla', 952, 66, 'm.msource');
+const $954_14 = site('raftkvs.tla', 954, 14, 'm.mtype');
+const $954_14b = site('raftkvs.tla', 954, 14, 'm.mtype = InstallSnapshotResponse');
+const $955_14 = site('raftkvs.tla', 955, 14, 'm.mround');
+const $955_14b = site('raftkvs.tla', 955, 14, 'm.mround = 0');
+const $955_46 = site('raftkvs.tla', 955, 46, 'heard[srvId] \\cup {m.msource}');
+const $955_65 = site('raftkvs.tla', 955, 65, 'm.msource');
+const $956_14 = site('raftkvs.tla', 956, 14, 'm.mround');
+const $956_14b = site('raftkvs.tla', 956, 14, 'm.mround = round');
+const $956_34 = site('raftkvs.tla', 956, 34, 'LearnerOf(m) = Unknown');
+const $956_73 = site('raftkvs.tla', 956, 73, 'confirmed \\cup {m.msource}');
+const $956_89 = site('raftkvs.tla', 956, 89, 'm.msource');
+const $961_7 = site('raftkvs.tla', 961, 7, 'm.mtype');
+const $961_7b = site('raftkvs.tla', 961, 7, 'm.mtype # PreVoteRequest');
+const $961_46 = site('raftkvs.tla', 961, 46, 'm.mterm');
+const $962_7 = site('raftkvs.tla', 962, 7, 'm.mtype');
+const $962_7b = site('raftkvs.tla', 962, 7, 'm.mtype \\in FollowerResponses');
+const $963_12 = site('raftkvs.tla', 963, 12, 'm.mtype');
+const $963_12b = site('raftkvs.tla', 963, 12, 'm.mtype \\in LeaderRequests');
+const $964_12 = site('raftkvs.tla', 964, 12, 'm.mtype');
+const $964_12b = site('raftkvs.tla', 964, 12, 'm.mtype = RequestVoteRequest');
+const $965_12 = site('raftkvs.tla', 965, 12, 'm.mtype');
+const $965_12b = site('raftkvs.tla', 965, 12, 'm.mtype = RequestVoteResponse');
+const $966_12 = site('raftkvs.tla', 966, 12, 'm.mtype');
+const $966_12b = site('raftkvs.tla', 966, 12, 'm.mtype = PreVoteRequest');
+const $967_12 = site('raftkvs.tla', 967, 12, 'm.mtype');
+const $967_12b = site('raftkvs.tla', 967, 12, 'm.mtype = PreVoteResponse');
+const $968_12 = site('raftkvs.tla', 968, 12, 'm.mtype');
+const $968_12b = site('raftkvs.tla', 968, 12, 'm.mtype = JoinRequest');
+const $969_60 = site('raftkvs.tla', 969, 60, 'LastIndex(log[srvId]) = 0');
+const $969_94 = site('raftkvs.tla', 969, 94, 'm.msource');
+const $973_7 = site('raftkvs.tla', 973, 7, 'Len(reply)');
+const $973_7b = site('raftkvs.tla', 973, 7, 'Len(reply) > 0');
+const $973_36 = site('raftkvs.tla', 973, 36, 'reply[1]');
+const $998_11 = site('raftkvs.tla', 998, 11, 'm.mtype');
+const $998_11b = site('raftkvs.tla', 998, 11, 'm.mtype \\in ClientRequests');
+const $1006_13 = site('raftkvs.tla', 1006, 13, 'reads # <<>>');
+const $1006_29 = site('raftkvs.tla', 1006, 29, 'asked = <<>>');
+const $1007_46 = site('raftkvs.tla', 1007, 46, 'arrived = 0');
+const $1007_61 = site('raftkvs.tla', 1007, 61, 'Len(reads)');
+const $1007_61b = site('raftkvs.tla', 1007, 61, 'Len(reads) >= MaxAppendEntries');
+const $1008_49 = site('raftkvs.tla', 1008, 49, 'round + 1');
+const $1009_20 = site('raftkvs.tla', 1009, 20, '{srvId}');
+const $1012_14 = site('raftkvs.tla', 1012, 14, 'next <= Len(matchIndex[srvId])');
+const $1012_22 = site('raftkvs.tla', 1012, 22, 'Len(matchIndex[srvId])');
+const $1014_13 = site('raftkvs.tla', 1014, 13, 'next # srvId');
+const $1014_29 = site('raftkvs.tla', 1014, 29, 'next \\in members[srvId].voters');
+const $1014_38 = site('raftkvs.tla', 1014, 38, 'members[srvId].voters');
+const $1017_17 = site('raftkvs.tla', 1017, 17, 'next + 1');
+const $1021_13 = site('raftkvs.tla', 1021, 13, 'asked # <<>>');
+const $1024_14 = site('raftkvs.tla', 1024, 14, 'asked # <<>>');
+const $1026_25 = site('raftkvs.tla', 1026, 25, 'Head(asked)');
+const $1027_15 = site('raftkvs.tla', 1027, 15, 'request.msource');
+const $1027_48 = site('raftkvs.tla', 1027, 48, 'request.mcmd');
+const $1027_97 = site('raftkvs.tla', 1027, 97, 'request.msource');
+const $1029_18 = site('raftkvs.tla', 1029, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

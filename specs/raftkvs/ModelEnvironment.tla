@@ -1,6 +1,6 @@
 -------------------------------------------- MODULE ModelEnvironment ---------------------------------------------
 (* What only models need: bounds, initial states, scenarios, and stand-ins for the host's operators and resources. *)
-EXTENDS RaftMembership
+EXTENDS RaftMembership, RaftReceipts
 
 CONSTANTS
   PerfectDetector,    \* TRUE: failure detectors suspect exactly the crashed servers
@@ -16,7 +16,7 @@ CONSTANTS
 
 PerServer(value) == [i \in ServerSet |-> value]
 
-(* A configuration file may override the next six definitions. *)
+(* A configuration file may override the next seven definitions. *)
 
 \* TRUE: no server runs version 1.
 AllAreNew == FALSE
@@ -30,6 +30,9 @@ RequestsMayFail == FALSE
 \* The servers that start with a new data directory.
 EmptiedServers == {}
 
+\* Guests give each request one of these idempotency keys, if there are any.
+IdempotencyKeys == {}
+
 InitialTerm == 0
 InitialLogs == PerServer(EmptyLog)
 
@@ -39,13 +42,16 @@ Always       == TRUE
 FirstServer  == {1}
 SecondServer == {2}
 AllServers   == ServerSet
+TwoKeys      == {"a", "b"}
+OneReceipt   == 1
 
 (* The other initial values. *)
 
 InitialPersistentLogs == [i \in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> InitialLogs[i].entries]]
 InitialConfigurations == [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]
 InitialIncarnations   == [i \in ServerSet |-> "directory" \o ToString(i)]
-InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders] ELSE [old |-> Founders, new |-> {}]
+InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders, current |-> ServerSet]
+                         ELSE [old |-> Founders, new |-> {}, current |-> {}]
 InitialKnownServers   == PerServer([isMember |-> TRUE, isOld |-> ~AllAreNew, cluster |-> Unknown])
 
 (* Requests. *)
@@ -65,6 +71,12 @@ ModelRequest(type, key, n) ==
                                  THEN [value |-> "address", server |-> NumServers] @@ request
                                  ELSE [value |-> Removed, server |-> 1] @@ request
        [] OTHER -> request
+
+\* The forms of a request with each idempotency key. All have one value, so that a user can repeat them.
+Keyed(request) ==
+  IF IdempotencyKeys = {} THEN {request}
+  ELSE {[value |-> Value1, once |-> [key |-> k, digest |-> request.type \o request.key]] @@ request :
+          k \in IdempotencyKeys}
 
 AsGuest(request) == [request EXCEPT !.session = Nil]
 
@@ -87,11 +99,12 @@ Persisted(disk, command) ==
 
 ModelFitting(entries) == Len(entries)
 
-\* Sends the data in one part, and the sessions in another.
+\* Sends the data in one part, and the rest in another.
 ModelPart(xsm, after) ==
   IF after = <<>>
   THEN [data |-> xsm.data, sessions |-> <<>>, last |-> <<"data">>, isLast |-> FALSE]
   ELSE [data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, isLast |-> TRUE]
+       @@ (IF HasReceipts(xsm) THEN [receipts |-> xsm.receipts] ELSE <<>>)
 
 \* Models list only with the empty prefix.
 ModelListing(cmd, data, xsmDomain) ==
@@ -120,7 +133,8 @@ LogsAfterLoss ==
      [EmptyLog EXCEPT !.entries =
         SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]),
                  [term |-> 2, client |-> 6 * NumServers + 1,
-                  cmd |-> [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "acknowledged"]]>>,
+                  cmd |-> [session |-> 0, idx |-> 1, type |-> Put, key |-> Key1, value |-> "acknowledged",
+                           once |-> [key |-> "a", digest |-> Put]]]>>,
                1, IF i = 1 THEN 2 ELSE IF i = 2 THEN 0 ELSE 1)]]
 
 \* Server 1 founded the cluster, and the others joined. Then server 1 lost its data.

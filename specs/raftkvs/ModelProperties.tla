@@ -6,7 +6,7 @@
 EXTENDS Integers, Sequences, FiniteSets, Bags
 
 CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, LogsAfterLoss,
-          Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded,
+          Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded, KeyReused, MaxReceipts, IsKeyed(_),
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
           ClientGetRequest, ClientGetResponse, ClientCommandResponse,
@@ -148,10 +148,27 @@ AnswersOK ==
 
 \* A refused or abandoned request is in no log, unless its client is in doubt.
 FailuresOK ==
-  \A a \in responses : (IsFailure(a) /\ a.failure # SessionEnded /\ ~a.isInDoubt) =>
+  \A a \in responses : (IsFailure(a) /\ a.failure \notin {SessionEnded, KeyReused} /\ ~a.isInDoubt) =>
     \A i \in ServerSet : \A k \in 1..LastIndex(log[i]) :
       LET entry == EntryAt(log[i], k)
       IN (entry.client = a.client /\ entry.cmd.type # OpenSession) => entry.cmd.idx # a.idx
+
+\* A write that repeats an idempotency key within its lifetime changes nothing. It gets the result of the first write,
+\* or an error if it is another request.
+KeyedOnce ==
+  \A i \in ServerSet :
+    LET Cmd(k)     == EntryAt(log[i], k).cmd
+        keyed      == {k \in 1..commitIndex[i] : IsKeyed(Cmd(k))}
+        First(k)   == CHOOSE f \in keyed : /\ Cmd(f).once.key = Cmd(k).once.key
+                                           /\ \A e \in keyed : Cmd(e).once.key = Cmd(k).once.key => f <= e
+        IsLive(k)  == Cardinality({e \in keyed : First(k) < e /\ e < k}) <= MaxReceipts
+        Answers(k) == {a \in responses : a.client = EntryAt(log[i], k).client /\ a.idx = Cmd(k).idx}
+    IN \A k \in keyed : (First(k) < k /\ IsLive(k)) =>
+         /\ Applied(i, k)[1].data = Applied(i, k - 1)[1].data
+         /\ \A b \in Answers(k) :
+              IF Cmd(k).once # Cmd(First(k)).once THEN IsFailure(b)
+              ELSE IF IsFailure(b) THEN b.failure # KeyReused
+              ELSE \A a \in Answers(First(k)) : IsFailure(a) \/ a.ok = b.ok
 
 \* Each key has the value of its last put, stated without ApplyLog. An entry counts if its request is later than all
 \* that its client logged before. This is for models that only put and get.

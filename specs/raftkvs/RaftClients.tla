@@ -1,6 +1,17 @@
 ----------------------------------------------- MODULE RaftClients -----------------------------------------------
 (* The requests of clients, the responses of servers, and the answers that clients give their users. *)
-EXTENDS RaftMessages, RaftMembership
+EXTENDS RaftMessages, RaftMembership, RaftReceipts
+
+(* The causes of a failed request. *)
+
+StoreFull    == "full"
+KeyReused    == "reused"    \* the idempotency key belongs to another request
+NotUpgraded  == "outdated"  \* a member may not know idempotency keys
+SessionEnded == "ended"
+Abandoned    == "abandoned"
+
+\* A leader gives these as the value of a response without success.
+Refusals == {StoreFull, KeyReused, NotUpgraded}
 
 \* A request names the client's cluster, unless that is Unknown.
 ClientRequest(req, session, idx, cluster, source, dest) ==
@@ -21,6 +32,8 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
    mresponse |-> [session |-> cmd.session, idx |-> cmd.idx, key |-> cmd.key, value |-> value, ok |-> ok],
    mleaderHint |-> hint, msource |-> source, mdest |-> dest]
 
+FailureResponse(cmd, cause, source, dest) == ClientResponse(cmd, FALSE, cause, FALSE, Nil, source, dest)
+
 \* The response to Get or List.
 ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
   LET found    == cmd.type = Get /\ cmd.key \in DOMAIN xsm.data
@@ -36,7 +49,7 @@ OpenedResponse(cmd, session, source, dest) ==
 AppliedResponse(entry, xsm, xsmDomain, source) ==
   LET cmd    == entry.cmd
       client == entry.client
-      Ended  == <<ClientResponse(cmd, FALSE, NoValue, FALSE, Nil, source, client)>>
+      Ended  == <<FailureResponse(cmd, NoValue, source, client)>>
   IN IF client = Nil THEN <<>>
      ELSE IF IsRead(cmd) THEN <<ReadResponse(cmd, xsm, xsmDomain, source, client)>>
      ELSE IF client \notin DOMAIN xsm.sessions THEN Ended
@@ -46,8 +59,12 @@ AppliedResponse(entry, xsm, xsmDomain, source) ==
                        ELSE IF last.nonce = Nil \/ cmd.session > xsm.opened THEN cmd.value ELSE NoValue
           IN IF cmd.type = OpenSession THEN <<OpenedResponse(cmd, last.session, source, client)>>
              ELSE IF last.session # cmd.session THEN (IF xsm.opened > 0 THEN Ended ELSE <<>>)
-             ELSE IF last.idx = cmd.idx THEN <<ClientResponse(cmd, TRUE, value, last.ok, source, source, client)>>
-             ELSE <<>>
+             ELSE IF last.idx # cmd.idx THEN <<>>
+             \* The receipt has expired since an earlier transmission, so the result is unknown.
+             ELSE IF IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN Ended
+             ELSE IF IsKeyed(cmd) /\ ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest
+             THEN <<FailureResponse(cmd, KeyReused, source, client)>>
+             ELSE <<ClientResponse(cmd, TRUE, value, last.ok, source, source, client)>>
 
 \* Adds the servers' addresses to a response, if the client's configuration file may lack some.
 WithServers(response, members) ==
@@ -67,12 +84,6 @@ Answer(client, req, response) ==
                  type |-> req.type, key |-> req.key, ok |-> result.ok,
                  value |-> IF req.type = Put THEN req.value ELSE result.value]
   IN IF req.type = List THEN common @@ [found |-> result.found] ELSE common
-
-(* The causes of a failed request. *)
-
-StoreFull    == "full"
-SessionEnded == "ended"
-Abandoned    == "abandoned"
 
 \* The answer after a failure. Unless the client is in doubt, the request never takes effect.
 Failure(client, idx, cause, isInDoubt) == [client |-> client, idx |-> idx, failure |-> cause, isInDoubt |-> isInDoubt]

@@ -18,8 +18,11 @@ Members     == "members"    \* .members: a configuration
 NoOperation == "noop"
 EndSessions == "end"        \* .unused: the idle clients, each with the idx of its last request
 
+\* A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
+IsKeyed(cmd) == "once" \in DOMAIN cmd
+
 IsRead(cmd)            == cmd.type = Get \/ cmd.type = List
-IsVersion1Command(cmd) == cmd.type = Get \/ cmd.type = Put
+IsVersion1Command(cmd) == cmd.type = Get \/ (cmd.type = Put /\ ~IsKeyed(cmd))
 
 Command(type) == [session |-> 0, idx |-> 0, type |-> type, key |-> NoValue, value |-> NoValue]
 

@@ -36,7 +36,10 @@ PartsSoFar(incoming, request) ==
   IF incoming.index = request.mindex /\ incoming.term = request.mterm THEN incoming
   ELSE NoParts(request.mindex, request.mterm)
 
-\* The state machine that consists of the parts so far and one more.
+\* The state machine that consists of the parts so far and one more. If it has receipts, so has its last part.
 WithPart(had, content, opened) ==
-  [data |-> had.data @@ content.data, sessions |-> had.sessions @@ content.sessions, opened |-> opened]
+  LET xsm == [data |-> had.data @@ content.data, sessions |-> had.sessions @@ content.sessions, opened |-> opened]
+      old == ReceiptsOf(had)
+  IN IF ~HasReceipts(content) THEN xsm
+     ELSE xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old.earlier @@ @]]
 ==================================================================================================================

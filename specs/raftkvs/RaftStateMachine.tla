@@ -4,7 +4,7 @@
    A session holds its client's last request and result. The cluster opens sessions. Those of a configured client
    count upwards and never expire. Those of guests are negative, and expire when there are too many. A version 1
    client picks its own number. xsmDomain is the set of keys that have a value. *)
-EXTENDS RaftConstants, RaftLog
+EXTENDS RaftConstants, RaftReceipts
 
 \* `opened` counts the sessions that the cluster has opened.
 EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>, opened |-> 0]
@@ -39,14 +39,14 @@ WithoutSessions(unused, xsm) ==
   LET kept == {c \in DOMAIN xsm.sessions : c \in DOMAIN unused => xsm.sessions[c].idx # unused[c]}
   IN [xsm EXCEPT !.sessions = [c \in kept |-> xsm.sessions[c]]]
 
-\* Sets the data, and records the request and its result in the client's session.
+\* Sets the data, and records the request and its result in the client's session, and in a receipt if one is due.
 AfterRequest(xentry, xsm, data, ok) ==
-  LET client == xentry.client
-      nonce  == IF client \in DOMAIN xsm.sessions THEN xsm.sessions[client].nonce ELSE Nil
-  IN [data     |-> data,
-      sessions |-> (client :> [session |-> xentry.cmd.session, idx |-> xentry.cmd.idx, ok |-> ok, nonce |-> nonce])
-                   @@ xsm.sessions,
-      opened   |-> xsm.opened]
+  LET client  == xentry.client
+      cmd     == xentry.cmd
+      nonce   == IF client \in DOMAIN xsm.sessions THEN xsm.sessions[client].nonce ELSE Nil
+      session == [session |-> cmd.session, idx |-> cmd.idx, ok |-> ok, nonce |-> nonce]
+      after   == [xsm EXCEPT !.data = data, !.sessions = (client :> session) @@ @]
+  IN IF IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN WithReceipt(cmd, ok, after) ELSE after
 
 IsAsExpected(cmd, data) == cmd.expected = (IF cmd.key \in DOMAIN data THEN <<data[cmd.key]>> ELSE <<>>)
 
@@ -55,6 +55,7 @@ NeedsRoom(cmd, client, xsm) ==
   /\ cmd.type = Put \/ cmd.type = CompareAndSet
   /\ cmd.key \in DOMAIN xsm.data => Len(cmd.value) > Len(xsm.data[cmd.key])
   /\ IsNewRequest(cmd, client, xsm.sessions) \/ client \notin DOMAIN xsm.sessions
+  /\ ~IsRepeated(cmd, xsm)
 
 \* Applies one entry. Returns <<the state machine, its keys>>.
 ApplyLogEntry(xentry, xsm, xsmDomain) ==
@@ -65,6 +66,8 @@ ApplyLogEntry(xentry, xsm, xsmDomain) ==
      THEN <<WithSession(cmd, xentry.client, xsm), xsmDomain>>
      ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)
      THEN <<xsm, xsmDomain>>
+     ELSE IF IsRepeated(cmd, xsm)
+     THEN <<AfterRequest(xentry, xsm, xsm.data, ReceiptFor(cmd, xsm)[1].ok), xsmDomain>>
      ELSE IF cmd.type = Put \/ (cmd.type = CompareAndSet /\ IsAsExpected(cmd, xsm.data))
      THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE),
             IF cmd.key \in DOMAIN xsm.data THEN xsmDomain ELSE xsmDomain \cup {cmd.key}>>

@@ -28,6 +28,13 @@ Version2Command ==
   \cup [type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: STRING, expected: AtMostOne(STRING)]
   \cup [type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, from: STRING, limit: Nat]
 
+Once == [key: STRING, digest: STRING]
+
+KeyedCommand ==
+  [type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STRING, once: Once]
+  \cup [type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: STRING, expected: AtMostOne(STRING),
+        once: Once]
+
 ChangeRequest == [type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: STRING, server: Nat]
 
 LeaderCommand ==
@@ -37,11 +44,17 @@ LeaderCommand ==
         members: Configuration]
   \cup [type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STRING, unused: FiniteMap(ClientId, Nat)]
 
-LogEntry == [term: Nat, client: ClientId \cup {Nil}, cmd: Version1Command \cup Version2Command \cup LeaderCommand]
+LogEntry ==
+  [term: Nat, client: ClientId \cup {Nil},
+   cmd: Version1Command \cup Version2Command \cup KeyedCommand \cup LeaderCommand]
+
+SessionTable == FiniteMap(ClientId, [session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat])
+ReceiptTable == FiniteMap(STRING, [digest: STRING, ok: BOOLEAN])
 
 SnapshotContent ==
-  [data: FiniteMap(STRING, STRING), sessions: FiniteMap(ClientId, [session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]),
-   last: Seq(Any), isLast: BOOLEAN]
+  [data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(Any), isLast: BOOLEAN]
+  \cup [data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(Any), isLast: BOOLEAN,
+        receipts: [count: Nat, recent: ReceiptTable, earlier: ReceiptTable]]
 
 (* Messages between servers. Each has a second form, with the two fields that WithIdentity adds. *)
 
@@ -98,6 +111,7 @@ RequestOf(Types, Commands) ==
 RequestMessage ==
   RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command)
   \cup RequestOf({ClientCommandRequest}, Version2Command \cup ChangeRequest)
+  \cup RequestOf({ClientPutRequest, ClientCommandRequest}, KeyedCommand)
 
 SimpleResult == [session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]
 

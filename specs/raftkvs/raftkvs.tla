@@ -561,7 +561,13 @@ macro OnClientRequest(config) {
     } else if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, sm[srvId])) {
       \* A version 1 client, which picks its own session, would not understand the refusal. It asks again.
       if (ClusterOf(m) # Unknown \/ m.mcmd.session <= sm[srvId].opened) {
-        net[m.msource] := ClientResponse(m.mcmd, FALSE, StoreFull, FALSE, Nil, srvId, m.msource);
+        net[m.msource] := FailureResponse(m.mcmd, StoreFull, srvId, m.msource);
+      };
+    } else if (IsKeyed(m.mcmd) /\ ~HasReceipts(sm[srvId])) with (known = versions) {
+      \* The first keyed write needs every member. A new leader may not have applied it yet; its client asks again.
+      if (AllAreCurrent(known, config)) { AppendCommand(config, xlog, term); }
+      else if (TermAt(xlog, committed) = term) {
+        net[m.msource] := FailureResponse(m.mcmd, NotUpgraded, srvId, m.msource);
       };
     } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, term)) {
       AppendCommand(config, xlog, term);
@@ -625,8 +631,8 @@ clientLoop:
         resp := Nil;
         if (result.session # session \/ result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)) {
           goto receiveResponse;  \* a late reply to an earlier request
-        } else if (~message.msuccess /\ result.value = StoreFull) {
-          Finish(Failure(self, reqIdx, StoreFull, isInDoubt));
+        } else if (~message.msuccess /\ result.value \in Refusals) {
+          Finish(Failure(self, reqIdx, result.value, isInDoubt));
         } else {
           leader := message.mleaderHint;
           if (~message.msuccess /\ (leader # Nil \/ session = Nil)) {
@@ -700,7 +706,7 @@ macro OnInstallSnapshotRequest() {
     } else with (content = m.mcontent[1], new = WithPart(had, content, m.mopened),
                  last = [index |-> m.mindex, term |-> m.mindexTerm]) {
       if (~content.isLast) {
-        incoming := [had EXCEPT !.part = m.mpart, !.data = new.data, !.sessions = new.sessions];
+        incoming := new @@ [had EXCEPT !.part = m.mpart];
         reply := <<InstallSnapshotReply(m.mterm, m, m.mpart)>>;
       } else {
         Restore(last, m.mmembers, new);
@@ -1097,7 +1103,9 @@ mapping macro Requests {
 mapping macro GuestRequests {
   read {
     await $variable < NumRequests;  $variable := $variable + 1;
-    with (type \in RequestTypes, key \in RequestKeys) { yield AsGuest(ModelRequest(type, key, $variable)); };
+    with (type \in RequestTypes, key \in RequestKeys, request \in Keyed(ModelRequest(type, key, $variable))) {
+      yield AsGuest(request);
+    };
   }
   write { assert FALSE; }
 }

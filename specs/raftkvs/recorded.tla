@@ -12,8 +12,10 @@ FirstOf(s, count) == IF s = {} \/ count = 0 THEN <<>> ELSE <<Least(s)>> \o First
 
 \* These two match the servers while a snapshot or a list fits into one message of 1 MiB.
 WholeSnapshot(xsm, after) ==
-    [data |-> xsm.data, sessions |-> xsm.sessions, isLast |-> TRUE,
-     last |-> CASE DOMAIN xsm.sessions # {} -> <<"sessions", Greatest(DOMAIN xsm.sessions)>>
+    Without(xsm, "opened") @@
+    [isLast |-> TRUE,
+     last |-> CASE HasReceipts(xsm) -> <<"recent", Greatest(DOMAIN xsm.receipts.recent)>>
+                [] DOMAIN xsm.sessions # {} -> <<"sessions", Greatest(DOMAIN xsm.sessions)>>
                 [] DOMAIN xsm.data # {} -> <<"data", Greatest(DOMAIN xsm.data)>>
                 [] OTHER -> after]
 

@@ -3,6 +3,10 @@ export type RaftkvsErrorCode =
   | 'RAFTKVS_NO_ANSWER'
   /** The data have reached the quota, and the write had no effect. */
   | 'RAFTKVS_FULL'
+  /** The idempotency key belongs to another request, and the write had no effect. */
+  | 'RAFTKVS_KEY_REUSED'
+  /** The write has an idempotency key, which a member may be too old for. It had no effect. */
+  | 'RAFTKVS_NOT_UPGRADED'
   /** The addresses lead to several clusters, or no longer to the one that the client has used. */
   | 'RAFTKVS_WRONG_CLUSTER'
   /** The request queue is full. */

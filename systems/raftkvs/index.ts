@@ -5,8 +5,8 @@
 export { connect } from './client/connect.ts';
 export type { ConnectOptions, RaftkvsClient } from './client/connect.ts';
 export type { ClusterAddresses } from './config/cluster-addresses.ts';
-export type { ListOptions } from './protocol/listing.ts';
-export type { KeyValue } from './protocol/requests.ts';
+export type { ListOptions, Page } from './protocol/listing.ts';
+export type { KeyValue, WriteOptions } from './protocol/requests.ts';
 export { ConfigError, loadConfig, parseConfig } from './config/config.ts';
 export type { ConfigProblem, RaftkvsConfig, ServerAddresses } from './config/config.ts';
 export { RaftkvsError } from './errors.ts';

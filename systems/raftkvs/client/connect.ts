@@ -6,12 +6,13 @@ import type { ClusterAddresses } from '../config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from '../config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { RaftkvsErrorCode } from '../errors.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
-import { list } from '../protocol/listing.ts';
-import type { ListOptions } from '../protocol/listing.ts';
+import { list, listPage } from '../protocol/listing.ts';
+import type { ListOptions, Page } from '../protocol/listing.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
-import { checkRequest } from '../protocol/requests.ts';
-import type { Answer, Failure, KeyValue, Request } from '../protocol/requests.ts';
+import { checkRequest, isKeyed } from '../protocol/requests.ts';
+import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
@@ -48,16 +49,23 @@ export interface RaftkvsClient {
   /** Returns undefined if the key does not exist. */
   get(key: string): Promise<string | undefined>;
   /** Resolves once the value is on the disks of a majority. Rejects with RAFTKVS_FULL if there is no room. */
-  put(key: string, value: string): Promise<void>;
+  put(key: string, value: string, options?: WriteOptions): Promise<void>;
   /** Returns true if the key existed. */
-  delete(key: string): Promise<boolean>;
+  delete(key: string, options?: WriteOptions): Promise<boolean>;
   /** Stores `value` if the current value is `expected`, where undefined means absent. Returns true on success. */
-  compareAndSet(key: string, expected: string | undefined, value: string): Promise<boolean>;
+  compareAndSet(
+    key: string,
+    expected: string | undefined,
+    value: string,
+    options?: WriteOptions,
+  ): Promise<boolean>;
   /**
    * Lists pairs in code point order of their keys. Up to 10,000 pairs or 1 MB are read atomically. Longer lists take
    * several requests, and other clients may write between them.
    */
   list(options?: ListOptions): Promise<KeyValue[]>;
+  /** Like `list`, but stops after one request. A page may have fewer pairs than `limit` although more follow. */
+  listPage(options?: ListOptions): Promise<Page>;
   /** Adds a server to the cluster. Resolves once the cluster has committed that; the server becomes a voter when it has caught up. */
   addServer(id: number, addresses: ServerAddresses): Promise<void>;
   /** Removes a server from the cluster. Resolves once the cluster has committed that. */
@@ -93,16 +101,24 @@ export async function connect(
   // A list of addresses says nothing about ids.
   const listed =
     typeof cluster === 'string' || 'numServers' in cluster ? config.servers : new Map<number, never>();
+  const submit = (request: Request): Promise<Answer | Failure> => {
+    const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
+    if (!needsUpgrade || !lanes.servers.mayHaveOld) return pool.submit(request);
+    return lanes.servers
+      .findOld()
+      .then(requireUpgrade)
+      .then(() => pool.submit(request));
+  };
+  // An old leader would drop a keyed write without a word. After any answer, the leader's version is known.
+  let hasMetLeader = false;
+  const submitKeyed = async (request: Request): Promise<Answer | Failure> => {
+    if (!hasMetLeader) await submit({ type: 'list', key: '', from: '', limit: 0 });
+    hasMetLeader = true;
+    return lanes.servers.hasOutdated ? { failure: 'outdated', isInDoubt: false } : submit(request);
+  };
   let closing: Promise<void> | undefined;
   return {
-    ...operations(listed, (request) => {
-      const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
-      if (!needsUpgrade || !lanes.servers.mayHaveOld) return pool.submit(request);
-      return lanes.servers
-        .findOld()
-        .then(requireUpgrade)
-        .then(() => pool.submit(request));
-    }),
+    ...operations(listed, (request) => (isKeyed(request) ? submitKeyed(request) : submit(request))),
     close: () => {
       pool.close();
       return (closing ??= lanes.close());
@@ -133,20 +149,43 @@ function operations(
       const { ok, value } = await ask({ type: 'get', key });
       return ok ? value : undefined;
     },
-    put: async (key, value) => void (await ask({ type: 'put', key, value })),
-    delete: async (key) => (await ask({ type: 'delete', key })).ok,
-    compareAndSet: async (key, expected, value) => (await ask({ type: 'cas', key, expected, value })).ok,
+    put: async (key, value, options) =>
+      void (await ask({ type: 'put', key, value, idempotencyKey: options?.idempotencyKey })),
+    delete: async (key, options) =>
+      (await ask({ type: 'delete', key, idempotencyKey: options?.idempotencyKey })).ok,
+    compareAndSet: async (key, expected, value, options) =>
+      (await ask({ type: 'cas', key, expected, value, idempotencyKey: options?.idempotencyKey })).ok,
     list: (options = {}) => list(options, ask),
+    listPage: (options = {}) => listPage(options, ask),
     addServer: (id, addresses) => changeServer(listed, id, { ...addresses }, ask),
     removeServer: (id) => changeServer(listed, id, undefined, ask),
   };
 }
 
+/** The code, cause and remedy of each refusal by a leader. */
+const refusals: Partial<Record<Failure['failure'], readonly [RaftkvsErrorCode, string, string]>> = {
+  full: ['RAFTKVS_FULL', 'the store is full', 'delete keys, or raise the quota of the servers'],
+  reused: [
+    'RAFTKVS_KEY_REUSED',
+    'the idempotency key was used for another request',
+    'give each new write a new one',
+  ],
+  outdated: [
+    'RAFTKVS_NOT_UPGRADED',
+    'a member runs a version without idempotency keys, or has not shown its version',
+    'upgrade and start all members',
+  ],
+};
+
 function errorOf({ failure, isInDoubt }: Failure): RaftkvsError {
-  const cause = failure === 'full' ? 'the store is full' : 'the session of this client has expired';
+  const [code, cause, remedy] = refusals[failure] ?? [
+    'RAFTKVS_NO_ANSWER',
+    'the session of this client has expired',
+    'try again',
+  ];
   return isInDoubt
     ? new RaftkvsError('RAFTKVS_NO_ANSWER', `${cause}, but the change may have taken effect before`)
-    : new RaftkvsError('RAFTKVS_FULL', `${cause}: delete keys, or raise the quota of the servers`);
+    : new RaftkvsError(code, `${cause}: ${remedy}`);
 }
 
 function configOf(cluster: RaftkvsConfig | ClusterAddresses | string): RaftkvsConfig {

@@ -5,6 +5,7 @@ import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
 import { addressesIn } from '../protocol/members.ts';
+import { currentFeature } from '../protocol/peer-versions.ts';
 import { chooseCluster, clusterOf } from './cluster-choice.ts';
 import type { Contact } from './cluster-choice.ts';
 
@@ -34,6 +35,7 @@ export class KnownServers extends Gauge {
   private learned: readonly KnownServer[] = [];
   /** The members according to servers that cannot describe themselves. */
   private hinted: readonly KnownServer[] = [];
+  private members: readonly Contact[] = [];
   private readonly routes = new Map<number, Contact>();
   private readonly startMilliseconds: number;
   private firstNameMilliseconds = Infinity;
@@ -81,6 +83,13 @@ export class KnownServers extends Gauge {
       await new Promise<void>((resolve) => void this.hub.environment.clock.setTimer(2, resolve));
     }
     return this.mayHaveOld ? this.contacts().find(({ version }) => version === 1)?.id : undefined;
+  }
+
+  /** True if a member is known to run a version without idempotency keys. */
+  get hasOutdated(): boolean {
+    return this.members.some(
+      ({ mailboxAddr }) => this.hub.featuresOf(mailboxAddr)?.includes(currentFeature) === false,
+    );
   }
 
   /** Names the addresses that may explain an unanswered request. */
@@ -165,6 +174,7 @@ export class KnownServers extends Gauge {
   }
 
   private publish(contacts: readonly Contact[]): void {
+    this.members = contacts.filter(isMember);
     for (const contact of contacts) {
       const hasMoved = this.routes.get(contact.id)?.mailboxAddr !== contact.mailboxAddr;
       this.routes.set(contact.id, contact);

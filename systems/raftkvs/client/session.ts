@@ -5,7 +5,10 @@ import { commandHelp, parseClientLine, quoteWord } from './lines.ts';
 import type { StoreCommand } from './lines.ts';
 
 /** The operations that a session needs. */
-export type KeyValueStore = Omit<RaftkvsClient, 'close'>;
+export type KeyValueStore = Pick<
+  RaftkvsClient,
+  'get' | 'put' | 'delete' | 'compareAndSet' | 'list' | 'addServer' | 'removeServer'
+>;
 
 export interface SessionOptions {
   /** Prints results. */

@@ -14,6 +14,13 @@ export interface ListOptions {
   readonly limit?: number | undefined;
 }
 
+/** Consecutive pairs that were read atomically. */
+export interface Page {
+  readonly pairs: KeyValue[];
+  /** Pass it as `after` to get the next page. Undefined on the last page. */
+  readonly next: string | undefined;
+}
+
 /** A response ends with the pair that reaches either the pair limit or the character limit. */
 export const pairsPerAnswer = 10_000;
 export const longAnswerCharacters = 1024 * 1024;
@@ -23,18 +30,30 @@ export async function list(
   options: ListOptions,
   ask: (request: Request) => Promise<Answer>,
 ): Promise<KeyValue[]> {
-  const { prefix = '', limit = Infinity } = options;
-  const pairs: KeyValue[] = [];
-  let from = firstKey(options);
-  while (pairs.length < limit) {
-    const wanted = Math.min(pairsPerAnswer, limit - pairs.length);
-    const { found } = await ask({ type: 'list', key: prefix, from, limit: wanted });
-    for (const pair of found) pairs.push(pair);
-    const last = found.at(-1);
-    if (last === undefined || (found.length < wanted && lengthOf(found) < longAnswerCharacters)) break;
-    from = keyBehind(last[0]);
+  const { prefix, limit = Infinity } = options;
+  let page = await listPage(options, ask);
+  const { pairs } = page;
+  while (page.next !== undefined && pairs.length < limit) {
+    page = await listPage({ prefix, after: page.next, limit: limit - pairs.length }, ask);
+    for (const pair of page.pairs) pairs.push(pair);
   }
   return pairs;
+}
+
+/** Lists the pairs that fit into one response. Throws RAFTKVS_BAD_REQUEST for invalid options. */
+export async function listPage(
+  options: ListOptions,
+  ask: (request: Request) => Promise<Answer>,
+): Promise<Page> {
+  const { prefix = '', limit = Infinity } = options;
+  const from = firstKey(options);
+  if (limit === 0) return { pairs: [], next: undefined };
+  // One more pair shows whether another page follows.
+  const wanted = Math.min(pairsPerAnswer, limit + 1);
+  const { found } = await ask({ type: 'list', key: prefix, from, limit: wanted });
+  const pairs = found.slice(0, limit);
+  const isLast = found.length < wanted && lengthOf(found) < longAnswerCharacters;
+  return { pairs, next: isLast ? undefined : pairs.at(-1)?.[0] };
 }
 
 function firstKey({ prefix = '', from, after, limit = Infinity }: ListOptions): string {

@@ -4,7 +4,7 @@ import type { Schema, Value } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import type { MessageToClient, MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import { mostServers } from '../config/schema.ts';
-import { isStorable } from './requests.ts';
+import { hashCharacters, isStorable } from './requests.ts';
 
 export function serverMessageSchema(numServers: number): Schema<MessageToServer> {
   return model({ NumServers: numServers }).schemas.MessageToServer;
@@ -31,5 +31,8 @@ export function suitsServer(id: number, message: Value): boolean {
 }
 
 function isSmall(command: Value): boolean {
+  const once = asFunction(command).get('once');
+  const isHash = (name: string): boolean => (fieldOf(once as Value, name) as string).length <= hashCharacters;
+  if (once !== undefined && !(isHash('key') && isHash('digest'))) return false;
   return isStorable(fieldOf(command, 'key') as string, fieldOf(command, 'value') as string);
 }

@@ -1,16 +1,25 @@
 import { makeRecordFromObject, makeSet, sameValue } from 'mpcal-ts/runtime';
 import type { Clock, Mailboxes, Timer, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
+import { NodeIds } from './node-ids.ts';
 
 /** Announced by servers that have snapshots, membership and sessions. Servers of the first version announce nothing. */
 export const versionFeature = 'raftkvs/2';
 
+/** Announced by servers that know idempotency keys. */
+export const currentFeature = 'raftkvs/4';
+
 const askIntervalMilliseconds = 100;
 
-/** The spec's `versions`: the founders known to run the first version, and those known to be upgraded. */
+/**
+ * The spec's `versions`: the founders known to run the first version, those known to be upgraded, and all servers known
+ * to run the current version.
+ */
 export class PeerVersions extends Gauge {
   private readonly net: Mailboxes;
   private readonly founders: readonly number[];
+  /** Every id that a server can have. */
+  private readonly ids: readonly number[];
   private readonly clock: Clock;
   private readonly unsubscribe: () => void;
   private timer: Timer | undefined = undefined;
@@ -18,7 +27,8 @@ export class PeerVersions extends Gauge {
   constructor(net: Mailboxes, numServers: number, clock: Clock) {
     super();
     this.net = net;
-    this.founders = Array.from({ length: numServers }, (_, index) => index + 1);
+    this.ids = Array.from({ length: new NodeIds(numServers).lastServer }, (_, index) => index + 1);
+    this.founders = this.ids.slice(0, numServers);
     this.clock = clock;
     this.unsubscribe = net.onFeaturesChange(() => this.update());
     this.ask();
@@ -47,6 +57,7 @@ export class PeerVersions extends Gauge {
     const versions: Value = makeRecordFromObject({
       old: makeSet(old),
       new: makeSet([...upgraded]),
+      current: makeSet(this.ids.filter((id) => this.net.featuresOf(id)?.includes(currentFeature))),
     });
     if (this.reading === undefined || !sameValue(versions, this.reading)) this.show(versions);
     if (upgraded.length === this.founders.length) return;

@@ -68,17 +68,30 @@ function firstPosition(size: number, holds: (position: number) => boolean): numb
   return low;
 }
 
+/** The tables of a state machine, in the order of their transfer. The last two are the generations of its receipts. */
+const tableNames = ['data', 'sessions', 'earlier', 'recent'] as const;
+
 /**
- * `SnapshotPart(sm, after)` returns the next chunk of a snapshot: data first, then sessions. The cursor `after` starts
- * as `<<>>` and continues as `<<"data", key>>` or `<<"sessions", client>>`.
+ * `SnapshotPart(sm, after)` returns the next chunk of a snapshot. The cursor `after` starts as `<<>>`, and continues as
+ * the name of a table and the last key sent: `<<"data", key>>`.
  */
 export function snapshotPart(stateMachine: Value, after: Value): Value {
   const [kind = 'data', last] = [...asTuple(after)];
-  const parts: Record<string, Value> = { data: emptyTuple, sessions: emptyTuple };
+  const receipts = asFunction(stateMachine).get('receipts');
+  const tables = { data: emptyTuple as Value, sessions: emptyTuple as Value };
+  const generations = { earlier: emptyTuple as Value, recent: emptyTuple as Value };
+  const part = (end: Value, isLast: boolean): Value => {
+    const content = { ...tables, last: end, isLast };
+    if (receipts === undefined) return makeRecordFromObject(content);
+    const count = fieldOf(receipts, 'count');
+    return makeRecordFromObject({ ...content, receipts: makeRecordFromObject({ ...generations, count }) });
+  };
   let bytes = 0;
   let end: Value = after;
-  for (const name of kind === 'data' ? ['data', 'sessions'] : ['sessions']) {
-    const whole = asFunction(fieldOf(stateMachine, name));
+  for (const name of tableNames.slice(tableNames.findIndex((table) => table === kind))) {
+    const source = name in tables ? stateMachine : receipts;
+    if (source === undefined) break;
+    const whole = asFunction(fieldOf(source, name));
     const from =
       name === kind && last !== undefined
         ? firstPosition(whole.size, (position) => compare(whole.keyAt(position), last) > 0)
@@ -90,14 +103,10 @@ export function snapshotPart(stateMachine: Value, after: Value): Value {
       taken.push([key, value]);
       end = makeTuple(name, key);
     }
-    parts[name] = makeFunctionFromEntries(taken);
-    if (from + taken.length < whole.size) return part(parts, end, false);
+    Object.assign(name in tables ? tables : generations, { [name]: makeFunctionFromEntries(taken) });
+    if (from + taken.length < whole.size) return part(end, false);
   }
-  return part(parts, end, true);
-}
-
-function part(parts: Readonly<Record<string, Value>>, last: Value, isLast: boolean): Value {
-  return makeRecordFromObject({ ...parts, last, isLast });
+  return part(end, true);
 }
 
 /** `Listing(cmd, data, keys)` returns the pairs with the given prefix, starting at `from`, that fit in one response. */

@@ -1,10 +1,18 @@
+import { createHash } from 'node:crypto';
 import { asFunction, asTuple, fieldOf, makeTuple, recordMaker } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import type { Start } from './sessions.ts';
 
-export type Request =
-  | { readonly type: 'get'; readonly key: string }
+export interface WriteOptions {
+  /**
+   * Any text of 1 to 255 characters, such as a UUID. A write that repeats it has no effect, and gets the first one's
+   * result, even through another client. The cluster remembers the last 100,000 keys at least.
+   */
+  readonly idempotencyKey?: string | undefined;
+}
+
+type Write =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'delete'; readonly key: string }
   /** Stores `value` if the current value is `expected`, where undefined means absent. */
@@ -13,7 +21,11 @@ export type Request =
       readonly key: string;
       readonly expected: string | undefined;
       readonly value: string;
-    }
+    };
+
+export type Request =
+  | { readonly type: 'get'; readonly key: string }
+  | (Write & WriteOptions)
   /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
   | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number }
   /** Adds server `server` at `value`, or removes it if `value` is `removedServer`. */
@@ -36,8 +48,8 @@ export interface Answer {
 
 /** The spec's `Failure`. */
 export interface Failure {
-  /** The store is full, the client's session has expired, or the host has abandoned the request. */
-  readonly failure: 'full' | 'ended' | 'abandoned';
+  /** RaftClients.tla explains each cause. */
+  readonly failure: 'full' | 'reused' | 'outdated' | 'ended' | 'abandoned';
   /** True if an earlier transmission of the request may take effect. */
   readonly isInDoubt: boolean;
 }
@@ -51,6 +63,8 @@ export const requestLimitBytes = 1_572_864;
  */
 export const frameLimitBytes = 256 * 1024 * 1024;
 
+export const longestIdempotencyKey = 255;
+
 const loneSurrogate = /\p{Surrogate}/u;
 
 /** Throws RAFTKVS_BAD_REQUEST if the request is malformed or cannot be stored. */
@@ -62,11 +76,23 @@ export function checkRequest(request: Request): void {
     checkSize(request.key, request.expected);
   }
   if (request.type === 'list') checkText('first key', request.from);
+  if (isKeyed(request)) {
+    checkText('idempotency key', request.idempotencyKey);
+    const { length } = request.idempotencyKey;
+    if (length === 0 || length > longestIdempotencyKey) {
+      const message = `an idempotency key must have 1 to ${longestIdempotencyKey} characters, but this one has ${length}`;
+      throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
+    }
+  }
   if (request.type === 'server' && !(Number.isSafeInteger(request.server) && request.server > 0)) {
     const message = `a server id must be a positive integer, but got ${String(request.server)}`;
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
   }
   checkSize(request.key, 'value' in request ? request.value : '');
+}
+
+export function isKeyed(request: Request): request is Write & { readonly idempotencyKey: string } {
+  return 'idempotencyKey' in request && request.idempotencyKey !== undefined;
 }
 
 function checkSize(key: string, value: string): void {
@@ -102,6 +128,23 @@ const plainRequest = recordMaker(common);
 const swapRequest = recordMaker([...common, 'expected']);
 const listRequest = recordMaker([...common, 'from', 'limit']);
 const serverRequest = recordMaker([...common, 'server']);
+const keyedRequest = recordMaker([...common, 'once']);
+const keyedSwapRequest = recordMaker([...common, 'expected', 'once']);
+const onceRecord = recordMaker(['key', 'digest']);
+
+/** Hashes have a fixed size, which bounds the receipts in the servers' memory. */
+export const hashCharacters = 22;
+
+function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('base64url').slice(0, hashCharacters);
+}
+
+/** The field `once` of a keyed write. Servers compare it across versions, so its computation must never change. */
+function onceOf(write: Write & { readonly idempotencyKey: string }): Value {
+  const expected = write.type === 'cas' ? write.expected : undefined;
+  const content = [write.type, write.key, 'value' in write ? write.value : null, expected ?? null];
+  return onceRecord([hashOf(write.idempotencyKey), hashOf(JSON.stringify(content))]);
+}
 
 /** Encodes a request for `AClient`. */
 export function encodeRequest({ session, nonce }: Start, request: Request): Value {
@@ -109,19 +152,14 @@ export function encodeRequest({ session, nonce }: Start, request: Request): Valu
   switch (type) {
     case 'get':
     case 'delete':
-      return plainRequest([session, nonce, type, key, '']);
-    case 'put':
-      return plainRequest([session, nonce, type, key, request.value]);
+    case 'put': {
+      const fields = [session, nonce, type, key, type === 'put' ? request.value : ''];
+      return isKeyed(request) ? keyedRequest([...fields, onceOf(request)]) : plainRequest(fields);
+    }
     case 'cas': {
-      const { expected, value } = request;
-      return swapRequest([
-        session,
-        nonce,
-        type,
-        key,
-        value,
-        expected === undefined ? makeTuple() : makeTuple(expected),
-      ]);
+      const expected = request.expected === undefined ? makeTuple() : makeTuple(request.expected);
+      const fields = [session, nonce, type, key, request.value, expected];
+      return isKeyed(request) ? keyedSwapRequest([...fields, onceOf(request)]) : swapRequest(fields);
     }
     case 'list':
       return listRequest([session, nonce, type, key, '', request.from, request.limit]);

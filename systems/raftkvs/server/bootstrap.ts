@@ -7,7 +7,7 @@ import { RaftkvsError } from '../errors.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
-import { versionFeature } from '../protocol/peer-versions.ts';
+import { currentFeature, versionFeature } from '../protocol/peer-versions.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
@@ -68,7 +68,7 @@ export async function startServer(
       environment: hubEnvironment(environment),
       frameLimitBytes,
       connectionLimit,
-      features: [versionFeature, descriptionFeature],
+      features: [versionFeature, descriptionFeature, currentFeature],
     };
     const hub = await startHub({ listenAddress: addresses.mailboxAddr, ...hubOptions }).catch(
       (error: unknown) => {

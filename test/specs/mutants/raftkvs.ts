@@ -59,9 +59,43 @@ const found: Readonly<Record<string, Found>> = {
   'snapshot-loses-sessions': { model: 'MC_snapshot.cfg', caughtBy: ['SnapshotsOK'] },
 };
 
-export const raftkvsMutants: readonly SpecMutant[] = mutants.map(({ name, defect, edits, caughtBy }) => ({
+/** The users of the simulation send no idempotency keys, so only models catch these. */
+const ofReceipts: readonly SpecMutant[] = [
+  {
+    name: 'receipt_ignored',
+    defect: 'a repeated keyed write takes effect again',
+    edits: [['ELSE IF IsRepeated(cmd, xsm)', 'ELSE IF FALSE']],
+    model: 'MC_keys.cfg',
+    caughtBy: ['KeyedOnce'],
+  },
+  {
+    name: 'receipt_expires_early',
+    defect: 'a new generation of receipts discards the recent one',
+    edits: [['earlier |-> had.recent]', 'earlier |-> <<>>]']],
+    model: 'MC_keys.cfg',
+    caughtBy: ['KeyedOnce'],
+  },
+  {
+    name: 'reuse_unnoticed',
+    defect: 'another request with a used idempotency key is reported as done',
+    edits: [['ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest', 'FALSE']],
+    model: 'MC_keys.cfg',
+    caughtBy: ['KeyedOnce'],
+  },
+  {
+    name: 'snapshot_loses_receipts',
+    defect: 'a snapshot is installed without receipts',
+    edits: [['IF ~HasReceipts(content) THEN xsm', 'IF TRUE THEN xsm']],
+    model: 'MC_snapshot.cfg',
+    caughtBy: ['SnapshotsOK'],
+  },
+];
+
+const simulated = mutants.map(({ name, defect, edits, caughtBy }) => ({
   name: name.replaceAll('-', '_'),
   defect,
   edits,
   ...(found[name] ?? { model: 'SIM.cfg', caughtBy, isCaughtElsewhere: true }),
 }));
+
+export const raftkvsMutants: readonly SpecMutant[] = [...simulated, ...ofReceipts];

@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import { model } from '../../../generated/raftkvs/raftkvs.ts';
+import { emptyTuple, fieldOf, sameValue, toValue } from '../../../runtime/tla/index.ts';
+import type { Plain, Value } from '../../../runtime/tla/index.ts';
+import { snapshotPart } from '../../../systems/raftkvs/protocol/portions.ts';
+import { silentLogger, TestCluster, until } from './cluster.ts';
+import { secondVersion } from './second-version.ts';
+
+const guest = { clientIds: [], concurrentRequests: 4 };
+
+describe.concurrent('a write with an idempotency key', () => {
+  it('takes effect once, across clients, leaders, snapshots and restarts', async (context) => {
+    const cluster = await TestCluster.during(context);
+    const [first, second] = [await cluster.connect(guest), await cluster.connect(guest)];
+    const writeAll = async (store: typeof first): Promise<unknown[]> => [
+      await store.compareAndSet('lock', undefined, 'mine', { idempotencyKey: 'take' }),
+      await store.compareAndSet('lock', 'later', 'never', { idempotencyKey: 'miss' }),
+      await store.delete('lock', { idempotencyKey: 'release' }),
+      await store.put('lock', 'old', { idempotencyKey: 'put' }),
+    ];
+    const results = [true, false, true, undefined];
+    const leader = await cluster.leader();
+    const away = (leader.id % 3) + 1;
+    await cluster.stopServer(away);
+    expect(await writeAll(first)).toEqual(results);
+    await first.put('lock', 'later');
+    expect(await writeAll(second)).toEqual(results);
+
+    // The server that was away gets the receipts in a snapshot. Then it is the only one that can pass them on.
+    cluster.replaceDisk(away);
+    await Promise.all(Array.from({ length: 150 }, () => first.put('filler', '')));
+    await cluster.startServer(away);
+    await until('a snapshot', () => cluster.statusOf(away).snapshotIndex > 0);
+    await cluster.settled();
+    await cluster.stopServers();
+    for (const id of [1, 2, 3]) if (id !== away) cluster.replaceDisk(id);
+    await Promise.all([1, 2, 3].map((id) => cluster.startServer(id)));
+    expect(await writeAll(second)).toEqual(results);
+    expect(await second.get('lock')).toBe('later');
+  });
+
+  it('is refused if the key belongs to another request', async (context) => {
+    const store = await (await TestCluster.during(context, { servers: 1 })).connect(guest);
+    const options = { idempotencyKey: 'k' };
+    await store.compareAndSet('a', undefined, '1', options);
+    for (const other of [
+      () => store.compareAndSet('a', '', '1', options),
+      () => store.compareAndSet('a', undefined, '2', options),
+      () => store.compareAndSet('b', undefined, '1', options),
+      () => store.put('a', '1', options),
+      () => store.delete('a', options),
+    ])
+      await expect(other()).rejects.toMatchObject({ code: 'RAFTKVS_KEY_REUSED' });
+    expect(await store.list()).toEqual([['a', '1']]);
+    await expect(store.delete('a', { idempotencyKey: '' })).rejects.toThrow('1 to 255 characters');
+  });
+
+  it('is refused until every member runs a version that knows such keys', async (context) => {
+    const cluster = await TestCluster.during(context, { running: [] });
+    await Promise.all([1, 2].map((id) => cluster.startServer(id)));
+    cluster.servers.set(3, await secondVersion.startServer(cluster.config, 3, { logger: silentLogger() }));
+    await cluster.settled();
+    const put = async (): Promise<void> =>
+      (await cluster.connect(guest)).put('a', '1', { idempotencyKey: 'k' });
+    await expect(put()).rejects.toMatchObject({ code: 'RAFTKVS_NOT_UPGRADED' });
+    // Now the client cannot see the old server, so the leader must refuse.
+    await cluster.stopServer(3);
+    await cluster.leader();
+    await expect(put()).rejects.toMatchObject({ code: 'RAFTKVS_NOT_UPGRADED' });
+    await cluster.startServer(3);
+    await until('the write', () =>
+      put().then(
+        () => true,
+        () => false,
+      ),
+    );
+  });
+});
+
+describe('a snapshot with many receipts', () => {
+  it('is sent in several parts, which add up to the state machine', () => {
+    const table = (prefix: string): Plain =>
+      Object.fromEntries(Array.from({ length: 6_000 }, (_, n) => [prefix + n, { digest: 'd', ok: true }]));
+    const receipts = { count: 6_000, recent: table('r'), earlier: table('e') };
+    const whole = toValue({ data: { a: '1' }, sessions: [], opened: 1, receipts });
+    const { WithPart } = model().operators;
+    let [received, cursor, parts]: [Value, Value, number] = [
+      toValue({ data: [], sessions: [] }),
+      emptyTuple,
+      0,
+    ];
+    for (let isLast = false; !isLast; parts += 1) {
+      const part = snapshotPart(whole, cursor);
+      received = toValue(WithPart(received, part, 1));
+      [cursor, isLast] = [fieldOf(part, 'last'), fieldOf(part, 'isLast') === true];
+    }
+    expect([parts, sameValue(received, whole)]).toEqual([2, true]);
+  });
+});
