@@ -14,6 +14,7 @@ import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
+import { Decider, deciderAmong } from './decider.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { awaitedBy, inspectFrame } from './inspection.ts';
 import type { Inspection } from './inspection.ts';
@@ -94,6 +95,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private refusal: ArchetypeError | undefined = undefined;
   private lastWarning = '';
   private stopRequested = false;
+  /** Tells a Decider of a stop. */
+  private stopping: AbortController | undefined = undefined;
   private readonly refParams: ReadonlyMap<string, Resource>;
   private readonly owned: OwnedResources;
   protected readonly pending = new PendingEffects((error) => this.failOutside(error));
@@ -151,6 +154,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
    */
   async stop(): Promise<void> {
     this.stopRequested = true;
+    this.stopping?.abort();
     if (this.phase !== 'committing' && this.phase !== 'running') this.end(undefined);
     await this.underWay?.left;
   }
@@ -303,9 +307,19 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
       if (error instanceof TlaValueError) return this.refuse(section, error);
-      this.abortTouched();
-      this.end(new ArchetypeError(section.name, this.self, error));
+      this.failAttempt(new ArchetypeError(section.name, this.self, error));
       return undefined;
+    }
+  }
+
+  /** An attempt that has read a stale value may fail where the spec does not. It then runs again. */
+  private failAttempt(failure: ArchetypeError): void {
+    const decider = this.touched.find((resource) => resource instanceof Decider);
+    this.abortTouched();
+    if (decider === undefined) this.end(failure);
+    else {
+      this.touched.push(decider);
+      this.commitAttempt(failure, undefined);
     }
   }
 
@@ -360,10 +374,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   // --- commit ---
 
-  private commitAttempt(next: number, saved: Frame | undefined): void {
+  /** @param next The next label, or the failure that ends the context if all resources agree. */
+  private commitAttempt(next: number | ArchetypeError, saved: Frame | undefined): void {
     let agreed = true;
     let pending: Promise<boolean>[] | undefined;
     try {
+      const decider = this.savesFrame ? deciderAmong(this.touched) : undefined;
       // Every section runs this loop and the one in commitTouched, so they avoid iterators.
       for (let i = 0; i < this.touched.length; i++) {
         const resource = this.touched[i] as Resource;
@@ -373,12 +389,13 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
         if (verdict === false) agreed = false;
         else if (verdict !== true) (pending ??= []).push(verdict);
       }
+      if (decider !== undefined && agreed) pending = [this.decideAfter(pending ?? [], decider)];
     } catch (error) {
       this.failCommit(error);
       return;
     }
     if (pending === undefined) {
-      if (agreed) this.commitTouched(next);
+      if (agreed) this.conclude(next);
       else this.veto(saved);
       return;
     }
@@ -386,14 +403,37 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     Promise.all(pending)
       .then(
         (verdicts) => {
-          this.unlockTouched();
+          const locked = this.touched.slice();
+          for (const resource of locked) resource.owner = undefined;
           if (this.isEnded()) this.abortTouched();
-          else if (agreed && verdicts.every(Boolean)) this.commitTouched(next);
-          else this.veto(saved);
+          else if (agreed && verdicts.every(Boolean)) {
+            for (const resource of locked.splice(0)) resource.wake();
+            this.conclude(next);
+          } else this.veto(saved);
+          // A vetoed section runs before those that waited for it. They could otherwise overtake it for ever.
+          for (const resource of locked) resource.wake();
         },
         (error: unknown) => this.failCommit(error),
       )
       .catch((error: unknown) => this.breakOff(error));
+  }
+
+  private async decideAfter(verdicts: readonly Promise<boolean>[], decider: Decider): Promise<boolean> {
+    if (!(await Promise.all(verdicts)).every(Boolean)) return false;
+    await this.pending.released();
+    return !this.stopRequested && this.decide(decider);
+  }
+
+  protected decide(decider: Decider): Promise<boolean> {
+    return decider.decide((this.stopping ??= new AbortController()).signal);
+  }
+
+  private conclude(next: number | ArchetypeError): void {
+    if (typeof next === 'number') this.commitTouched(next);
+    else {
+      this.abortTouched();
+      this.end(next);
+    }
   }
 
   protected commitTouched(next: number): void {

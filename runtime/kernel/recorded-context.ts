@@ -9,6 +9,7 @@ import { boundValue, durableResources, shortName } from './binding.ts';
 import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
+import type { Decider } from './decider.ts';
 import { ContextConfigError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import type { Resource } from './resource.ts';
@@ -117,6 +118,11 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   protected override veto(saved: Frame | undefined): void {
     this.recorder.abort();
     super.veto(saved);
+  }
+
+  protected override decide(decider: Decider): Promise<boolean> {
+    this.recorder.propose();
+    return super.decide(decider);
   }
 
   protected override commitTouched(next: number): void {

@@ -15,6 +15,8 @@ export interface Waiter {
 export interface Attempt {
   /** The context's `self`. */
   readonly self: Value;
+  /** The context's label, or undefined once it has ended. */
+  readonly currentLabel?: string | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
 }

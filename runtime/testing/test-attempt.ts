@@ -1,3 +1,4 @@
+import { deciderAmong } from '../kernel/decider.ts';
 import type { Attempt, CommitScope, Resource, Waiter } from '../kernel/index.ts';
 import type { Value } from '../tla/index.ts';
 
@@ -90,7 +91,10 @@ export class TestAttempt implements Attempt {
       if (typeof verdict !== 'boolean') this.lock();
       if (!(await verdict)) granted = false;
     }
-    return granted;
+    const decider = deciderAmong(this.touched);
+    if (decider === undefined || !granted) return granted;
+    this.lock();
+    return decider.decide(new AbortController().signal);
   }
 }
 

@@ -34,6 +34,8 @@ interface Use {
   readonly carriesClocks: boolean;
   /** Its reads are inputs, although sections write it too. */
   readonly readsFromHost: boolean;
+  /** Other processes have a say in its commits, and its reads may be stale. */
+  readonly isReplicated: boolean;
 }
 
 const uses = new WeakMap<object, Use>();
@@ -43,7 +45,11 @@ interface LoggedEntry {
   count: number;
 }
 
-const endings = { refused: '],"next":null', waiting: '],"next":null,"waits":true' };
+const endings = {
+  refused: '],"next":null',
+  waiting: '],"next":null,"waits":true',
+  unconfirmed: '],"next":null,"unconfirmed":true',
+};
 
 /** The context that a recorder describes. */
 export interface RecordedProcess {
@@ -87,6 +93,8 @@ export class Recorder {
   private used: Use[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
+  /** The replicated variable that the attempt has used. */
+  private replicated: VariableText | undefined = undefined;
   private readonly aborts = new RecentAborts();
 
   constructor(
@@ -147,6 +155,7 @@ export class Recorder {
     this.choices = '';
     this.causes = [];
     this.used = [];
+    this.replicated = undefined;
   }
 
   touch(resource: object): void {
@@ -154,10 +163,16 @@ export class Recorder {
     if (use === undefined) {
       const carriesClocks = 'carriesClocks' in resource && resource.carriesClocks === true;
       const readsFromHost = 'readsFromHost' in resource && resource.readsFromHost === true;
-      uses.set(
-        resource,
-        (use = { clock: undefined, life: '', isWritten: false, carriesClocks, readsFromHost }),
-      );
+      const isReplicated = 'hasReplicas' in resource && resource.hasReplicas === true;
+      use = {
+        clock: undefined,
+        life: '',
+        isWritten: isReplicated,
+        carriesClocks,
+        readsFromHost,
+        isReplicated,
+      };
+      uses.set(resource, use);
     }
     this.lastUse = use;
     if (!use.carriesClocks) this.used.push(use);
@@ -173,11 +188,13 @@ export class Recorder {
     const isComputed = this.lastUse?.isWritten === true && !this.lastUse.readsFromHost;
     const kind = this.isReceiving ? 'receive' : isComputed ? 'read' : 'input';
     this.isReceiving = false;
+    if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
     this.accesses.push({ kind, variable, indices, value });
   }
 
   write(variable: VariableText, indices: readonly Value[], value: Value): void {
     if (this.lastUse !== undefined) this.lastUse.isWritten = true;
+    if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
     this.accesses.push({ kind: 'write', variable, indices, value });
   }
 
@@ -188,7 +205,14 @@ export class Recorder {
   /** @param isWaiting True if a condition in the section blocked the attempt, rather than a resource. */
   abort(isWaiting = false): void {
     if (this.accesses.length > 0 && this.aborts.add(this.label, this.accesses))
-      this.log(isWaiting ? endings.waiting : endings.refused);
+      this.log(
+        this.replicated !== undefined ? endings.unconfirmed : isWaiting ? endings.waiting : endings.refused,
+      );
+  }
+
+  /** Logs the attempt before other replicas hear of it. They may let it take effect even if this process dies. */
+  propose(): void {
+    this.log(`${endings.unconfirmed},"proposes":"${this.replicated?.name}"`);
   }
 
   /**

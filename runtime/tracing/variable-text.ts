@@ -41,6 +41,7 @@ const mostRepeatedCharacters = 80;
 
 /** Formats the accesses to one variable. Most repeat the previous access or its value, so these texts are cached. */
 export class VariableText {
+  readonly name: string;
   private readonly heads: Readonly<Record<Exclude<AccessKind, 'input'>, string>>;
   private last: Access | undefined = undefined;
   private valueText = '';
@@ -48,6 +49,7 @@ export class VariableText {
   private repeats = 0;
 
   constructor(name: string) {
+    this.name = name;
     const head = (kind: AccessKind): string => flattened(`["${kind}","${name}",[`);
     this.heads = heads.get(name) ?? { read: head('read'), receive: head('receive'), write: head('write') };
     heads.set(name, this.heads);

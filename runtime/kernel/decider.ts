@@ -1,0 +1,35 @@
+import { ContextConfigError } from './errors.ts';
+import type { Resource } from './resource.ts';
+import { VariableResource } from './variable-resource.ts';
+
+/** A variable on whose commits other processes have a say. Their approval cannot be taken back, so it votes last. */
+export abstract class Decider extends VariableResource {
+  /** Tells a recording that reads may be stale, and that a write may outlive its process. */
+  readonly hasReplicas = true;
+
+  override get mayVeto(): boolean {
+    return true;
+  }
+
+  /**
+   * Decides the section. It runs after every `preCommit` has agreed, and after earlier durable changes are synced.
+   *
+   * A section that throws may have read a stale value. It is aborted and then decided, and fails only on approval.
+   * @param stop Aborts when the context is told to stop.
+   */
+  abstract decide(stop: AbortSignal): Promise<boolean>;
+}
+
+/** Throws if there are two, because the second could refuse what the first has made final. */
+export function deciderAmong(touched: Iterable<Resource>): Decider | undefined {
+  let found: Decider | undefined;
+  for (const resource of touched) {
+    if (!(resource instanceof Decider)) continue;
+    if (found !== undefined)
+      throw new ContextConfigError(
+        'the section uses two replicated variables, which cannot commit together. Put a label between the accesses, or keep both values in one variable as a record.',
+      );
+    found = resource;
+  }
+  return found;
+}
