@@ -78,6 +78,10 @@ export interface LoggedEvent {
   readonly isAborted: boolean;
   /** A condition of the section aborted the attempt, so the spec must be blocked too. */
   readonly isWaiting?: boolean;
+  /** The aborted attempt has used a replicated variable, so its reads may be stale. */
+  readonly isUnconfirmed?: boolean;
+  /** The replicated variable, if the attempt was put to the other replicas. A later event logs the outcome. */
+  readonly proposes?: string | undefined;
   /** For the first event of a durable archetype: the values of its variables, as reads. */
   readonly locals?: readonly LoggedAccess[] | undefined;
   /** Its messages and outputs wait for a disk. See `LoggedStart.released`. */

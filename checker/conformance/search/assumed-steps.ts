@@ -24,7 +24,7 @@ export function assumedSteps(
     return [
       {
         ...last,
-        logged: { ...last.logged, isAborted: false, choices: [] },
+        logged: { ...last.logged, isAborted: false, isUnconfirmed: false, choices: [] },
         position: own.length,
         causes: [],
         needs: last.needs.with(process, own.length),
@@ -35,6 +35,7 @@ export function assumedSteps(
         privates: [],
         shared: [],
         touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
+        slotInDoubt: undefined,
         isAssumed: true,
         onlyReads,
       },

@@ -7,7 +7,7 @@ import type { LoggedSpec } from '../logged-spec.ts';
 import { Exemptions } from './exemptions.ts';
 import type { History } from '../logs/histories.ts';
 import { historiesOf } from '../logs/histories.ts';
-import type { Log, LogPlace, LoggedAccess } from '../logs/log.ts';
+import type { Log, LogPlace, LoggedAccess, LoggedEvent } from '../logs/log.ts';
 import { Digest, LogProblem, isLogged, splitName } from '../logs/log.ts';
 import { Parts } from './parts.ts';
 import type { ProcessVariable, SharedVariable } from './process-variables.ts';
@@ -33,6 +33,8 @@ export interface BoundLogs {
   readonly lives: ReadonlyMap<number, readonly History[]>;
   /** The names of the processes without a log. */
   readonly absent: readonly string[];
+  /** The slots of replicated variables. No crash of one node changes them. */
+  readonly replicated: ReadonlySet<number>;
 }
 
 /** The accesses of an event before parts are numbered. */
@@ -66,6 +68,9 @@ class Binder {
   private readonly handed: readonly Map<string, string>[];
   /** Inputs by digest: the recorder writes a long input in full only once. */
   private readonly inputs = new Map<string, Value>();
+  private readonly replicated = new Set<number>();
+  /** The last event of each log that does not end in good order. */
+  private readonly lastEvents = new Set<LoggedEvent | undefined>();
 
   constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
     this.spec = spec;
@@ -83,6 +88,7 @@ class Binder {
     const histories = historiesOf(logs);
     const present = new Set(histories.map((history) => this.processOf(history)));
     const { judged, unjudged } = withoutUnjudged(histories);
+    for (const { events, stop } of judged) if (stop?.reason !== 'end') this.lastEvents.add(events.at(-1));
     const ordered = timelineOf(judged, this.spec.processes.length, (history) => this.processOf(history));
     const drafts = ordered.map((event) => this.draftOf(event));
     const timeline = ordered.map((event, index) => this.bound(event, drafts[index] as Draft));
@@ -102,6 +108,7 @@ class Binder {
       histories,
       lives,
       absent: this.runner.names.filter((_, process) => !present.has(process)),
+      replicated: this.replicated,
     };
   }
 
@@ -212,12 +219,17 @@ class Binder {
   ): BoundEvent {
     const [owner, label] = splitName(logged.label);
     const touched = new Map<number, boolean>();
-    const shared = draft.shared.map(
+    const proposed =
+      logged.proposes === undefined ? undefined : this.targetOf(logged.proposes, process, logged.place).slot;
+    if (proposed !== undefined) this.replicated.add(proposed);
+    const slotInDoubt = this.lastEvents.has(logged) ? proposed : undefined;
+    const isIgnored = logged.isUnconfirmed === true && slotInDoubt === undefined;
+    const shared = (isIgnored ? [] : draft.shared).map(
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
         const { kind, indices, isMessage } = access;
         const part = this.parts.numberOf(slot, indices);
         const isInput = kind === 'read' && this.exemptions.isInput(names);
-        const changes = !logged.isAborted && (kind === 'write' || isChangedByReads);
+        const changes = (!logged.isAborted || slot === slotInDoubt) && (kind === 'write' || isChangedByReads);
         if (!isInput) touched.set(part, changes || touched.get(part) === true);
         const isModelled = kind === 'read' && isMessage !== true && macro?.validate !== undefined;
         const value = isInput
@@ -259,6 +271,7 @@ class Binder {
       privates: draft.privates,
       shared,
       touched: [...touched].map(([part, isWritten]) => ({ part, isWritten })),
+      slotInDoubt,
       isAssumed: false,
       onlyReads: false,
     };

@@ -42,6 +42,8 @@ export interface BoundEvent extends TimelineEvent {
   readonly privates: readonly PrivateAccess[];
   readonly shared: readonly SharedAccess[];
   touched: Touched;
+  /** Set if a log ends with this proposal: the slot of the replicated variable, which it may still have changed. */
+  readonly slotInDoubt?: number | undefined;
   /** An optional step after the end of a log. */
   readonly isAssumed: boolean;
   /** The assumed step writes nothing through references. */

@@ -84,7 +84,7 @@ export class Restarts {
   ): Omit<Plan, 'losable'> & { readonly stored: ReadonlySet<number> } {
     const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
-    const { parts, lives } = this.bound;
+    const { parts, lives, replicated } = this.bound;
     const resumed = new Map<number, BoundEvent | undefined>();
     const stored = new Set(this.listed);
     for (const process of node) {
@@ -110,7 +110,9 @@ export class Restarts {
     const survives = (part: number): boolean =>
       stored.has(parts.slotOf(part)) || crashes.some(({ slot }) => slot === parts.slotOf(part));
     const own = users.flatMap((processes, part) =>
-      [...processes].every((process) => node.includes(process)) ? [part] : [],
+      [...processes].every((process) => node.includes(process)) && !replicated.has(parts.slotOf(part))
+        ? [part]
+        : [],
     );
     const volatile = own.filter((part) => !survives(part));
     return { durable: new Set(own.filter(survives)), volatile, crashes, resumed, stored };

@@ -136,9 +136,12 @@ export class StepRunner {
       report?.(early);
       return [];
     }
-    const outcomes: Change[] = [];
+    const { slotInDoubt, logged } = event;
+    const outcomes: Change[] = logged.isUnconfirmed === true ? [this.changeOf([])] : [];
+    if (outcomes.length > 0 && slotInDoubt === undefined) return outcomes;
     const { process, own } = sections.prepare(step as number);
-    const { isAborted, isWaiting = false } = event.logged;
+    const isAborted = logged.isAborted && slotInDoubt === undefined;
+    const isWaiting = logged.isWaiting === true;
     machine.state = state;
     machine.next = next;
     machine.choices.reset();
@@ -149,7 +152,7 @@ export class StepRunner {
         if (!sections.section(process, own)) return false;
         script.mismatch = this.mismatchAfter(event, process.pcSlot);
         if (script.mismatch !== undefined) return false;
-        add(outcomes, this.changeOf(own.writes));
+        add(outcomes, this.changeOf(slotInDoubt === undefined ? own.writes : [slotInDoubt]));
         return true;
       });
       // A resource may abort an attempt anywhere after its last logged access.
@@ -195,10 +198,11 @@ export class StepRunner {
     }
   }
 
-  private mismatchAfter({ next, privates, logged }: BoundEvent, pcSlot: number): Mismatch | undefined {
+  private mismatchAfter(event: BoundEvent, pcSlot: number): Mismatch | undefined {
+    const { next, privates, logged, slotInDoubt } = event;
     const { missing } = this.script;
     if (missing !== undefined) return { kind: 'missing', access: missing };
-    if (logged.isAborted) return { kind: 'enabled' };
+    if (logged.isAborted && slotInDoubt === undefined) return { kind: 'enabled' };
     const label = this.next[pcSlot] as string;
     if (next !== undefined && next !== label) return { kind: 'label', when: 'after', found: label };
     return localMismatch(privates, this.state, this.next);

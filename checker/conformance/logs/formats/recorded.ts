@@ -52,7 +52,8 @@ export class RecordedLines {
     };
   }
 
-  event({ label, choices, accesses, next, waits, held, clock, end }: Fields, place: LogPlace): LoggedEvent {
+  event(fields: Fields, place: LogPlace): LoggedEvent {
+    const { label, choices, accesses, next, waits, unconfirmed, proposes, held, clock, end } = fields;
     const { interner, locals } = this;
     const { context } = this.start;
     this.locals = undefined;
@@ -75,6 +76,8 @@ export class RecordedLines {
       next: next === null ? undefined : interner.name(next, 'next', place),
       isAborted: next === null,
       isWaiting: waits === true,
+      isUnconfirmed: unconfirmed === true,
+      proposes: proposes === undefined ? undefined : interner.name(proposes, 'proposes', place),
       isHeld: held === true,
       locals,
       accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
