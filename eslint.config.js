@@ -98,7 +98,7 @@ const doors = {
   zod: ['systems'],
   pino: ['systems'],
   'pino-pretty': ['systems'],
-  'prom-client': ['systems'],
+  'prom-client': ['runtime/node', 'systems'],
   'hdr-histogram-js': ['bench'],
   esbuild: ['bundling', 'checker/diagram'],
 };

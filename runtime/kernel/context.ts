@@ -3,6 +3,8 @@ import { fromValue, TlaValueError, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { copyOf, Routines } from './activations.ts';
 import type { Activation } from './activations.ts';
+import { activityOfSections } from './activity.ts';
+import type { LabelActivity } from './activity.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
 import { OwnedResources } from './owned-resources.ts';
@@ -73,6 +75,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private readonly keeper: StateKeeper | undefined;
   private readonly chooser: Chooser;
   protected readonly sections: readonly MPCalCriticalSection[];
+  /** The counts of each section, for metrics. */
+  private readonly activity: readonly LabelActivity[];
   /** True if some bound resource may veto or commit asynchronously: frames are then saved before each attempt. */
   private readonly savesFrame: boolean;
 
@@ -114,6 +118,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.store = settings.durableStore;
     this.chooser = settings.chooser ?? new FairChooser(() => this.scheduler.environment.random());
     this.sections = archetype.jumpTable;
+    this.activity = activityOfSections(this.scheduler, this.sections);
     this.savesFrame = [...settings.refParams.values()].some((resource) => resource.mayVeto);
     this.label = archetype.jumpTable.findIndex((section) => section.name === archetype.label);
     if (this.label < 0)
@@ -233,6 +238,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   protected end(error: unknown): void {
     if (this.phase === 'ended') return;
     this.unparkAll();
+    this.endWait();
     this.phase = 'ended';
     this.owned.giveUp();
     if (error === undefined) this.underWay?.finish();
@@ -343,13 +349,28 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
       return;
     }
     this.phase = 'parked';
-    if (Number.isNaN(this.blockedSinceMilliseconds))
-      this.blockedSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
+    if (Number.isNaN(this.blockedSinceMilliseconds)) this.beginWait();
     for (const resource of this.parkedOn) {
       // A resource may wake the context during `park`.
       if (this.phase !== 'parked') return;
       resource.park(this);
     }
+  }
+
+  private beginWait(): void {
+    const activity = this.activity[this.label] as LabelActivity;
+    activity.waits += 1;
+    activity.waiting += 1;
+    this.blockedSinceMilliseconds = this.scheduler.environment.clock.nowMilliseconds();
+  }
+
+  private endWait(): void {
+    if (Number.isNaN(this.blockedSinceMilliseconds)) return;
+    const activity = this.activity[this.label] as LabelActivity;
+    activity.waiting -= 1;
+    activity.waitedMilliseconds +=
+      this.scheduler.environment.clock.nowMilliseconds() - this.blockedSinceMilliseconds;
+    this.blockedSinceMilliseconds = NaN;
   }
 
   wake(): void {
@@ -490,7 +511,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.vetoes = 0;
     this.refusal = undefined;
     if (this.nextFrame !== undefined) this.frame = this.nextFrame;
-    this.blockedSinceMilliseconds = NaN;
+    (this.activity[this.label] as LabelActivity).commits += 1;
+    this.endWait();
     this.label = next;
     if (next === DONE || this.stopRequested) this.end(undefined);
     else this.makeReady();

@@ -1,3 +1,4 @@
+import { Durations } from './activity.ts';
 import { errorOf, reasonOf } from './errors.ts';
 import { FailureSignal } from './failure-signal.ts';
 import type { DurableParticipant, WriteBatch } from './resource.ts';
@@ -53,6 +54,8 @@ export class DurableStore {
   readonly serial: number;
   /** A shared dependency list that holds only this store, so that lists can be compared by identity. */
   readonly alone: readonly DurableStore[] = [this];
+  /** The time that each batch took to collect, write and sync. */
+  readonly syncs = new Durations();
   private readonly scheduler: Scheduler;
   private readonly dirty = new Set<DurableParticipant>();
   private readonly signal = new FailureSignal<DurabilityError>((callback) => this.tell(callback));
@@ -201,6 +204,7 @@ export class DurableStore {
 
   private finishBatch(): void {
     if (this.failure !== undefined) return;
+    this.syncs.add(this.writingMilliseconds);
     this.writing = false;
     this.syncedBatch = this.openBatch - 1;
     // Start the next batch first, so that its write overlaps with this batch's effects.

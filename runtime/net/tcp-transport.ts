@@ -178,7 +178,7 @@ const listenErrorCodes: Readonly<Record<string, readonly [NetworkErrorCode, stri
   EACCES: ['ADDRESS_FORBIDDEN', 'this user may not listen on that port'],
 };
 
-function listenError(address: Address, error: NodeJS.ErrnoException): NetworkError {
+export function listenError(address: Address, error: NodeJS.ErrnoException): NetworkError {
   const [code, reason] = listenErrorCodes[error.code ?? ''] ?? ['LISTEN_FAILED', error.message];
   return new NetworkError(code, `cannot listen on ${formatAddress(address)}: ${reason}`, { cause: error });
 }

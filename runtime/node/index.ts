@@ -1,4 +1,6 @@
 /** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
+export { runtimeMetrics } from './metrics.ts';
+export type { MetricSources } from './metrics.ts';
 export { openNode } from './open-node.ts';
 export type { NodeOptions } from './open-node.ts';
 export type { DurableOptions, NodeBindings, NodeMailboxesOptions, SystemNode } from './node.ts';

@@ -16,6 +16,9 @@ import { closedError, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Plain } from '../tla/index.ts';
+import { openMetricsPort } from './metrics-port.ts';
+import type { MetricsPort } from './metrics-port.ts';
+import { runtimeMetrics } from './metrics.ts';
 import type { AddressBook } from './peers.ts';
 
 export interface DurableOptions extends DurableStateOptions {
@@ -54,6 +57,7 @@ export class SystemNode<Self = Plain> {
   private readonly owned: OwnedResources;
   private readonly contexts = new Set<MPCalContext>();
   private readonly endpoints: { close(cause: unknown): Promise<void> }[] = [];
+  private readonly metricsPorts: Promise<MetricsPort>[] = [];
   /** The reads from the storage that have not finished. */
   private readonly opening = new Set<Promise<unknown>>();
   private closing: Promise<void> | undefined = undefined;
@@ -182,6 +186,23 @@ export class SystemNode<Self = Plain> {
     return [...this.contexts].map((context) => context.inspect());
   }
 
+  /** The commits and waits of each label, the syncs and the network's counters, in Prometheus' text format. */
+  metrics(): Promise<string> {
+    return runtimeMetrics(this.parts);
+  }
+
+  /**
+   * Answers `GET /metrics` at `host:port` until the node closes. Resolves with the address, which has the actual port.
+   * Rejects with a NetworkError if it cannot listen. A simulated node opens no port.
+   */
+  async serveMetrics(address: string): Promise<string> {
+    this.requireOpen();
+    if (this.environment.simulation !== undefined) return address;
+    const port = openMetricsPort(address, () => this.metrics());
+    this.metricsPorts.push(port);
+    return (await port).address;
+  }
+
   /**
    * Stops the archetypes between two sections. Then it closes the resources, the storage and the network, so that
    * everything committed reaches the disk and the peers. Rejects if something was lost. Safe to call more than once.
@@ -192,7 +213,8 @@ export class SystemNode<Self = Plain> {
 
   private async shutDown(): Promise<void> {
     const contexts = [...this.contexts];
-    await Promise.allSettled([...contexts.map((context) => context.stop()), ...this.opening]);
+    const ports = this.metricsPorts.map(async (port) => (await port).close());
+    await Promise.allSettled([...contexts.map((context) => context.stop()), ...this.opening, ...ports]);
     const outcomes = await Promise.allSettled(contexts.map((context) => context.close()));
     await this.owned.close();
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;

@@ -84,6 +84,8 @@ export interface MailboxesOptions<T = Plain> {
    * and reported as a warning. A connection that delivers only invalid messages is dropped. Default: accept all.
    */
   readonly isAcceptable?: (message: Value) => boolean;
+  /** Sees each message to another process as it leaves, which is after the sync that it waited for. */
+  readonly onSent?: (message: Value) => void;
   /**
    * The time allowed to connect and finish the handshake. Default: 2,000. The first set to write to a peer fixes it for
    * that link.
@@ -289,7 +291,7 @@ export class Mailboxes<T = Plain> extends Resource {
         : hub.openReliable(address, hubId, channelOptions);
     };
     const readsClocks = (id: Value): boolean => this.featuresOf(id)?.includes(clocksFeature) === true;
-    return new RemoteMailboxes(hub, open, { readsClocks, skipsDisk });
+    return new RemoteMailboxes(hub, open, { readsClocks, skipsDisk, onSent: this.options.onSent });
   }
 
   /** The id of a mailbox on its hub. */

@@ -14,6 +14,7 @@ export interface SendingRules {
   readonly readsClocks: (id: Value) => boolean;
   /** Messages may leave before the durable changes of their section are synced. */
   readonly skipsDisk: (() => boolean) | undefined;
+  readonly onSent: ((message: Value) => void) | undefined;
 }
 
 /** A write-only mailbox in another process. Messages are sent once the section's durable changes are synced. */
@@ -24,6 +25,8 @@ export class RemoteMailbox extends Resource {
   private readonly rules: SendingRules;
   private readonly unsubscribe: () => void;
   private written: Uint8Array[] = [];
+  /** The values of `written`, if `onSent` needs them. */
+  private messages: Value[] | undefined = undefined;
   private closed = false;
 
   constructor(id: Value, channel: OutgoingChannel, hub: Hub, rules: SendingRules) {
@@ -37,14 +40,16 @@ export class RemoteMailbox extends Resource {
 
   override commit(scope: CommitScope & Witness): void {
     if (this.written.length === 0) return;
-    const { channel } = this;
+    const { channel, messages } = this;
     const skipsDisk = this.rules.skipsDisk?.() === true;
     // Validation takes a clock as proof that the sender's earlier writes are on disk.
     const clock = skipsDisk ? undefined : scope.clock;
     const written = clock === undefined ? this.written : this.withClock(this.written, clock);
     this.written = [];
+    this.messages = undefined;
     const send = (): void => {
       for (const payload of written) channel.send(payload);
+      if (messages !== undefined) for (const message of messages) this.rules.onSent?.(message);
     };
     if (skipsDisk) {
       send();
@@ -73,6 +78,7 @@ export class RemoteMailbox extends Resource {
     if (this.written.length === 0) return;
     const { written } = this;
     this.written = [];
+    this.messages = undefined;
     for (const payload of written) this.channel.unreserve(payload.length);
   }
 
@@ -105,6 +111,7 @@ export class RemoteMailbox extends Resource {
     }
     this.channel.reserve(payload.length);
     this.written.push(payload);
+    if (this.rules.onSent !== undefined) (this.messages ??= []).push(value);
     return true;
   }
 }

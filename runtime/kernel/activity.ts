@@ -1,0 +1,49 @@
+import type { MPCalCriticalSection } from './archetype.ts';
+import type { Scheduler } from './scheduler.ts';
+
+/** The counts of one label, summed over the contexts of a scheduler. A context updates them in place. */
+export class LabelActivity {
+  commits = 0;
+  /** Sections that blocked. A section that is woken and blocks again counts once. */
+  waits = 0;
+  /** The contexts that wait at the label now. */
+  waiting = 0;
+  /** The duration of the waits that have ended. */
+  waitedMilliseconds = 0;
+}
+
+const activities = new WeakMap<Scheduler, Map<string, LabelActivity>>();
+
+/** The counts by label, such as `AServer.serverLoop`. They outlive the contexts. */
+export function activityOf(scheduler: Scheduler): Map<string, LabelActivity> {
+  const labels = activities.get(scheduler) ?? new Map<string, LabelActivity>();
+  activities.set(scheduler, labels);
+  return labels;
+}
+
+/** Returns the counts of each section of a jump table. */
+export function activityOfSections(
+  scheduler: Scheduler,
+  sections: readonly MPCalCriticalSection[],
+): readonly LabelActivity[] {
+  const labels = activityOf(scheduler);
+  return sections.map(({ name }) => {
+    const activity = labels.get(name) ?? new LabelActivity();
+    labels.set(name, activity);
+    return activity;
+  });
+}
+
+/** A histogram of durations. */
+export class Durations {
+  /** The inclusive upper bound of each bucket. The bounds double from 1/8 ms to 8 s. */
+  readonly boundsMilliseconds = [...Array.from({ length: 17 }, (_, power) => 2 ** power / 8), Infinity];
+  readonly counts = this.boundsMilliseconds.map(() => 0);
+  totalMilliseconds = 0;
+
+  add(milliseconds: number): void {
+    const bucket = this.boundsMilliseconds.findIndex((bound) => milliseconds <= bound);
+    this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
+    this.totalMilliseconds += milliseconds;
+  }
+}

@@ -1,0 +1,92 @@
+import { activityOf } from '../kernel/activity.ts';
+import type { Durations, LabelActivity } from '../kernel/activity.ts';
+import type { DurableStore, Scheduler } from '../kernel/index.ts';
+import type { Hub, NetworkCounters } from '../net/index.ts';
+
+/** The parts of a process that count their work. */
+export interface MetricSources {
+  readonly scheduler: Scheduler;
+  readonly hub?: Hub | undefined;
+  readonly store?: DurableStore | undefined;
+}
+
+/** A metric in prom-client's JSON form. */
+interface Metric {
+  readonly name: string;
+  readonly help: string;
+  readonly type: 'counter' | 'gauge' | 'histogram';
+  readonly values: readonly {
+    readonly metricName?: string;
+    readonly labels: Readonly<Record<string, string | number>>;
+    readonly value: number;
+  }[];
+}
+
+/**
+ * Renders the commits and waits of each label, the syncs and the network's counters in Prometheus' text format. The
+ * counts are kept anyway, so a process that never calls this pays nothing for it.
+ */
+export async function runtimeMetrics({ scheduler, hub, store }: MetricSources): Promise<string> {
+  const metrics = [
+    ...labelMetrics(activityOf(scheduler)),
+    ...(store === undefined ? [] : [syncMetric(store.syncs)]),
+    ...(hub === undefined ? [] : networkMetrics(hub.counters)),
+  ];
+  const { AggregatorRegistry } = await import('prom-client');
+  return AggregatorRegistry.aggregate([
+    metrics.map((metric) => ({ ...metric, aggregator: 'sum' })),
+  ]).metrics();
+}
+
+function labelMetrics(activities: ReadonlyMap<string, LabelActivity>): Metric[] {
+  // A jump table also has the labels of archetypes that run elsewhere.
+  const reached = [...activities].filter(([, { commits, waits }]) => commits + waits > 0);
+  const metric = (name: string, help: string, read: (activity: LabelActivity) => number): Metric => ({
+    name,
+    help,
+    type: name.endsWith('_total') ? 'counter' : 'gauge',
+    values: reached.map(([label, activity]) => ({ labels: { label }, value: read(activity) })),
+  });
+  return [
+    metric('mpcal_commits_total', 'Sections that committed.', ({ commits }) => commits),
+    metric('mpcal_waits_total', 'Sections that had to wait.', ({ waits }) => waits),
+    metric(
+      'mpcal_wait_seconds_total',
+      'Duration of the waits that have ended.',
+      ({ waitedMilliseconds }) => waitedMilliseconds / 1000,
+    ),
+    metric('mpcal_waiting', 'Archetypes that wait at the label now.', ({ waiting }) => waiting),
+  ];
+}
+
+function syncMetric({ boundsMilliseconds, counts, totalMilliseconds }: Durations): Metric {
+  const name = 'mpcal_sync_seconds';
+  let count = 0;
+  const buckets = boundsMilliseconds.map((bound, bucket) => ({
+    metricName: `${name}_bucket`,
+    labels: { le: bound === Infinity ? '+Inf' : bound / 1000 },
+    value: (count += counts[bucket] ?? 0),
+  }));
+  return {
+    name,
+    help: 'Time to write and sync a batch of durable changes.',
+    type: 'histogram',
+    values: [
+      ...buckets,
+      { metricName: `${name}_sum`, labels: {}, value: totalMilliseconds / 1000 },
+      { metricName: `${name}_count`, labels: {}, value: count },
+    ],
+  };
+}
+
+function networkMetrics(counters: NetworkCounters): Metric[] {
+  return Object.entries<number | Record<string, number>>({ ...counters }).map(([counter, count]) => ({
+    name: `mpcal_network_${counter.replace(/[A-Z]/gu, (capital) => `_${capital.toLowerCase()}`)}_total`,
+    help: `The hub's counter ${counter}.`,
+    type: 'counter',
+    values:
+      typeof count === 'number'
+        ? [{ labels: {}, value: count }]
+        : Object.entries(count).map(([cause, value]) => ({ labels: { cause }, value })),
+  }));
+}
