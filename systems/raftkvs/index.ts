@@ -4,6 +4,8 @@
  */
 export { connect } from './client/connect.ts';
 export type { ConnectOptions, RaftkvsClient } from './client/connect.ts';
+export type { ClusterStatus, MemberStatus } from './client/cluster-status.ts';
+export type { BackupOptions, BackupProgress, BackupSummary } from './backup/transfer.ts';
 export type { ClusterAddresses } from './config/cluster-addresses.ts';
 export type { ListOptions, Page } from './protocol/listing.ts';
 export type { KeyValue, WriteOptions } from './protocol/requests.ts';
@@ -13,6 +15,6 @@ export { RaftkvsError } from './errors.ts';
 export type { RaftkvsErrorCode } from './errors.ts';
 export { startServer } from './server/bootstrap.ts';
 export type { RunningServer, ServerOptions } from './server/bootstrap.ts';
-export type { ServerStatus } from './server/status.ts';
+export type { FollowerStatus, ServerHealth, ServerStatus } from './server/status.ts';
 
 export * from './deprecated.ts';

@@ -1,6 +1,7 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
 import type { Environment } from 'mpcal-ts/runtime';
 import { showValue } from '../../shared/text.ts';
+import type { BackupOptions, BackupSummary } from '../backup/transfer.ts';
 import { configOfAddresses } from '../config/cluster-addresses.ts';
 import type { ClusterAddresses } from '../config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from '../config/config.ts';
@@ -14,6 +15,8 @@ import { NodeIds } from '../protocol/node-ids.ts';
 import { checkRequest, isKeyed } from '../protocol/requests.ts';
 import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
+import { backUp } from './backup.ts';
+import type { ClusterStatus } from './cluster-status.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
 import { RequestPool } from './request-pool.ts';
@@ -70,6 +73,16 @@ export interface RaftkvsClient {
   addServer(id: number, addresses: ServerAddresses): Promise<void>;
   /** Removes a server from the cluster. Resolves once the cluster has committed that. */
   removeServer(id: number): Promise<void>;
+  /**
+   * Asks all members for their state. It needs no majority, and waits a second for silent members. Rejects with
+   * RAFTKVS_NO_ANSWER if none answers.
+   */
+  status(): Promise<ClusterStatus>;
+  /**
+   * Writes one consistent state to a new file. It has every write that was acknowledged before the call. The file
+   * appears only when it is complete. Rejects with RAFTKVS_BAD_REQUEST if it exists or cannot be written.
+   */
+  backup(path: string, options?: BackupOptions): Promise<BackupSummary>;
   /** Rejects pending requests and releases the address. Idempotent. */
   close(): Promise<void>;
 }
@@ -90,12 +103,17 @@ export async function connect(
     throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
   }
   const own = clientsOf(config, options.clientIds, environment);
-  const onFailure = (error: RaftkvsError): void => pool.close(error);
+  const ended = new AbortController();
+  const onFailure = (error: RaftkvsError): void => {
+    pool.close(error);
+    ended.abort(error);
+  };
   const lanes = await ClientLanes.open(config, own, { environment, interpose, onFailure });
   const newLane = () => (lanes.length < concurrentRequests ? lanes.startGuest() : undefined);
+  const poolOptions = { environment, requestTimeoutMilliseconds, troubles: () => lanes.servers.troubles() };
   const pool = new RequestPool<Request, Answer | Failure>(
     own === undefined ? [] : lanes.start(own.identities),
-    { environment, requestTimeoutMilliseconds, troubles: () => lanes.servers.troubles() },
+    poolOptions,
     own === undefined ? newLane : undefined,
   );
   // A list of addresses says nothing about ids.
@@ -119,8 +137,13 @@ export async function connect(
   let closing: Promise<void> | undefined;
   return {
     ...operations(listed, (request) => (isKeyed(request) ? submitKeyed(request) : submit(request))),
+    status: () => lanes.servers.status(ended.signal),
+    backup: async (path, backupOptions) => {
+      requireUpgrade(await lanes.servers.findOld());
+      return await backUp(lanes, poolOptions, ended.signal, path, backupOptions);
+    },
     close: () => {
-      pool.close();
+      onFailure(new RaftkvsError('RAFTKVS_CLOSED', 'the connection was closed'));
       return (closing ??= lanes.close());
     },
   };
@@ -137,7 +160,7 @@ function requireUpgrade(old: number | undefined): void {
 function operations(
   listed: RaftkvsConfig['servers'],
   submit: (request: Request) => Promise<Answer | Failure>,
-): Omit<RaftkvsClient, 'close'> {
+): Omit<RaftkvsClient, 'status' | 'backup' | 'close'> {
   const ask = async (request: Request): Promise<Answer> => {
     checkRequest(request);
     const answer = await submit(request);

@@ -1,6 +1,8 @@
 import { emptyTuple, makeFunctionFromEntries, makeRecordFromObject, sameValue } from 'mpcal-ts/runtime';
 import type { Hub, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
+import { pause } from '../../shared/pause.ts';
+import type { Supplier } from '../backup/transfer.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
@@ -8,11 +10,16 @@ import { addressesIn } from '../protocol/members.ts';
 import { currentFeature } from '../protocol/peer-versions.ts';
 import { chooseCluster, clusterOf } from './cluster-choice.ts';
 import type { Contact } from './cluster-choice.ts';
+import { clusterStatus } from './cluster-status.ts';
+import type { ClusterStatus } from './cluster-status.ts';
 
 /** A running server shows its version and its cluster within this time. */
 const recognitionMilliseconds = 400;
 /** A server that was just upgraded is dialled again within this time. */
 const redialMilliseconds = 2_000;
+
+/** A status waits this long for silent servers. */
+const surveyMilliseconds = 1_000;
 
 type KnownServer = ServerAddresses & { readonly id: number };
 
@@ -79,9 +86,7 @@ export class KnownServers extends Gauge {
   /** Returns a server that still runs the first version after a few seconds, if any. */
   async findOld(): Promise<number | undefined> {
     const end = this.now() + redialMilliseconds;
-    while (this.mayHaveOld && this.now() < end) {
-      await new Promise<void>((resolve) => void this.hub.environment.clock.setTimer(2, resolve));
-    }
+    while (this.mayHaveOld && this.now() < end) await pause(this.hub.environment.clock, 2);
     return this.mayHaveOld ? this.contacts().find(({ version }) => version === 1)?.id : undefined;
   }
 
@@ -90,6 +95,31 @@ export class KnownServers extends Gauge {
     return this.members.some(
       ({ mailboxAddr }) => this.hub.featuresOf(mailboxAddr)?.includes(currentFeature) === false,
     );
+  }
+
+  /** Asks every member for its status. Rejects with the reason of `signal`. */
+  async status(signal: AbortSignal): Promise<ClusterStatus> {
+    signal.throwIfAborted();
+    const hasAnswered = this.inquirer.askNow();
+    const isAnswering = ({ version = 3, mailboxAddr }: Contact): boolean =>
+      version < 3 || hasAnswered(mailboxAddr);
+    const end = this.now() + surveyMilliseconds;
+    while (!this.contacts().every(isAnswering) && this.now() < end)
+      await pause(this.hub.environment.clock, 2, signal);
+    const contacts = this.contacts();
+    const name = this.cluster === '' ? chooseCluster(contacts, false).name : this.cluster;
+    const own = contacts.filter((contact) => [name, ''].includes(clusterOf(contact)));
+    return clusterStatus(own, own.filter(isAnswering));
+  }
+
+  /** The running members that can supply a backup. */
+  suppliers(): readonly Supplier[] {
+    return this.contacts().flatMap((contact) => {
+      const { id, mailboxAddr, isCurrent, description } = contact;
+      const isUsable = isCurrent && isMember(contact) && clusterOf(contact) === this.cluster;
+      const role = description?.progress?.role;
+      return isUsable && role !== undefined ? [{ id, mailboxAddr, isLeader: role === 'leader' }] : [];
+    });
   }
 
   /** Names the addresses that may explain an unanswered request. */

@@ -1,11 +1,11 @@
 import { asFunction, fieldOf, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Mailboxes, Plain, Schema, Value } from 'mpcal-ts/runtime';
+import type { ChannelOptions, Environment, Hub, Mailboxes, Plain, Schema, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
-import { mailboxesOptions } from '../protocol/links.ts';
+import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { clientMessageSchema } from '../protocol/messages.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
@@ -83,6 +83,11 @@ export class ClientLanes {
     return this.lanes.length;
   }
 
+  /** The means to send messages that are not the spec's. */
+  get connection(): { readonly hub: Hub; readonly link: ChannelOptions } {
+    return { hub: this.hub, link: linkOptions(this.config) };
+  }
+
   /** Starts configured clients. */
   start(identities: readonly ClientIdentity[]): readonly ClientLane[] {
     const { config, failureDetector, scheduler, servers, backlog } = this;
@@ -110,6 +115,23 @@ export class ClientLanes {
   startGuest(): ClientLane {
     const node = newGuest(this.options.environment);
     return this.start([{ node, start: guestStart }])[0] as ClientLane;
+  }
+
+  /** Starts a guest, and stops it after `work`. Returns its node id. */
+  async withNewGuest(work: (lane: ClientLane) => Promise<void>): Promise<number> {
+    const node = newGuest(this.options.environment);
+    this.start([{ node, start: guestStart }]);
+    // It does not count towards the limit of concurrent requests.
+    const lane = this.lanes.pop() as ClientLane;
+    const net = this.nets.at(-1) as Mailboxes;
+    try {
+      await work(lane);
+      return node;
+    } finally {
+      await lane.stop();
+      await net.close();
+      this.nets.splice(this.nets.indexOf(net), 1);
+    }
   }
 
   async close(): Promise<void> {

@@ -28,7 +28,7 @@ export const PersistentLogConstantDefs: MPCalContextConfig = ensureMPCalContextC
 );
 
 /** The maximum number of log entries per message. */
-const maxAppendEntries = 1024;
+export const maxAppendEntries = 1024;
 /** The first version needs a lower limit, because it does not bound messages by size. */
 const firstMaxAppendEntries = 128;
 

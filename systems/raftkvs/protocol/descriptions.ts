@@ -19,6 +19,16 @@ export const inquirySchema = z.object({ node: id, address });
 
 export type Inquiry = z.infer<typeof inquirySchema>;
 
+/** The part of a server's status that a client can ask for. */
+const progressSchema = z.object({
+  role: z.enum(['follower', 'candidate', 'leader']),
+  isLearner: z.boolean(),
+  term: z.int(),
+  commitIndex: z.int(),
+  keys: z.int(),
+  followers: z.array(z.object({ id, isReachable: z.boolean(), lagEntries: z.int() })).max(1_000),
+});
+
 const descriptionSchema = z.object({
   id,
   incarnation: z.string(),
@@ -28,6 +38,8 @@ const descriptionSchema = z.object({
   /** The log index of the membership. */
   index: z.int(),
   members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
+  /** A server that reports this also supplies backups. */
+  progress: progressSchema.optional(),
 });
 
 /** A server's account of itself and its cluster. */
@@ -42,13 +54,11 @@ export function replyMailbox(node: number): Value {
   return makeTuple('descriptions', node);
 }
 
-export function sendJson(channel: OutgoingChannel, message: Inquiry | z.infer<typeof replySchema>): void {
+export function sendJson(channel: OutgoingChannel, message: object): void {
   const payload = Buffer.from(JSON.stringify(message));
   channel.reserve(payload.length);
   channel.send(payload);
 }
-
-const longestMessageBytes = 1024 * 1024;
 
 /** Passes each message for `mailbox` to `receive`. The hub counts and reports those that do not fit `schema`. */
 export function receiveJson<Message>(
@@ -56,6 +66,7 @@ export function receiveJson<Message>(
   mailbox: Value,
   schema: z.ZodType<Message>,
   receive: (message: Message) => void,
+  longestMessageBytes = 1024 * 1024,
 ): Registration {
   return hub.register(mailbox, {
     capacityMessages: 1,

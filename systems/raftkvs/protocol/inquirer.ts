@@ -24,6 +24,7 @@ export interface Sighting {
 interface Watch {
   description?: Description;
   askedMilliseconds: number;
+  answeredMilliseconds?: number;
   /** The time of the first inquiry since the last reply. */
   waitingMilliseconds: number | undefined;
   isSilent: boolean;
@@ -54,7 +55,13 @@ export class Inquirer {
     this.registration = receiveJson(hub, replyMailbox(node), replySchema, ({ address, description }) => {
       const watch = this.watches.get(address);
       if (watch === undefined) return;
-      Object.assign(watch, { description, waitingMilliseconds: undefined, isSilent: false });
+      const answeredMilliseconds = hub.environment.clock.nowMilliseconds();
+      Object.assign(watch, {
+        description,
+        answeredMilliseconds,
+        waitingMilliseconds: undefined,
+        isSilent: false,
+      });
       onNews();
     });
   }
@@ -78,6 +85,14 @@ export class Inquirer {
       return { version: features.includes(versionFeature) ? 2 : 1, description: undefined, isCurrent: true };
     const { description, isSilent = true } = this.watches.get(address) ?? {};
     return { version: features === undefined ? undefined : 3, description, isCurrent: !isSilent };
+  }
+
+  /** Asks all addresses at once. Returns a test of whether one has answered since. */
+  askNow(): (address: string) => boolean {
+    const start = this.hub.environment.clock.nowMilliseconds();
+    for (const watch of this.watches.values()) watch.askedMilliseconds = -Infinity;
+    this.askAll();
+    return (address) => (this.watches.get(address)?.answeredMilliseconds ?? -Infinity) >= start;
   }
 
   close(): void {

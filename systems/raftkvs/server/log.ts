@@ -5,6 +5,7 @@ import { showSize } from '../../shared/size.ts';
 import { messageOf } from '../../shared/text.ts';
 import { serversOf, votersOf } from '../protocol/members.ts';
 import { lastIndexOf, nil } from '../protocol/server-variables.ts';
+import type { FollowerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 
 /** Disconnects that are normal during stops, restarts and reconnects, and are not logged. */
@@ -19,6 +20,7 @@ export class ServerLog {
   private readonly storage: ServerStorage;
   private readonly reportedDrops = new Map<string, number>();
   private readonly foreigners = new Set<Value | undefined>();
+  private silentFollowers: readonly number[] = [];
   private reportsAsLearner = 0;
   private reportedMembers = '';
   private wasFull = false;
@@ -85,6 +87,17 @@ export class ServerLog {
     const text = `the cluster has servers ${servers.join(', ')}; voters: ${voters.join(', ')}${outside}`;
     if (text !== this.reportedMembers) this.logger.info({ event: 'members', servers, voters }, text);
     this.reportedMembers = text;
+  }
+
+  /** Call every second. Logs when a follower falls silent, and when it answers again. */
+  followers(followers: readonly FollowerStatus[]): void {
+    for (const { id, isReachable, lagEntries } of followers) {
+      if (isReachable !== this.silentFollowers.includes(id)) continue;
+      const fields = { event: isReachable ? 'followerBack' : 'followerSilent', server: id, lagEntries };
+      if (isReachable) this.logger.info(fields, `server ${id} answers again`);
+      else this.logger.warn(fields, `server ${id} does not answer. Start it, or remove it from the cluster`);
+    }
+    this.silentFollowers = followers.filter(({ isReachable }) => !isReachable).map(({ id }) => id);
   }
 
   /** Warns that `--trust-data` may leave this server as the only voter. */

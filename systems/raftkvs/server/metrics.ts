@@ -1,18 +1,17 @@
-import type { NetworkCounters } from 'mpcal-ts/runtime';
-import { Counter, Gauge, Registry } from 'prom-client';
-import type { ServerStatus } from './status.ts';
+import { runtimeMetrics } from 'mpcal-ts/runtime';
+import type { Hub, MetricSources } from 'mpcal-ts/runtime';
+import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 
-export interface MeteredServer {
-  status(): ServerStatus;
-  networkCounters(): NetworkCounters;
-}
-
-/** Counters that the server increments itself. */
+/** The events that a server counts itself. */
 export interface ServerMetrics {
   electionStarted(): void;
   leadershipWon(): void;
+  requestServed(type: string, seconds: number): void;
+  requestUnserved(outcome: 'redirected' | 'refused'): void;
+  httpRequestServed(operation: string, statusCode: number, seconds: number): void;
   /**
-   * Renders the metrics in Prometheus' text format. All but the counters above are computed on demand, so they cost
+   * Renders the metrics in Prometheus' text format. All but the events above are computed on demand, so they cost
    * nothing until scraped.
    */
   text(): Promise<string>;
@@ -20,91 +19,125 @@ export interface ServerMetrics {
 
 const roles = ['follower', 'candidate', 'leader'] as const;
 
-export function newServerMetrics(server: MeteredServer): ServerMetrics {
-  const registry = new Registry();
-  const registers = [registry];
-  const gauge = (name: string, help: string, read: () => number): void => {
-    const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(read()) });
-  };
-  const elections = new Counter({
-    name: 'raftkvs_elections_started_total',
-    help: 'Elections this server stood for.',
-    registers,
-  });
-  const wins = new Counter({
-    name: 'raftkvs_elections_won_total',
-    help: 'Elections this server won.',
-    registers,
-  });
-  const role: Gauge = new Gauge({
-    name: 'raftkvs_role',
-    help: '1 for the role the server has, 0 for the others.',
-    labelNames: ['role'],
-    registers,
-    collect: () => {
-      const present = server.status().role;
-      for (const name of roles) role.set({ role: name }, name === present ? 1 : 0);
-    },
-  });
-  gauge('raftkvs_term', 'The current term.', () => server.status().term);
-  gauge(
-    'raftkvs_log_entries',
-    'Entries in the log, including those that a snapshot replaced.',
-    () => server.status().logLength,
+/** From 1/8 ms to 8 s, like those of the runtime's syncs. */
+const buckets = exponentialBuckets(0.000125, 2, 17);
+
+export function newServerMetrics(
+  server: Pick<Observable, 'status' | 'health'>,
+  sources: MetricSources & { readonly hub: Hub },
+): ServerMetrics {
+  const events = new Registry();
+  const counter = (name: string, help: string, ...labelNames: string[]): Counter =>
+    new Counter({ name, help, labelNames, registers: [events] });
+  const histogram = (name: string, help: string, ...labelNames: string[]): Histogram =>
+    new Histogram({ name, help, labelNames, buckets, registers: [events] });
+  const elections = counter('raftkvs_elections_started_total', 'Elections this server stood for.');
+  const wins = counter('raftkvs_elections_won_total', 'Elections this server won.');
+  const served = histogram(
+    'raftkvs_request_seconds',
+    'Time from a request to its successful response.',
+    'type',
   );
-  gauge(
-    'raftkvs_commit_index',
-    'Index of the last entry known to be committed.',
-    () => server.status().commitIndex,
+  const unserved = counter('raftkvs_unserved_requests_total', 'Requests that were turned away.', 'outcome');
+  const http = histogram(
+    'raftkvs_http_request_seconds',
+    'Time to answer an HTTP request.',
+    'operation',
+    'code',
   );
-  gauge(
-    'raftkvs_snapshot_index',
-    'Index of the last entry in the snapshot.',
-    () => server.status().snapshotIndex,
-  );
-  gauge('raftkvs_learner', '1 while the server is excluded from quorums.', () =>
-    Number(server.status().isLearner),
-  );
-  gauge('raftkvs_keys', 'Keys in the state machine.', () => server.status().keys);
-  gauge('raftkvs_used_bytes', 'Size of the data, as the quota counts it.', () => server.status().usedBytes);
-  gauge(
-    'raftkvs_quota_bytes',
-    'Size of the data at which writes are refused.',
-    () => server.status().quotaBytes,
-  );
-  gauge('process_cpu_seconds', 'CPU time, user and system.', () => {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1e6;
-  });
-  gauge('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss());
-  addNetworkMetrics(registers, server);
   return {
     electionStarted: () => elections.inc(),
     leadershipWon: () => wins.inc(),
-    text: () => registry.metrics(),
+    requestServed: (type, seconds) => served.observe({ type }, seconds),
+    requestUnserved: (outcome) => unserved.inc({ outcome }),
+    httpRequestServed: (operation, code, seconds) => http.observe({ operation, code }, seconds),
+    text: async () => {
+      const readings = new Readings();
+      readServer(readings, server.status(), server.health());
+      readProcess(readings, sources.hub);
+      return (
+        await Promise.all([readings.registry.metrics(), events.metrics(), runtimeMetrics(sources)])
+      ).join('\n');
+    },
   };
 }
 
-function addNetworkMetrics(registers: Registry[], server: MeteredServer): void {
-  const events: Gauge = new Gauge({
-    name: 'raftkvs_network',
-    help: 'Counters of the network since the start, by name.',
-    labelNames: ['counter'],
-    registers,
-    collect: () => {
-      for (const [counter, count] of Object.entries(server.networkCounters())) {
-        if (typeof count === 'number') events.set({ counter }, count);
-      }
-    },
-  });
-  const drops: Gauge = new Gauge({
-    name: 'raftkvs_dropped_connections',
-    help: 'Connections that ended since the start, by cause.',
-    labelNames: ['cause'],
-    registers,
-    collect: () => {
-      for (const [cause, count] of Object.entries(server.networkCounters().droppedConnections))
-        drops.set({ cause }, count);
-    },
-  });
+/** The figures of one scrape. */
+class Readings {
+  readonly registry = new Registry();
+
+  gauge(name: string, help: string, value: number | boolean): void {
+    new Gauge({ name, help, registers: [this.registry] }).set(Number(value));
+  }
+
+  gauges(
+    name: string,
+    help: string,
+    label: string,
+    values: readonly (readonly [string | number, unknown])[],
+  ): void {
+    const gauge = new Gauge({ name, help, labelNames: [label], registers: [this.registry] });
+    for (const [key, value] of values) gauge.set({ [label]: key }, Number(value));
+  }
+}
+
+function readServer(readings: Readings, status: ServerStatus, health: ServerHealth): void {
+  const { followers } = status;
+  readings.gauges(
+    'raftkvs_role',
+    '1 for the role the server has, 0 for the others.',
+    'role',
+    roles.map((role) => [role, role === status.role]),
+  );
+  readings.gauge('raftkvs_has_leader', '1 while the server knows a leader.', status.leader !== null);
+  readings.gauge('raftkvs_ready', '1 while /ready answers 200.', health.isReady);
+  readings.gauge('raftkvs_term', 'The current term.', status.term);
+  readings.gauge(
+    'raftkvs_log_entries',
+    'Entries in the log, including those that a snapshot replaced.',
+    status.logLength,
+  );
+  readings.gauge(
+    'raftkvs_commit_index',
+    'Index of the last entry known to be committed.',
+    status.commitIndex,
+  );
+  readings.gauge('raftkvs_snapshot_index', 'Index of the last entry in the snapshot.', status.snapshotIndex);
+  readings.gauge('raftkvs_learner', '1 while the server is excluded from quorums.', status.isLearner);
+  readings.gauge('raftkvs_keys', 'Keys in the state machine.', status.keys);
+  readings.gauge('raftkvs_used_bytes', 'Size of the data, as the quota counts it.', status.usedBytes);
+  readings.gauge('raftkvs_quota_bytes', 'Size of the data at which writes are refused.', status.quotaBytes);
+  readings.gauges(
+    'raftkvs_follower_lag_entries',
+    'On the leader: entries that the follower has not acknowledged.',
+    'follower',
+    followers.map(({ id, lagEntries }) => [id, lagEntries]),
+  );
+  readings.gauges(
+    'raftkvs_follower_reachable',
+    'On the leader: 1 while the follower answers.',
+    'follower',
+    followers.map(({ id, isReachable }) => [id, isReachable]),
+  );
+}
+
+function readProcess(readings: Readings, { counters }: Hub): void {
+  const { user, system } = process.cpuUsage();
+  const [seconds, help] = [(user + system) / 1e6, 'CPU time, user and system.'];
+  new Counter({ name: 'process_cpu_seconds_total', help, registers: [readings.registry] }).inc(seconds);
+  readings.gauge('process_resident_memory_bytes', 'Resident memory.', process.memoryUsage.rss());
+  // These three were released as gauges. Their successors are counters.
+  readings.gauge('process_cpu_seconds', help, seconds);
+  readings.gauges(
+    'raftkvs_network',
+    'Counters of the network since the start, by name.',
+    'counter',
+    Object.entries(counters).filter(([, count]) => typeof count === 'number'),
+  );
+  readings.gauges(
+    'raftkvs_dropped_connections',
+    'Connections that ended since the start, by cause.',
+    'cause',
+    Object.entries(counters.droppedConnections),
+  );
 }

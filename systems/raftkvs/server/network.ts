@@ -1,5 +1,5 @@
 import { asFunction, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Mailboxes, Plain, TlaFunctionLike } from 'mpcal-ts/runtime';
+import type { Environment, Hub, Mailboxes, Plain, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
@@ -8,12 +8,10 @@ import { PeerVersions } from '../protocol/peer-versions.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { AddressBook } from './address-book.ts';
 import { Describer } from './describer.ts';
+import { hungDiskMilliseconds } from './health.ts';
 import type { MemoryBudget } from './memory.ts';
 import type { ServerResources } from './parameters.ts';
 import type { ServerStorage } from './storage.ts';
-
-/** A server stops its pulses when its disk hangs for this long, so that another can lead. */
-const hungDiskMilliseconds = 5_000;
 
 interface NetworkParts {
   readonly hub: Hub;
@@ -22,6 +20,7 @@ interface NetworkParts {
   readonly budget: MemoryBudget;
   /** Sees each valid message before the archetypes do. */
   readonly onMessage: (message: TlaFunctionLike) => void;
+  readonly onSent: (message: Value) => void;
   readonly describe: () => Description;
 }
 
@@ -36,7 +35,7 @@ export class ServerNetwork {
   constructor(
     config: RaftkvsConfig,
     id: number,
-    { hub, environment, storage, budget, onMessage, describe }: NetworkParts,
+    { hub, environment, storage, budget, onMessage, onSent, describe }: NetworkParts,
   ) {
     const cluster = (): string => storage.cluster.value as string;
     this.addresses = new AddressBook(config, id, hub, cluster, (server) => {
@@ -63,6 +62,7 @@ export class ServerNetwork {
         onMessage(asFunction(message));
         return true;
       },
+      onSent,
       isUrgent: (message) => asFunction(message).get('mround') === 0,
       urgentSkipsDisk: () => storage.store.writingMilliseconds < hungDiskMilliseconds,
     });

@@ -2,6 +2,7 @@ import { asSet, ensureMPCalContextConfigs, fieldOf, withDurability, withSchedule
 import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
+import { BackupSource } from '../backup/source.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { defaultSnapshotEntries } from '../config/schema.ts';
 import { RaftkvsError } from '../errors.ts';
@@ -9,6 +10,7 @@ import { bindServer } from '../protocol/bind-server.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
 import type { Description } from '../protocol/descriptions.ts';
+import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
 import { lastIndexOf, lastTermOf, newServerVariables, nil } from '../protocol/server-variables.ts';
@@ -17,6 +19,7 @@ import { CompactionPolicy } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
 import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
+import { Health } from './health.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
 import { newServerMetrics } from './metrics.ts';
@@ -24,7 +27,8 @@ import type { ServerMetrics } from './metrics.ts';
 import { ServerNetwork } from './network.ts';
 import { serverParameters } from './parameters.ts';
 import { Quota } from './quota.ts';
-import type { Observable, ServerStatus } from './status.ts';
+import { RequestTimes } from './request-times.ts';
+import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 import { WaitReport } from './wait-report.ts';
 
@@ -33,6 +37,8 @@ export interface RunningServer extends Observable {
   readonly id: number;
   /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
   readonly failed: Promise<never>;
+  /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
+  recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
   /** Flushes to disk and releases the addresses and the directory. Idempotent. */
   stop(): Promise<void>;
 }
@@ -65,6 +71,8 @@ export class Server implements RunningServer {
   private readonly serverMetrics: ServerMetrics;
   private readonly contacts: Contacts;
   private readonly quota: Quota;
+  private readonly checkup: Health;
+  private readonly backups: BackupSource;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
   private readonly reports: readonly Timer[];
@@ -75,10 +83,8 @@ export class Server implements RunningServer {
     this.id = id;
     this.config = config;
     this.parts = parts;
-    this.serverMetrics = newServerMetrics({
-      status: () => this.status(),
-      networkCounters: () => hub.counters,
-    });
+    this.serverMetrics = newServerMetrics(this, { scheduler, hub, store: storage.store });
+    const requestTimes = new RequestTimes(this.serverMetrics, environment.clock);
     this.log = new ServerLog(logger, storage);
     this.waitReport = new WaitReport(logger, config);
     this.contacts = new Contacts(config, storage);
@@ -87,7 +93,10 @@ export class Server implements RunningServer {
       onMessage: (message) => {
         this.log.message(message);
         this.waitReport.message(message);
+        this.checkup.observe(message);
+        requestTimes.received(message);
       },
+      onSent: (message) => requestTimes.sent(message),
       describe: () => this.description(),
     });
     const compaction = new CompactionPolicy(
@@ -97,6 +106,8 @@ export class Server implements RunningServer {
     );
     this.variables = this.newVariables(compaction);
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
+    this.checkup = new Health(id, this.variables, storage);
+    this.backups = new BackupSource(id, { ...parts, link: linkOptions(config), variables: this.variables });
     const circumstances = { ...this.contacts.circumstances, isVouchedFor };
     const resources = { ...this.network.resources, storage, compaction, isFull: this.quota, circumstances };
     const parameters = serverParameters(config, id, this.variables, resources, environment);
@@ -123,25 +134,28 @@ export class Server implements RunningServer {
     const { storage } = this.parts;
     const leader = Number(this.variables.leader.value);
     const members = this.variables.members.value;
-    const voters = votersOf(members);
     return {
       id: this.id,
-      role: this.variables.state.value as ServerStatus['role'],
-      term: Number(storage.currentTerm.value),
+      ...this.progress(),
       leader: leader === nil ? null : leader,
-      commitIndex: Number(this.variables.commitIndex.value),
       logLength: lastIndexOf(this.variables.log.value),
       lastTerm: lastTermOf(this.variables.log.value),
-      keys: asSet(this.variables.smDomain.value).size,
       usedBytes: this.quota.measure(),
       quotaBytes: this.quota.limitBytes,
       snapshotIndex: fieldOf(storage.snapshot.value, 'index') as number,
       cluster: storage.cluster.value === '' ? null : (storage.cluster.value as string),
       incarnation: storage.incarnation,
-      isLearner: storage.isLearner.value === true || !voters.includes(this.id),
       servers: [...serversOf(members).keys()],
-      voters,
+      voters: votersOf(members),
     };
+  }
+
+  health(): ServerHealth {
+    return this.checkup.check(this.stopping !== undefined);
+  }
+
+  recordHttpRequest(operation: string, statusCode: number, seconds: number): void {
+    this.serverMetrics.httpRequestServed(operation, statusCode, seconds);
   }
 
   metrics(): Promise<string> {
@@ -210,6 +224,19 @@ export class Server implements RunningServer {
       hasLeader: this.variables.leader.value !== nil,
       index: fieldOf(members, 'index') as number,
       members: this.located([...serversOf(members).keys()]),
+      progress: this.progress(),
+    };
+  }
+
+  private progress(): NonNullable<Description['progress']> {
+    const { state, commitIndex, smDomain } = this.variables;
+    return {
+      role: state.value as ServerStatus['role'],
+      isLearner: this.checkup.isLearner,
+      term: Number(this.parts.storage.currentTerm.value),
+      commitIndex: Number(commitIndex.value),
+      keys: asSet(smDomain.value).size,
+      followers: this.checkup.followers(),
     };
   }
 
@@ -255,6 +282,7 @@ export class Server implements RunningServer {
     // A learner that was accepted no longer needs the servers that it only remembered.
     this.learn(members);
     this.log.standing();
+    this.log.followers(this.checkup.followers());
     if (this.quota.wasFull) this.reportUsage();
     const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
     for (const { id, mailboxAddr } of others)
@@ -272,6 +300,7 @@ export class Server implements RunningServer {
     const { storage, hub, monitor, logger } = this.parts;
     for (const report of this.reports) report.cancel();
     this.reportDrops();
+    this.backups.close();
     await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
     // Committed messages are sent once the disk has synced. After a storage failure, none are sent.
     if (storage.store.failure === undefined) await storage.store.whenIdle();

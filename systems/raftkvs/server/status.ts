@@ -31,16 +31,37 @@ export interface ServerStatus {
   readonly isLearner: boolean;
   readonly servers: readonly number[];
   readonly voters: readonly number[];
+  /** The other members. Empty unless this server leads. */
+  readonly followers: readonly FollowerStatus[];
+}
+
+/** A leader's view of another member. */
+export interface FollowerStatus {
+  readonly id: number;
+  /** False if the member has answered no pulse for a few seconds. */
+  readonly isReachable: boolean;
+  /** The entries of the leader that the member has not acknowledged. */
+  readonly lagEntries: number;
+}
+
+export interface ServerHealth {
+  /** The server belongs to a cluster that has a leader, and its disk works. */
+  readonly isHealthy: boolean;
+  /** It also votes, has caught up, and is not stopping. */
+  readonly isReady: boolean;
+  /** The reason why it is not ready. */
+  readonly cause: string | null;
 }
 
 /** The information that a server exposes to operators. */
 export interface Observable {
   status(): ServerStatus;
+  health(): ServerHealth;
   /** In Prometheus' text format. */
   metrics(): Promise<string>;
 }
 
-/** Serves GET /status (JSON) and GET /metrics (Prometheus) over HTTP. */
+/** Serves GET /status, /health and /ready (JSON) and GET /metrics (Prometheus) over HTTP. */
 export interface StatusServer {
   /** Closes the port and every connection to it. */
   close(): Promise<void>;
@@ -71,14 +92,18 @@ async function answer(
 ): Promise<void> {
   const path = url.split('?')[0];
   if (method !== 'GET' && method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
-  else if (path === '/status') {
-    response
-      .writeHead(200, { 'content-type': 'application/json' })
-      .end(`${JSON.stringify(server.status())}\n`);
+  else if (path === '/status') answerJson(response, 200, server.status());
+  else if (path === '/health' || path === '/ready') {
+    const health = server.health();
+    answerJson(response, (path === '/health' ? health.isHealthy : health.isReady) ? 200 : 503, health);
   } else if (path === '/metrics') {
     const text = await server.metrics();
     response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
-  } else response.writeHead(404).end('there is /status and /metrics\n');
+  } else response.writeHead(404).end('there are /status, /health, /ready and /metrics\n');
+}
+
+function answerJson(response: ServerResponse, code: number, body: object): void {
+  response.writeHead(code, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`);
 }
 
 function close(http: Server): Promise<void> {

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { startHub, nodeEnvironment } from '../../../runtime/index.ts';
+import { startHub, nodeEnvironment, Scheduler } from '../../../runtime/index.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import { newServerMetrics } from '../../../systems/raftkvs/server/metrics.ts';
 import { serveStatus } from '../../../systems/raftkvs/server/status.ts';
@@ -24,7 +24,11 @@ const status: ServerStatus = {
   servers: [1],
   voters: [1],
   keys: 3,
+  followers: [{ id: 1, isReachable: false, lagEntries: 4 }],
 };
+
+const health = { isHealthy: true, isReady: false, cause: 'the server is stopping' };
+const readings = { status: () => status, health: () => health };
 
 let open: StatusServer | undefined;
 afterEach(async () => {
@@ -34,10 +38,10 @@ afterEach(async () => {
 
 async function serve(): Promise<string> {
   const hub = await startHub({ environment: nodeEnvironment() });
-  const metered = { status: () => status, networkCounters: () => hub.counters };
-  const metrics = newServerMetrics(metered);
+  const metrics = newServerMetrics(readings, { hub, scheduler: new Scheduler(nodeEnvironment()) });
+  metrics.httpRequestServed('put', 204, 0.003);
   metrics.electionStarted();
-  const observable: Observable = { status: () => status, metrics: () => metrics.text() };
+  const observable: Observable = { ...readings, metrics: () => metrics.text() };
   const [port] = await freePorts(1);
   const address = `127.0.0.1:${port}`;
   open = await serveStatus(address, observable);
@@ -51,6 +55,12 @@ describe('the status port of a server', () => {
     expect(await response.json()).toEqual(status);
   });
 
+  it('tells health from readiness, and gives the cause', async () => {
+    const address = await serve();
+    const [healthy, ready] = [await fetch(`${address}/health`), await fetch(`${address}/ready`)];
+    expect([healthy.status, ready.status, await ready.json()]).toEqual([200, 503, health]);
+  });
+
   it('serves Prometheus metrics', async () => {
     const response = await fetch(`${await serve()}/metrics`);
     const text = await response.text();
@@ -61,6 +71,15 @@ describe('the status port of a server', () => {
       'raftkvs_log_entries 6',
       'raftkvs_commit_index 5',
       'raftkvs_keys 3',
+      'raftkvs_has_leader 1',
+      'raftkvs_ready 0',
+      'raftkvs_follower_lag_entries{follower="1"} 4',
+      'raftkvs_follower_reachable{follower="1"} 0',
+      'raftkvs_http_request_seconds_bucket{le="0.002",operation="put",code="204"} 0',
+      'raftkvs_http_request_seconds_bucket{le="0.004",operation="put",code="204"} 1',
+      '# TYPE process_cpu_seconds gauge',
+      '# TYPE process_cpu_seconds_total counter',
+      'mpcal_network_messages_in_total 0',
       'raftkvs_elections_started_total 1',
       'raftkvs_network{counter="messagesIn"} 0',
       'raftkvs_dropped_connections{cause="garbage"} 0',
@@ -80,7 +99,7 @@ describe('the status port of a server', () => {
     await once(occupant, 'listening');
     const place = occupant.address();
     const port = place !== null && typeof place === 'object' ? place.port : 0;
-    const observable: Observable = { status: () => status, metrics: () => Promise.resolve('') };
+    const observable: Observable = { ...readings, metrics: () => Promise.resolve('') };
     await expect(serveStatus(`127.0.0.1:${port}`, observable)).rejects.toThrow(
       `the status address 127.0.0.1:${port} is in use by another process: stop that process, or configure another address`,
     );

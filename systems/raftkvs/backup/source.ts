@@ -1,0 +1,123 @@
+import { asFunction, fieldOf } from 'mpcal-ts/runtime';
+import type { ChannelOptions, Hub, Registration, Timer, TlaFunctionLike } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import { receiveJson, sendJson } from '../protocol/descriptions.ts';
+import type { ServerVariables } from '../protocol/server-variables.ts';
+import type { ServerStorage } from '../server/storage.ts';
+import { backupMailbox, backupReplyMailbox, backupRequestSchema, partCharacters } from './messages.ts';
+import type { BackupReply, BackupRequest } from './messages.ts';
+
+/** A backup keeps the values alive that are overwritten while it runs. At worst, that is a copy of the data. */
+const mostBackups = 2;
+/** The data of a backup are released when its client has been silent for this long. */
+const leaseMilliseconds = 60_000;
+/** The punctuation around a pair. */
+const pairOverheadCharacters = 8;
+
+interface Held {
+  readonly data: TlaFunctionLike;
+  readonly index: number;
+  lease: Timer | undefined;
+}
+
+export interface BackupSourceParts {
+  readonly hub: Hub;
+  readonly link: ChannelOptions;
+  readonly storage: ServerStorage;
+  readonly variables: ServerVariables;
+  readonly logger: Logger;
+}
+
+/** A server's side of backups. Values are immutable, so holding a state copies nothing and delays no write. */
+export class BackupSource {
+  private readonly server: number;
+  private readonly parts: BackupSourceParts;
+  private readonly registration: Registration;
+  private readonly held = new Map<number, Held>();
+  /** The clients whose reply waits for the disk. */
+  private readonly pending = new Set<number>();
+
+  constructor(server: number, parts: BackupSourceParts) {
+    this.server = server;
+    this.parts = parts;
+    this.registration = receiveJson(parts.hub, backupMailbox, backupRequestSchema, (request) =>
+      this.handle(request),
+    );
+  }
+
+  close(): void {
+    this.registration.end();
+    for (const node of this.held.keys()) this.release(node);
+  }
+
+  private handle({ action, node, from }: BackupRequest): void {
+    if (action === 'end') this.release(node);
+    else if (action === 'read') this.send(node, this.read(node, from));
+    else if (!this.pending.has(node)) {
+      const reply = this.begin(node);
+      if (reply.kind !== 'begun') {
+        this.send(node, reply);
+        return;
+      }
+      // A leader counts its own copy of an entry before that is synced, so a crash could still undo the state.
+      this.pending.add(node);
+      this.parts.storage.store.release(() => {
+        this.pending.delete(node);
+        this.send(node, reply);
+      });
+    }
+  }
+
+  private begin(node: number): BackupReply {
+    const { server } = this;
+    const { variables, storage, logger } = this.parts;
+    const cluster = storage.cluster.value as string;
+    let held = this.held.get(node);
+    if (held === undefined) {
+      const machine = variables.sm.value;
+      if (cluster === '' || asFunction(fieldOf(machine, 'sessions')).get(node) === undefined)
+        return { kind: 'behind', server };
+      if (this.held.size >= mostBackups) return { kind: 'busy', server };
+      const index = variables.commitIndex.value as number;
+      held = { data: asFunction(fieldOf(machine, 'data')), index, lease: undefined };
+      this.held.set(node, held);
+      logger.info({ event: 'backup', index, keys: held.data.size }, `supplies a backup at index ${index}`);
+    }
+    this.renew(node, held);
+    return { kind: 'begun', server, cluster, index: held.index, keys: held.data.size };
+  }
+
+  private read(node: number, from: number): BackupReply {
+    const { server } = this;
+    const held = this.held.get(node);
+    if (held === undefined || from >= held.data.size) return { kind: 'unknown', server };
+    this.renew(node, held);
+    const { data } = held;
+    const pairs: [string, string][] = [];
+    for (
+      let position = from, characters = 0;
+      position < data.size && characters < partCharacters;
+      position += 1
+    ) {
+      const [key, value] = [data.keyAt(position) as string, data.valueAt(position) as string];
+      characters += key.length + value.length + pairOverheadCharacters;
+      pairs.push([key, value]);
+    }
+    return { kind: 'pairs', server, from, pairs };
+  }
+
+  private renew(node: number, held: Held): void {
+    held.lease?.cancel();
+    held.lease = this.parts.hub.environment.clock.setTimer(leaseMilliseconds, () => this.release(node));
+  }
+
+  private release(node: number): void {
+    this.held.get(node)?.lease?.cancel();
+    this.held.delete(node);
+  }
+
+  private send(node: number, reply: BackupReply): void {
+    const { hub, link } = this.parts;
+    if (!hub.isClosed) sendJson(hub.openRouted(backupReplyMailbox(node), link), reply);
+  }
+}

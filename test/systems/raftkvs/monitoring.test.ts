@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest';
+import { TestCluster, until, watchedLogger } from './cluster.ts';
+
+describe('a running cluster', () => {
+  it('reports its requests, a dead follower with its lag, and the loss of its majority', async (context) => {
+    const cluster = await TestCluster.start({ servers: 3, clients: 1, running: [] });
+    context.onTestFinished(() => cluster.stop());
+    const { logger, warning } = watchedLogger();
+    for (const id of [1, 2, 3]) await cluster.startServer(id, { logger });
+    const store = await cluster.connect();
+    await store.put('key', 'value');
+    await until('readiness', () => [...cluster.servers.values()].every((server) => server.health().isReady));
+    await cluster.settled();
+    const leader = await cluster.leader();
+    const [dead, other] = [1, 2, 3].filter((id) => id !== leader.id) as [number, number];
+    const lines = (await leader.metrics()).split('\n');
+    expect(lines).toContain('raftkvs_request_seconds_count{type="put"} 1');
+    expect(lines).toContainEqual(expect.stringMatching(/^mpcal_sync_seconds_count [1-9]/));
+    expect(lines).toContainEqual(
+      expect.stringMatching(/^mpcal_commits_total\{label="AServer.serverLoop"\} [1-9]/),
+    );
+
+    await cluster.stopServer(dead);
+    for (const key of ['a', 'b']) await store.put(key, 'value');
+    expect(await warning('followerSilent')).toContain(`server ${dead} does not answer`);
+    expect(leader.status().followers).toContainEqual({ id: dead, isReachable: false, lagEntries: 2 });
+    const status = await store.status();
+    expect(status).toMatchObject({ cluster: leader.status().cluster, leader: leader.id });
+    expect(status.members[dead - 1]).toMatchObject({ role: 'unreachable', term: null, lagEntries: 2 });
+    expect(status.members[other - 1]).toMatchObject({ role: 'follower', keys: 3, lagEntries: 0 });
+    expect(leader.health()).toEqual({ isHealthy: true, isReady: true, cause: null });
+
+    await cluster.stopServer(other);
+    await until('the loss of health', () => !leader.health().isHealthy);
+    expect(leader.health().cause).toContain('knows no leader');
+    await cluster.stopServers();
+    await expect(store.status()).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
+  });
+});
