@@ -4,66 +4,66 @@ import type { Value } from './value.ts';
 import { compare } from './value.ts';
 
 /**
- * Persistent weight-balanced search trees in the canonical order of values, behind large sets and functions.
- * Chosen over a hash trie because the canonical order (CHOOSE, enumeration, equality, printing) and the check
- * that elements are comparable need neighbours, not buckets. Balance as in Hirai and Yamamoto, "Balancing
- * weight-balanced trees" (2011), with their parameters 3 and 2.
+ * A node of a persistent B+ tree in the canonical order of values, behind large sets and functions. A hash trie would
+ * not do, because that order (CHOOSE, enumeration, equality, printing) and the check that elements are comparable need
+ * neighbours. A binary tree takes three times the memory, and misses the cache at every level.
  */
 export interface TreeNode {
-  readonly key: Value;
-  readonly value: Value;
-  readonly left: Tree;
-  readonly right: Tree;
+  /** The keys of a leaf, or the least key of each child. Never empty. Updates share it while it stays the same. */
+  readonly keys: readonly Value[];
+  /** The values of a leaf, or the children. In a leaf of a set, this is the same array as `keys`. */
+  readonly items: readonly (Value | TreeNode)[];
+  /** The number of keys in all its leaves. */
   readonly size: number;
+  /** 0 for a leaf. */
+  readonly height: number;
 }
 export type Tree = TreeNode | null;
 
-const DELTA = 3;
-const GAMMA = 2;
+type Items = TreeNode['items'];
 
-function sizeOf(tree: Tree): number {
-  return tree === null ? 0 : tree.size;
+const MOST_ITEMS = 32;
+/** Holds for all nodes but the root. */
+const LEAST_ITEMS = MOST_ITEMS / 4;
+
+function node(keys: readonly Value[], items: Items, height: number): TreeNode {
+  let size = items.length;
+  if (height > 0) for (const child of items) size += (child as TreeNode).size - 1;
+  return { keys, items, size, height };
 }
 
-function node(key: Value, value: Value, left: Tree, right: Tree): TreeNode {
-  return { key, value, left, right, size: sizeOf(left) + sizeOf(right) + 1 };
+function branch(children: readonly TreeNode[]): TreeNode {
+  const keys = children.map((child) => child.keys[0] as Value);
+  return node(keys, children, (children[0] as TreeNode).height + 1);
 }
 
-function balanced(light: Tree, heavy: Tree): boolean {
-  return DELTA * (sizeOf(light) + 1) >= sizeOf(heavy) + 1;
+/** A node with the items from `start` to before `end`. */
+function part(keys: readonly Value[], items: Items, height: number, start: number, end: number): TreeNode {
+  const own = keys.slice(start, end);
+  return node(own, items === keys ? own : items.slice(start, end), height);
 }
 
-function single(inner: Tree, outer: Tree): boolean {
-  return sizeOf(inner) + 1 < GAMMA * (sizeOf(outer) + 1);
+/** The node itself, or its halves if it has too many items. */
+function split(full: TreeNode): readonly TreeNode[] {
+  const { keys, items, height } = full;
+  if (keys.length <= MOST_ITEMS) return [full];
+  const middle = keys.length >> 1;
+  return [part(keys, items, height, 0, middle), part(keys, items, height, middle, keys.length)];
 }
 
-/** A node whose subtrees may be out of balance by one insertion or removal. */
-function rebalance(key: Value, value: Value, left: Tree, right: Tree): TreeNode {
-  if (right !== null && !balanced(left, right)) {
-    if (right.left === null || single(right.left, right.right)) {
-      return node(right.key, right.value, node(key, value, left, right.left), right.right);
-    }
-    const middle = right.left;
-    return node(
-      middle.key,
-      middle.value,
-      node(key, value, left, middle.left),
-      node(right.key, right.value, middle.right, right.right),
-    );
-  }
-  if (left !== null && !balanced(right, left)) {
-    if (left.right === null || single(left.right, left.left)) {
-      return node(left.key, left.value, left.left, node(key, value, left.right, right));
-    }
-    const middle = left.right;
-    return node(
-      middle.key,
-      middle.value,
-      node(left.key, left.value, left.left, middle.left),
-      node(key, value, middle.right, right),
-    );
-  }
-  return node(key, value, left, right);
+function joined(left: TreeNode, right: TreeNode): TreeNode {
+  const keys = left.keys.concat(right.keys);
+  const isSet = left.items === left.keys && right.items === right.keys;
+  return node(keys, isSet ? keys : left.items.concat(right.items), left.height);
+}
+
+/** Replaces one child. */
+function withChild(parent: TreeNode, position: number, child: TreeNode, growth: number): TreeNode {
+  const least = child.keys[0] as Value;
+  const items = parent.items.slice();
+  items[position] = child;
+  const keys = least === parent.keys[position] ? parent.keys : parent.keys.with(position, least);
+  return { keys, items, size: parent.size + growth, height: parent.height };
 }
 
 /** If either string lacks these code units, JavaScript's `<` orders them by code point, much faster than a loop. */
@@ -73,134 +73,152 @@ function isPlainString(key: Value): boolean {
   return typeof key === 'string' && !HIGH_UNITS.test(key);
 }
 
-function orderOf(key: Value, isPlain: boolean, other: Value): number {
-  if (typeof key === 'number' && typeof other === 'number') return key - other;
-  if (!isPlain || typeof other !== 'string') return compare(key, other);
-  return (key as string) < other ? -1 : key === other ? 0 : 1;
+function isBefore(key: Value, isPlain: boolean, other: Value): boolean {
+  if (typeof key === 'number' && typeof other === 'number') return key < other;
+  return isPlain && typeof other === 'string' ? (key as string) < other : compare(key, other) < 0;
 }
 
-export function findNode(tree: Tree, key: Value): TreeNode | undefined {
+/** The position of the last key that is not after `key`, or -1. */
+export function floorOf({ keys }: TreeNode, key: Value, isPlain = isPlainString(key)): number {
+  let low = 0;
+  let high = keys.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(key, isPlain, keys[middle] as Value)) high = middle;
+    else low = middle + 1;
+  }
+  return low - 1;
+}
+
+function isAt(leaf: TreeNode, position: number, key: Value): boolean {
+  const other = leaf.keys[position] as Value;
+  return key === other || (typeof key === 'object' && compare(key, other) === 0);
+}
+
+/** The value at a key, or undefined. */
+export function lookUp(tree: Tree, key: Value): Value | undefined {
   const isPlain = isPlainString(key);
-  let at = tree;
-  while (at !== null) {
-    const order = orderOf(key, isPlain, at.key);
-    if (order === 0) return at;
-    at = order < 0 ? at.left : at.right;
+  for (let at = tree; at !== null;) {
+    const position = floorOf(at, key, isPlain);
+    if (position < 0) break;
+    if (at.height === 0) return isAt(at, position, key) ? (at.items[position] as Value) : undefined;
+    at = at.items[position] as TreeNode;
   }
   return undefined;
 }
 
 /**
- * Throws if an absent key is incomparable with its neighbours: both lie on its search path, and incomparable
- * keys are adjacent in the canonical order if there are any.
+ * Throws if an absent key is incomparable with its neighbours. Incomparable keys are adjacent in the canonical order if
+ * there are any.
  */
-export function checkComparable(tree: Tree, key: Value, at?: Site): void {
-  let current = tree;
-  while (current !== null) {
-    equals(key, current.key, at);
-    current = compare(key, current.key) < 0 ? current.left : current.right;
+export function checkComparable(tree: Tree, key: Value, site?: Site): void {
+  const isPlain = isPlainString(key);
+  let next: Value | undefined;
+  for (let at = tree; at !== null;) {
+    const position = floorOf(at, key, isPlain);
+    next = at.keys[position + 1] ?? next;
+    if (position < 0) break;
+    if (at.height === 0) equals(key, at.keys[position] as Value, site);
+    at = at.height === 0 ? null : (at.items[position] as TreeNode);
   }
+  if (next !== undefined) equals(key, next, site);
 }
 
-/** The tree with the key bound to the value, added or replaced. */
-export function insertNode(tree: Tree, key: Value, value: Value): TreeNode {
-  if (tree === null) return node(key, value, null, null);
-  const order = compare(key, tree.key);
-  if (order === 0) return { key: tree.key, value, left: tree.left, right: tree.right, size: tree.size };
-  return order < 0
-    ? rebalance(tree.key, tree.value, insertNode(tree.left, key, value), tree.right)
-    : rebalance(tree.key, tree.value, tree.left, insertNode(tree.right, key, value));
+/** The tree with a key that it did not have. */
+export function insertKey(tree: Tree, key: Value, value: Value): TreeNode {
+  if (tree === null) return node([key], [value], 0);
+  const root = inserted(tree, key, value, isPlainString(key));
+  return root.keys.length > MOST_ITEMS ? branch(split(root)) : root;
 }
 
-/**
- * Replaces the value at a key, or returns null if the key is absent. Sizes do not change, so only the search path is
- * visited.
- */
-export function replaceValue(tree: Tree, key: Value, value: Value, isPlain = isPlainString(key)): Tree {
-  if (tree === null) return null;
-  const order = orderOf(key, isPlain, tree.key);
-  const { left, right, size } = tree;
-  if (order === 0) return { key: tree.key, value, left, right, size };
-  const child = replaceValue(order < 0 ? left : right, key, value, isPlain);
-  if (child === null) return null;
-  return {
-    key: tree.key,
-    value: tree.value,
-    left: order < 0 ? child : left,
-    right: order < 0 ? right : child,
-    size,
-  };
-}
-
-function removeFirst(tree: TreeNode): Tree {
-  if (tree.left === null) return tree.right;
-  return rebalance(tree.key, tree.value, removeFirst(tree.left), tree.right);
-}
-
-/** The tree without the key; the same object if it is absent. */
-export function removeNode(tree: Tree, key: Value): Tree {
-  if (tree === null) return null;
-  const order = compare(key, tree.key);
-  if (order === 0) {
-    if (tree.left === null) return tree.right;
-    if (tree.right === null) return tree.left;
-    let next: TreeNode = tree.right;
-    while (next.left !== null) next = next.left;
-    return rebalance(next.key, next.value, tree.left, removeFirst(tree.right));
+/** The result may have one item too many. */
+function inserted(at: TreeNode, key: Value, value: Value, isPlain: boolean): TreeNode {
+  const floor = floorOf(at, key, isPlain);
+  if (at.height === 0) {
+    const keys = at.keys.toSpliced(floor + 1, 0, key);
+    const isSet = at.items === at.keys && value === key;
+    return node(keys, isSet ? keys : at.items.toSpliced(floor + 1, 0, value), 0);
   }
-  if (order < 0) {
-    const left = removeNode(tree.left, key);
-    return left === tree.left ? tree : rebalance(tree.key, tree.value, left, tree.right);
+  const position = Math.max(floor, 0);
+  const children = at.items as readonly TreeNode[];
+  const child = inserted(children[position] as TreeNode, key, value, isPlain);
+  return child.keys.length > MOST_ITEMS
+    ? branch(children.toSpliced(position, 1, ...split(child)))
+    : withChild(at, position, child, 1);
+}
+
+/** The tree with another value at a key, or null if the key is absent. */
+export function replaceValue(tree: TreeNode, key: Value, value: Value, isPlain = isPlainString(key)): Tree {
+  const { keys, size, height } = tree;
+  const position = floorOf(tree, key, isPlain);
+  if (position < 0 || (height === 0 && !isAt(tree, position, key))) return null;
+  const item = height === 0 ? value : replaceValue(tree.items[position] as TreeNode, key, value, isPlain);
+  if (item === null) return null;
+  const items = tree.items.slice();
+  items[position] = item;
+  return { keys, items, size, height };
+}
+
+/** The tree without a key that it has. */
+export function removeKey(tree: TreeNode, key: Value): Tree {
+  if (tree.size === 1) return null;
+  const root = removed(tree, key, isPlainString(key));
+  return root.height > 0 && root.items.length === 1 ? (root.items[0] as TreeNode) : root;
+}
+
+/** The result may have one item too few. */
+function removed(at: TreeNode, key: Value, isPlain: boolean): TreeNode {
+  const position = floorOf(at, key, isPlain);
+  if (at.height === 0) {
+    const keys = at.keys.toSpliced(position, 1);
+    return node(keys, at.items === at.keys ? keys : at.items.toSpliced(position, 1), 0);
   }
-  const right = removeNode(tree.right, key);
-  return right === tree.right ? tree : rebalance(tree.key, tree.value, tree.left, right);
+  const children = at.items as readonly TreeNode[];
+  const child = removed(children[position] as TreeNode, key, isPlain);
+  if (child.keys.length >= LEAST_ITEMS) return withChild(at, position, child, -1);
+  const pair =
+    position === 0
+      ? joined(child, children[1] as TreeNode)
+      : joined(children[position - 1] as TreeNode, child);
+  return branch(children.toSpliced(Math.max(position - 1, 0), 2, ...split(pair)));
 }
 
-/** A balanced tree of keys that are strictly increasing; values[i] belongs to keys[i]. O(n). */
-export function treeFromSorted(keys: readonly Value[], values: readonly Value[]): Tree {
-  const build = (low: number, high: number): Tree => {
-    if (low >= high) return null;
-    const middle = (low + high) >> 1;
-    return node(keys[middle] as Value, values[middle] as Value, build(low, middle), build(middle + 1, high));
-  };
-  return build(0, keys.length);
+/** A tree of keys that are strictly increasing, at least one. `values[i]` belongs to `keys[i]`. O(n). */
+export function treeFromSorted(keys: readonly Value[], values: Items, height = 0): TreeNode {
+  const count = Math.ceil(keys.length / MOST_ITEMS);
+  const startOf = (index: number): number => Math.floor((index * keys.length) / count);
+  const nodes: TreeNode[] = [];
+  for (let index = 0; index < count; index++)
+    nodes.push(part(keys, values, height, startOf(index), startOf(index + 1)));
+  if (count === 1) return nodes[0] as TreeNode;
+  const least = nodes.map((child) => child.keys[0] as Value);
+  return treeFromSorted(least, nodes, height + 1);
 }
 
-/** Visits the nodes in order until `visit` returns true, like `Array.some`. */
-export function visitNodes(tree: Tree, visit: (node: TreeNode) => boolean): boolean {
+/** Visits the leaves in order until `visit` returns true, like `Array.some`. */
+export function someLeaf(tree: Tree, visit: (leaf: TreeNode) => boolean): boolean {
   if (tree === null) return false;
-  return visitNodes(tree.left, visit) || visit(tree) || visitNodes(tree.right, visit);
+  return tree.height === 0 ? visit(tree) : tree.items.some((child) => someLeaf(child as TreeNode, visit));
 }
 
-export function treeKeys(tree: Tree): Value[] {
-  const keys: Value[] = [];
-  visitNodes(tree, (n) => {
-    keys.push(n.key);
+/** All keys, or all values, in order. */
+export function listTree(tree: Tree, column: 'keys' | 'items'): Value[] {
+  const all: Value[] = [];
+  someLeaf(tree, (leaf) => {
+    for (const value of leaf[column]) all.push(value as Value);
     return false;
   });
-  return keys;
+  return all;
 }
 
-export function treeValues(tree: Tree): Value[] {
-  const values: Value[] = [];
-  visitNodes(tree, (n) => {
-    values.push(n.value);
-    return false;
-  });
-  return values;
-}
-
-export function nodeAt(tree: Tree, index: number): TreeNode | undefined {
+/** The key, or the value, at a position below the size. */
+export function treeAt(tree: TreeNode, column: 'keys' | 'items', position: number): Value {
   let at = tree;
-  let rest = index;
-  while (at !== null) {
-    const leftSize = sizeOf(at.left);
-    if (rest === leftSize) return at;
-    if (rest < leftSize) at = at.left;
-    else {
-      rest -= leftSize + 1;
-      at = at.right;
-    }
+  let rest = position;
+  while (at.height > 0) {
+    const children = at.items as readonly TreeNode[];
+    let index = 0;
+    for (at = children[0] as TreeNode; rest >= at.size; at = children[++index] as TreeNode) rest -= at.size;
   }
-  return undefined;
+  return at[column][rest] as Value;
 }

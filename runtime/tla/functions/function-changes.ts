@@ -1,6 +1,7 @@
 import { ARRAY_LIMIT, TlaFunction } from './function.ts';
 import type { TlaFunctionLike } from './function-like.ts';
-import type { Tree, TreeNode } from '../sorted-tree.ts';
+import { floorOf } from '../sorted-tree.ts';
+import type { TreeNode } from '../sorted-tree.ts';
 import type { Value } from '../value.ts';
 import { compare } from '../value.ts';
 
@@ -77,77 +78,68 @@ class PositionCursor implements Cursor {
   }
 }
 
-/**
- * Keeps the unvisited part of a tree on a stack. An entry is either a whole subtree, or a single node whose right
- * subtree is the entry below it.
- */
+/** Walks through one leaf at a time. The subtrees after it wait on a stack. */
 class TreeCursor implements Cursor {
-  private readonly nodes: TreeNode[] = [];
-  private readonly whole: boolean[] = [];
+  readonly later: TreeNode[] = [];
+  keys: readonly Value[] = [];
+  values: readonly Value[] = [];
+  position = 0;
 
-  constructor(tree: Tree, from: Value | undefined) {
-    let at = tree;
-    while (from !== undefined && at !== null) {
-      const isAfter = compare(at.key, from) > 0;
-      if (isAfter) {
-        this.push(at.right, true);
-        this.push(at, false);
-      }
-      at = isAfter ? at.left : at.right;
+  constructor(tree: TreeNode, from: Value | undefined) {
+    this.later.push(tree);
+    if (from === undefined) return;
+    for (let top = tree; ; top = this.later.at(-1) as TreeNode) {
+      const floor = floorOf(top, from);
+      this.open(top.height === 0 ? floor + 1 : Math.max(floor, 0));
+      if (top.height === 0) return;
     }
-    this.push(at, true);
   }
 
-  /** The top entry, if it is a whole subtree. */
-  subtree(): Tree {
-    return this.whole.at(-1) === true ? (this.nodes.at(-1) as TreeNode) : null;
+  get isInLeaf(): boolean {
+    return this.position < this.keys.length;
   }
 
-  skip(): void {
-    this.nodes.pop();
-    this.whole.pop();
-  }
-
-  /** Replaces the next subtree by its parts. */
-  open(): void {
-    const node = this.nodes.at(-1) as TreeNode;
-    this.skip();
-    this.push(node.right, true);
-    this.push(node, false);
-    this.push(node.left, true);
+  /** Replaces the next subtree by its items from `start` on. */
+  open(start = 0): void {
+    const { keys, items, height } = this.later.pop() as TreeNode;
+    if (height > 0) {
+      for (let index = items.length - 1; index >= start; index--) this.later.push(items[index] as TreeNode);
+      return;
+    }
+    this.keys = keys;
+    this.values = items as readonly Value[];
+    this.position = start;
   }
 
   key(): Value | undefined {
-    while (this.subtree() !== null) this.open();
-    return this.nodes.at(-1)?.key;
+    while (!this.isInLeaf && this.later.length > 0) this.open();
+    return this.isInLeaf ? this.keys[this.position] : undefined;
   }
 
   take(): Value {
-    const { value } = this.nodes.at(-1) as TreeNode;
-    this.skip();
-    return value;
-  }
-
-  private push(tree: Tree, whole: boolean): void {
-    if (tree === null) return;
-    this.nodes.push(tree);
-    this.whole.push(whole);
+    return this.values[this.position++] as Value;
   }
 }
 
-/**
- * Skips shared subtrees until each cursor is at a single node or at its end. Opening the larger subtree first lines up
- * the shared ones.
- */
+/** Skips shared subtrees and shared elements. Opening the higher subtree first lines up the shared ones. */
 function skipShared(a: TreeCursor, b: TreeCursor): void {
   for (;;) {
-    const left = a.subtree();
-    const right = b.subtree();
-    if (left === null && right === null) return;
+    if (a.isInLeaf || b.isInLeaf) {
+      const key = a.key();
+      if (key === undefined || key !== b.key() || a.values[a.position] !== b.values[b.position]) return;
+      a.position += 1;
+      b.position += 1;
+      continue;
+    }
+    const left = a.later.at(-1);
+    const right = b.later.at(-1);
+    if (left === undefined || right === undefined) return;
     if (left === right) {
-      a.skip();
-      b.skip();
-    } else if (right === null || (left !== null && left.size >= right.size)) a.open();
-    else b.open();
+      a.later.pop();
+      b.later.pop();
+      continue;
+    }
+    if (left.height >= right.height) a.open();
+    if (right.height >= left.height) b.open();
   }
 }

@@ -7,14 +7,13 @@ import { checkNeighbours, searchSorted } from '../sorted-array.ts';
 import type { Tree, TreeNode } from '../sorted-tree.ts';
 import {
   checkComparable,
-  findNode,
-  insertNode,
-  nodeAt,
-  removeNode,
+  insertKey,
+  listTree,
+  lookUp,
+  removeKey,
   replaceValue,
+  treeAt,
   treeFromSorted,
-  treeKeys,
-  treeValues,
 } from '../sorted-tree.ts';
 import { TlaTuple, emptyTuple } from './tuple.ts';
 import type { Lane, Value } from '../value.ts';
@@ -29,6 +28,10 @@ function hashChange(key: Value, old: Value, value: Value, lane: Lane): number {
   return (hashPair(keyHash, hashInLane(value, lane)) - hashPair(keyHash, hashInLane(old, lane))) | 0;
 }
 
+function hasTupleDomain(tree: TreeNode): boolean {
+  return tree.keys[0] === 1 && treeAt(tree, 'keys', tree.size - 1) === tree.size;
+}
+
 /** A function that is neither a tuple nor a record. */
 export class TlaFunction extends TlaFunctionLike {
   readonly #size: number;
@@ -37,10 +40,10 @@ export class TlaFunction extends TlaFunctionLike {
   #values: readonly Value[] | null;
   /** Large functions only. Built from the arrays on the first update. */
   #tree: Tree;
-  /** The result of the last search. Specs often test `x \in DOMAIN f`, and then take `f[x]`. */
-  #found: TreeNode | undefined = undefined;
-  /** The key that `replaced` found last. */
-  #replacedKey: Value | undefined = undefined;
+  /** The last key that a search of the tree found. Specs often test `x \in DOMAIN f`, and then take `f[x]`. */
+  #foundKey: Value | undefined = undefined;
+  /** The value at that key, or undefined if the search did not look at it. */
+  #found: Value | undefined = undefined;
 
   private constructor(
     size: number,
@@ -68,12 +71,12 @@ export class TlaFunction extends TlaFunctionLike {
   }
 
   keys(): readonly Value[] {
-    this.#keys ??= treeKeys(this.#tree);
+    this.#keys ??= listTree(this.#tree, 'keys');
     return this.#keys;
   }
 
   values(): readonly Value[] {
-    this.#values ??= treeValues(this.#tree);
+    this.#values ??= listTree(this.#tree, 'items');
     return this.#values;
   }
 
@@ -87,20 +90,30 @@ export class TlaFunction extends TlaFunctionLike {
 
   /** One argument with its value. Unlike `keyAt` and `valueAt`, this does not list the whole tree. */
   entryAt(position: number): { readonly key: Value; readonly value: Value } {
-    return nodeAt(this.#tree, position) ?? { key: this.keyAt(position), value: this.valueAt(position) };
+    const tree = this.#tree;
+    return tree === null
+      ? { key: this.keyAt(position), value: this.valueAt(position) }
+      : { key: treeAt(tree, 'keys', position), value: treeAt(tree, 'items', position) };
   }
 
   override get(key: Value): Value | undefined {
     if (this.#tree !== null) {
-      if (this.#found?.key !== key) this.#found = findNode(this.#tree, key);
-      return this.#found?.value;
+      if (key === this.#foundKey && this.#found !== undefined) return this.#found;
+      const value = lookUp(this.#tree, key);
+      if (value !== undefined) this.#note(key, value);
+      return value;
     }
     const position = searchSorted(this.keys(), key);
     return position < 0 ? undefined : this.valueAt(position);
   }
 
   has(key: Value): boolean {
-    return key === this.#replacedKey || this.get(key) !== undefined;
+    return key === this.#foundKey || this.get(key) !== undefined;
+  }
+
+  #note(key: Value, value: Value | undefined): void {
+    this.#foundKey = key;
+    this.#found = value;
   }
 
   /** Throws if an absent key is incomparable with the elements of the domain. */
@@ -121,7 +134,7 @@ export class TlaFunction extends TlaFunctionLike {
       result = new TlaFunction(this.#size, this.keys(), values, null);
     } else {
       old = this.get(key) as Value;
-      result = new TlaFunction(this.#size, this.#keys, null, insertNode(this.tree, key, value));
+      result = new TlaFunction(this.#size, this.#keys, null, replaceValue(this.tree, key, value));
     }
     if (this.lane0 !== 0) result.lane0 = (this.lane0 + hashChange(key, old, value, 0)) | 0;
     if (this.lane1 !== 0) result.lane1 = (this.lane1 + hashChange(key, old, value, 1)) | 0;
@@ -135,20 +148,17 @@ export class TlaFunction extends TlaFunctionLike {
     }
     const tree = replaceValue(this.tree, key, value);
     if (tree === null) return undefined;
-    this.#replacedKey = key;
+    this.#note(key, undefined);
     return new TlaFunction(this.#size, this.#keys, null, tree);
   }
 
-  /** The function with a key added or replaced; a tuple if that makes its domain 1..n. */
+  /** The function with a key that it did not have; a tuple if that makes its domain 1..n. */
   extended(key: Value, value: Value, at?: Site): TlaFunctionLike {
-    const tree = this.tree;
-    if (findNode(tree, key) === undefined) checkComparable(tree, key, at);
-    const extended = insertNode(tree, key, value);
-    const size = extended.size;
-    if (nodeAt(extended, 0)?.key === 1 && nodeAt(extended, size - 1)?.key === size) {
-      return TlaTuple.of(treeValues(extended));
-    }
-    return new TlaFunction(size, null, null, extended);
+    checkComparable(this.tree, key, at);
+    const tree = insertKey(this.tree, key, value);
+    return hasTupleDomain(tree)
+      ? TlaTuple.of(listTree(tree, 'items'))
+      : new TlaFunction(tree.size, null, null, tree);
   }
 
   /** The function without a key of its domain, in its canonical class. */
@@ -157,17 +167,14 @@ export class TlaFunction extends TlaFunctionLike {
       const position = searchSorted(this.keys(), key);
       return canonicalFunction(this.keys().toSpliced(position, 1), this.values().toSpliced(position, 1));
     }
-    const tree = removeNode(this.tree, key);
-    const size = this.#size - 1;
-    const isSmall = size <= ARRAY_LIMIT;
-    if (isSmall || (nodeAt(tree, 0)?.key === 1 && nodeAt(tree, size - 1)?.key === size)) {
-      return canonicalFunction(treeKeys(tree), treeValues(tree));
-    }
-    return new TlaFunction(size, null, null, tree);
+    const tree = removeKey(this.tree, key) as TreeNode;
+    return tree.size <= ARRAY_LIMIT || hasTupleDomain(tree)
+      ? canonicalFunction(listTree(tree, 'keys'), listTree(tree, 'items'))
+      : new TlaFunction(tree.size, null, null, tree);
   }
 
   /** The elements as a tree. An updated function shares all but a few nodes with the original. */
-  get tree(): Tree {
+  get tree(): TreeNode {
     this.#tree ??= treeFromSorted(this.keys(), this.values());
     return this.#tree;
   }

@@ -5,7 +5,7 @@ import { TlaRecord } from './record.ts';
 import type { TlaSet } from '../sets/set.ts';
 import type { Site } from '../site.ts';
 import type { Tree } from '../sorted-tree.ts';
-import { findNode, insertNode } from '../sorted-tree.ts';
+import { insertKey, lookUp } from '../sorted-tree.ts';
 import { TlaTuple } from './tuple.ts';
 import type { Lane, Value } from '../value.ts';
 import { Kind, sameValue } from '../value.ts';
@@ -60,10 +60,10 @@ export class LazyFunction extends TlaFunctionLike {
   /** The value at an argument known to be in the domain. */
   compute(key: Value): Value {
     if (typeof key === 'object') {
-      const node = findNode(this.#knownAtObjects, key);
-      if (node !== undefined) return node.value;
+      const known = lookUp(this.#knownAtObjects, key);
+      if (known !== undefined) return known;
       const value = this.#body(key);
-      this.#knownAtObjects = insertNode(this.#knownAtObjects, key, value);
+      this.#knownAtObjects = insertKey(this.#knownAtObjects, key, value);
       return value;
     }
     this.#known ??= new Map();

@@ -11,13 +11,13 @@ import {
 import type { Tree, TreeNode } from '../sorted-tree.ts';
 import {
   checkComparable,
-  findNode,
-  insertNode,
-  nodeAt,
-  removeNode,
+  insertKey,
+  listTree,
+  lookUp,
+  removeKey,
+  someLeaf,
+  treeAt,
   treeFromSorted,
-  treeKeys,
-  visitNodes,
 } from '../sorted-tree.ts';
 import type { Lane, Value } from '../value.ts';
 import { Kind, toTlaString } from '../value.ts';
@@ -60,7 +60,7 @@ export class EnumeratedSet extends TlaSet {
 
   override has(x: Value, at?: Site): boolean {
     if (this.#sorted === null) {
-      if (findNode(this.#tree, x) !== undefined) return true;
+      if (lookUp(this.#tree, x) !== undefined) return true;
       checkComparable(this.#tree, x, at);
       return false;
     }
@@ -71,7 +71,7 @@ export class EnumeratedSet extends TlaSet {
   }
 
   override elementAt(position: number): Value {
-    if (this.#sorted === null) return (nodeAt(this.#tree, position) as TreeNode).key;
+    if (this.#sorted === null) return treeAt(this.#tree as TreeNode, 'keys', position);
     return this.#sorted[position] as Value;
   }
 
@@ -80,13 +80,13 @@ export class EnumeratedSet extends TlaSet {
   }
 
   override some(visit: (x: Value) => boolean): boolean {
-    if (this.#sorted === null) return visitNodes(this.#tree, (node) => visit(node.key));
+    if (this.#sorted === null) return someLeaf(this.#tree, ({ keys }) => keys.some((x) => visit(x)));
     for (const x of this.#sorted) if (visit(x)) return true;
     return false;
   }
 
   override toArray(): readonly Value[] {
-    this.#sorted ??= treeKeys(this.#tree);
+    this.#sorted ??= listTree(this.#tree, 'keys');
     return this.#sorted;
   }
 
@@ -101,9 +101,9 @@ export class EnumeratedSet extends TlaSet {
       result = new EnumeratedSet(this.#size + 1, withInserted(sorted, ~position, x), null);
     } else {
       const tree = this.#asTree();
-      if (findNode(tree, x) !== undefined) return this;
+      if (lookUp(tree, x) !== undefined) return this;
       checkComparable(tree, x, at);
-      result = new EnumeratedSet(this.#size + 1, null, insertNode(tree, x, x));
+      result = new EnumeratedSet(this.#size + 1, null, insertKey(tree, x, x));
     }
     this.#passHash(result, x, 1);
     return result;
@@ -123,17 +123,17 @@ export class EnumeratedSet extends TlaSet {
       result = new EnumeratedSet(this.#size - 1, withRemoved(sorted, position), null);
     } else {
       const tree = this.#asTree();
-      if (findNode(tree, x) === undefined) {
+      if (lookUp(tree, x) === undefined) {
         checkComparable(tree, x, at);
         return this;
       }
-      result = new EnumeratedSet(this.#size - 1, null, removeNode(tree, x));
+      result = new EnumeratedSet(this.#size - 1, null, removeKey(tree, x));
     }
     this.#passHash(result, x, -1);
     return result;
   }
 
-  #asTree(): Tree {
+  #asTree(): TreeNode {
     if (this.#tree === null) {
       const sorted = this.toArray();
       this.#tree = treeFromSorted(sorted, sorted);

@@ -1,93 +1,98 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Tree } from '../../../runtime/tla/sorted-tree.ts';
+import type { Tree, TreeNode } from '../../../runtime/tla/sorted-tree.ts';
 import {
-  findNode,
-  insertNode,
-  nodeAt,
-  removeNode,
+  checkComparable,
+  insertKey,
+  listTree,
+  lookUp,
+  removeKey,
+  replaceValue,
+  treeAt,
   treeFromSorted,
-  treeKeys,
-  treeValues,
 } from '../../../runtime/tla/sorted-tree.ts';
+import { compare, makeTuple } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { seededRandom } from '../../seeded-random.ts';
 
-const parameters = { seed: 83, numRuns: 300 };
-
-function depth(tree: Tree): number {
-  return tree === null ? 0 : 1 + Math.max(depth(tree.left), depth(tree.right));
+function nodesOf(tree: Tree): TreeNode[] {
+  if (tree === null) return [];
+  return tree.height === 0 ? [tree] : [tree, ...(tree.items as TreeNode[]).flatMap(nodesOf)];
 }
 
-function checkSizes(tree: Tree): number {
-  if (tree === null) return 0;
-  const left = checkSizes(tree.left);
-  const right = checkSizes(tree.right);
-  expect(tree.size).toBe(left + right + 1);
-  if (left + right >= 2) {
-    expect(left + 1).toBeLessThanOrEqual(3 * (right + 1));
-    expect(right + 1).toBeLessThanOrEqual(3 * (left + 1));
-  }
-  return tree.size;
+function isWellFormed(node: TreeNode, isRoot: boolean): boolean {
+  const { keys, items, size, height } = node;
+  const least = !isRoot ? 8 : height > 0 ? 2 : 1;
+  if (keys.length !== items.length || keys.length < least || keys.length > 32) return false;
+  if (height === 0) return size === keys.length;
+  const children = items as TreeNode[];
+  return (
+    size === children.reduce((sum, child) => sum + child.size, 0) &&
+    children.every(
+      (child, i) => child.height === height - 1 && child.keys[0] === keys[i] && isWellFormed(child, false),
+    )
+  );
 }
 
-/** Counts the nodes that an update allocated. */
-function newNodes(tree: Tree, before: Tree): number {
-  const known = new Set<Tree>();
-  const collect = (t: Tree): void => {
-    if (t === null) return;
-    known.add(t);
-    collect(t.left);
-    collect(t.right);
-  };
-  collect(before);
-  const count = (t: Tree): number => (t === null || known.has(t) ? 0 : 1 + count(t.left) + count(t.right));
-  return count(tree);
-}
+const evens = (length: number): number[] => Array.from({ length }, (_, i) => 2 * i);
 
 describe('a persistent tree', () => {
-  it('behaves like a Map and stays balanced', () => {
-    const steps = fc.array(fc.tuple(fc.boolean(), fc.nat(60)), { maxLength: 200 });
-    fc.assert(
-      fc.property(steps, (changes) => {
-        let tree: Tree = null;
-        const map = new Map<number, number>();
-        changes.forEach(([add, key], i) => {
-          if (add) {
-            tree = insertNode(tree, key, i);
-            map.set(key, i);
-          } else {
-            tree = removeNode(tree, key);
-            map.delete(key);
-          }
-          checkSizes(tree);
-        });
-        const keys = [...map.keys()].sort((a, b) => a - b);
-        expect(treeKeys(tree)).toEqual(keys);
-        expect(treeValues(tree)).toEqual(keys.map((key) => map.get(key)));
-        keys.forEach((key, i) => {
-          expect(nodeAt(tree, i)?.key).toBe(key);
-          expect(findNode(tree, key)?.value).toBe(map.get(key));
-        });
-      }),
-      parameters,
-    );
-  });
-
-  it('a tree of 100,000 keys has logarithmic depth, and an update copies only one path', () => {
-    const keys = Array.from({ length: 100_000 }, (_, i) => 2 * i);
-    const tree = treeFromSorted(keys, keys);
-    expect(depth(tree)).toBe(17);
-    expect(newNodes(insertNode(tree, 77_777, 0), tree)).toBeLessThan(40);
-    expect(newNodes(removeNode(tree, 77_778), tree)).toBeLessThan(40);
-  });
-
-  it('a tree grown in ascending order stays shallow', () => {
+  it.each<[string, (n: number) => Value]>([
+    ['integers', (n) => n],
+    ['strings', (n) => `${['a', '\u{1f600}', '\ufffd'][n % 3]}${n}`],
+    ['tuples', (n) => makeTuple(n)],
+  ])('of %s behaves like a Map, and stays balanced while it grows and shrinks', (_, keyOf) => {
+    const random = seededRandom(83);
+    const map = new Map<number, number>();
     let tree: Tree = null;
-    for (let i = 0; i < 10_000; i++) tree = insertNode(tree, i, i);
-    expect(depth(tree)).toBeLessThan(32);
+    const change = (n: number, value: number | undefined): void => {
+      const key = keyOf(n);
+      if (lookUp(tree, key) !== map.get(n)) expect.fail(`wrong value at ${n}`);
+      if (value === undefined) tree = map.delete(n) ? removeKey(tree as TreeNode, key) : tree;
+      else {
+        tree = (tree && replaceValue(tree, key, value)) ?? insertKey(tree, key, value);
+        map.set(n, value);
+      }
+    };
+    for (const share of [1, 0.9, 0.9, 0.5, 0.1, 0.1, 0.02]) {
+      for (let step = 0; step < 3000; step += 1)
+        change(Math.floor(random() * 2500), random() < share ? step : undefined);
+      const entries = [...map]
+        .map(([n, value]) => [keyOf(n), value] as const)
+        .sort(([a], [b]) => compare(a, b));
+      const root = tree as unknown as TreeNode;
+      expect(isWellFormed(root, true)).toBe(true);
+      expect(listTree(root, 'keys').map(String)).toEqual(entries.map(([key]) => String(key)));
+      expect(entries.map((_entry, i) => treeAt(root, 'items', i))).toEqual(entries.map(([, value]) => value));
+    }
+    for (const n of [...map.keys()]) change(n, undefined);
+    expect(tree).toBeNull();
   });
 
-  it('is returned unchanged when an absent key is removed', () => {
-    const tree = treeFromSorted([1, 2, 3], [1, 2, 3]);
-    expect(removeNode(tree, 9)).toBe(tree);
+  it.each([1, 32, 33, 1024, 1025])('is built from %i sorted keys', (length) => {
+    const tree = treeFromSorted(evens(length), evens(length));
+    expect(isWellFormed(tree, true)).toBe(true);
+    expect(listTree(tree, 'items')).toEqual(evens(length));
+  });
+
+  it('copies only one path in an update', () => {
+    const keys = evens(100_000);
+    const tree = treeFromSorted(keys, keys);
+    const known = new Set(nodesOf(tree));
+    for (const changed of [insertKey(tree, 77_777, 0), removeKey(tree, 77_778), replaceValue(tree, 2, 0)])
+      expect(nodesOf(changed).filter((node) => !known.has(node)).length).toBeLessThan(9);
+  });
+
+  it('stores the elements of a set once', () => {
+    const keys = evens(100);
+    let tree = treeFromSorted(keys, keys);
+    for (let n = 1; n < 200; n += 2) tree = removeKey(insertKey(tree, n, n), n - 1) as TreeNode;
+    expect(nodesOf(tree).filter((node) => node.height === 0 && node.items !== node.keys)).toEqual([]);
+  });
+
+  it('finds an incomparable neighbour on either side', () => {
+    const tree = treeFromSorted(evens(2000), evens(2000));
+    expect(() => checkComparable(tree, true)).toThrow();
+    expect(() => checkComparable(tree, 'a')).toThrow();
+    expect(() => checkComparable(tree, 63)).not.toThrow();
   });
 });
