@@ -67,6 +67,8 @@ export type StorageOperation =
 export interface Storage {
   /** All entries whose key begins with `prefix`, in key order. */
   entries(prefix: string): Promise<readonly (readonly [key: string, value: Uint8Array])[]>;
+  /** The keys of `entries`. If a storage has this, a large value is read in parts, which takes less memory. */
+  keys?(prefix: string): Promise<readonly string[]>;
   /** Resolves once the whole batch is durable. After a rejection, the state of the disk is unknown. */
   write(batch: readonly StorageOperation[]): Promise<void>;
   close(): Promise<void>;

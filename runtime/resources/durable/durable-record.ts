@@ -18,15 +18,19 @@ export function storesOf(domain: DurableDomain): readonly DurableStore[] | undef
   return domain instanceof DurableStore ? domain.alone : undefined;
 }
 
-/** Reads the records under `prefix`, after pending writes of an earlier resource of the same name. */
-export async function storedEntries(
-  domain: DurableDomain,
-  prefix: string,
-): Promise<readonly (readonly [key: string, value: Uint8Array])[]> {
+export type StoredEntry = readonly [key: string, record: Uint8Array];
+
+/** The storage, after pending writes of an earlier resource of the same name. */
+export async function settledStorage(domain: DurableDomain): Promise<Storage> {
   if (domain instanceof DurableStore) {
     await new Promise<void>((resolve) => domain.release(resolve, () => resolve()));
   }
-  return domain.storage.entries(prefix);
+  return domain.storage;
+}
+
+/** Reads the records under `prefix`. */
+export async function storedEntries(domain: DurableDomain, prefix: string): Promise<readonly StoredEntry[]> {
+  return (await settledStorage(domain)).entries(prefix);
 }
 
 /** The keys of each kind of persistent resource begin with these. */

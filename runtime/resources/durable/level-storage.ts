@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Level } from 'level';
 import { DirectoryGuard } from './directory-guard.ts';
+import type { StoredEntry } from './durable-record.ts';
 import { FailureSignal } from '../../kernel/failure-signal.ts';
 import type { StorageOperation } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
@@ -63,24 +64,12 @@ export class LevelStorage implements IdentifiedStorage {
     return this.signal.onFailure(listener);
   }
 
-  async entries(prefix: string): Promise<readonly (readonly [string, Uint8Array])[]> {
-    const wanted = dataPrefix + prefix;
-    const found: (readonly [string, Uint8Array])[] = [];
-    const iterator = this.database.iterator({ gte: wanted });
-    try {
-      for (;;) {
-        const chunk = await iterator.nextv(1000);
-        for (const [key, value] of chunk) {
-          if (!key.startsWith(wanted)) return inKeyOrder(found);
-          found.push([key.slice(dataPrefix.length), value]);
-        }
-        if (chunk.length === 0) return inKeyOrder(found);
-      }
-    } catch (error) {
-      throw databaseFailure(this.directory, 'read', error);
-    } finally {
-      await iterator.close();
-    }
+  entries(prefix: string): Promise<readonly StoredEntry[]> {
+    return this.scan(prefix, true);
+  }
+
+  async keys(prefix: string): Promise<readonly string[]> {
+    return (await this.scan(prefix, false)).map(([key]) => key);
   }
 
   write(batch: readonly StorageOperation[]): Promise<void> {
@@ -92,6 +81,27 @@ export class LevelStorage implements IdentifiedStorage {
   close(): Promise<void> {
     this.closing ??= this.last.then(() => this.closeNow());
     return this.closing;
+  }
+
+  private async scan(prefix: string, values: boolean): Promise<readonly StoredEntry[]> {
+    const wanted = dataPrefix + prefix;
+    const found: StoredEntry[] = [];
+    const iterator = this.database.iterator({ gte: wanted, values });
+    try {
+      // Without values, a chunk could reach far beyond the prefix.
+      for (let size = 8; ; size = Math.min(2 * size, 1000)) {
+        const chunk = await iterator.nextv(size);
+        for (const [key, value] of chunk) {
+          if (!key.startsWith(wanted)) return inKeyOrder(found);
+          found.push([key.slice(dataPrefix.length), value]);
+        }
+        if (chunk.length === 0) return inKeyOrder(found);
+      }
+    } catch (error) {
+      throw databaseFailure(this.directory, 'read', error);
+    } finally {
+      await iterator.close();
+    }
   }
 
   private async closeNow(): Promise<void> {
@@ -159,7 +169,7 @@ export class LevelStorage implements IdentifiedStorage {
 }
 
 /** LevelDB sorts by UTF-8 bytes, but `Storage` promises UTF-16 order. */
-function inKeyOrder(entries: (readonly [string, Uint8Array])[]): (readonly [string, Uint8Array])[] {
+function inKeyOrder(entries: StoredEntry[]): StoredEntry[] {
   return entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
 }
 

@@ -1,7 +1,7 @@
 import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { encodeValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { claimKey, escapedName, keyPrefixes, storedEntries } from './durable-record.ts';
+import { claimKey, escapedName, keyPrefixes, settledStorage } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { DurableVariable } from './durable-variable.ts';
 import { StructureChanges } from './structure-changes.ts';
@@ -87,7 +87,7 @@ export async function openStructure<Structure>(
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
-    const { value, records } = recoverStructure(prefix, await storedEntries(domain, prefix));
+    const { value, records } = await recoverStructure(prefix, await settledStorage(domain));
     return create(records, initial, value, domain, releaseKey);
   } catch (error) {
     releaseKey();

@@ -1,7 +1,9 @@
+import type { Storage } from '../../kernel/environment.ts';
 import type { WriteBatch } from '../../kernel/resource.ts';
 import { isTuple, makeTuple, makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';
+import type { StoredEntry } from './durable-record.ts';
 import { bytesOf, StructureChanges } from './structure-changes.ts';
 import type { Edit, Path } from './structure-changes.ts';
 import { StructureDraft } from './structure-draft.ts';
@@ -222,35 +224,61 @@ function groupsOf(edits: readonly Edit[]): Value {
   return makeTupleFrom(groups);
 }
 
-/**
- * Rebuilds the value stored under `prefix`, which is undefined if there are no records. Throws STORAGE_CORRUPT if a
- * needed record is missing.
- */
-export function recoverStructure(
-  prefix: string,
-  entries: readonly (readonly [key: string, record: Uint8Array])[],
-  sizes = usualSizes,
-): { readonly value: Value | undefined; readonly records: StructureRecords } {
-  const last = entries.at(-1);
-  if (last === undefined) {
-    return { value: undefined, records: new StructureRecords(prefix, newHeader(), 1, 1, sizes) };
+/** Rebuilds the value stored under `prefix`. Throws STORAGE_CORRUPT if a needed record is missing. */
+export class StructureRecovery {
+  private readonly prefix: string;
+  private readonly header: Header;
+  private readonly draft = new StructureDraft();
+  private oldest: number | undefined = undefined;
+  private next: number;
+
+  /** @param last The last record, if there is any. */
+  constructor(prefix: string, last: StoredEntry | undefined) {
+    this.prefix = prefix;
+    this.header = last === undefined ? newHeader() : headerOf(...last);
+    this.next = this.header.start;
   }
-  const header = headerOf(...last);
-  const draft = new StructureDraft();
-  let next = header.start;
-  for (const [key, record] of entries) {
-    const number = numberOf(prefix, key);
-    if (number < header.start) continue;
-    if (number !== next) throw corrupt(`the record ${keyOf(prefix, next)} is missing`);
-    next += 1;
-    const [, changed, copied] = partsOf(key, openRecord(key, record), 3);
-    apply(key, changed, (holder, element, value) => holder.set(element, value), draft);
-    apply(key, copied, (holder, element, value) => holder.copy(element, value), draft);
+
+  /** Call this with all records, in order. */
+  add(entries: readonly StoredEntry[]): void {
+    const { prefix, draft } = this;
+    for (const [key, record] of entries) {
+      const number = numberOf(prefix, key);
+      this.oldest ??= number;
+      if (number < this.header.start) continue;
+      if (number !== this.next) throw corrupt(`the record ${keyOf(prefix, this.next)} is missing`);
+      this.next += 1;
+      const [, changed, copied] = partsOf(key, openRecord(key, record), 3);
+      apply(key, changed, (holder, element, value) => holder.set(element, value), draft);
+      apply(key, copied, (holder, element, value) => holder.copy(element, value), draft);
+    }
   }
-  const value = draft.finish();
-  if (value === undefined) throw corrupt(`the records ${prefix} hold no value`);
-  const oldest = numberOf(prefix, entries[0]?.[0] ?? '');
-  return { value, records: new StructureRecords(prefix, header, oldest, next, sizes) };
+
+  /** The value is undefined if there are no records. */
+  finish(sizes = usualSizes): RecoveredStructure {
+    const { prefix, header, oldest, next } = this;
+    const value = this.draft.finish();
+    if (value === undefined && oldest !== undefined) throw corrupt(`the records ${prefix} hold no value`);
+    return { value, records: new StructureRecords(prefix, header, oldest ?? next, next, sizes) };
+  }
+}
+
+export interface RecoveredStructure {
+  readonly value: Value | undefined;
+  readonly records: StructureRecords;
+}
+
+/** Reads a hundred records at a time, if the storage can list its keys. */
+export async function recoverStructure(prefix: string, storage: Storage): Promise<RecoveredStructure> {
+  const keys = await storage.keys?.(prefix);
+  // A key of another length is damage, which the recovery reports.
+  const isRegular = keys?.every((key) => key.length === prefix.length + numberDigits) === true;
+  const groups = isRegular ? [...new Set(keys.map((key) => key.slice(0, -2)))] : [prefix];
+  const last = await storage.entries(groups.pop() ?? prefix);
+  const recovery = new StructureRecovery(prefix, last.at(-1));
+  for (const group of groups) recovery.add(await storage.entries(group));
+  recovery.add(last);
+  return recovery.finish();
 }
 
 function numberOf(prefix: string, key: string): number {

@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { newMemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 import type { MemoryStorage } from '../../../../runtime/resources/durable/memory-storage.ts';
 import { newPersistentStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
 import type { PersistentStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
 import {
+  fieldOf,
   interval,
   makeFunction,
   makeRecordFromObject,
@@ -127,6 +128,22 @@ describe('a persistent structure', () => {
       expect(operations.length - before).toBe(1);
     }
     expect(steps).toBeGreaterThan(10);
+  });
+
+  it('is read in parts from a storage that lists its keys', async () => {
+    const storage = newMemoryStorage();
+    const { harness, run } = await open(storage);
+    const large = database(3_000);
+    for (let size = 3_000; size < 3_220; size += 1) {
+      run(mergeFunctions(singletonFunction('size', size), large));
+      await harness.domain.sync();
+    }
+    const entries = storage.entries.bind(storage);
+    const keys = async (prefix: string): Promise<string[]> => (await entries(prefix)).map(([key]) => key);
+    const reads = vi.spyOn(storage, 'entries');
+    const listing = Object.assign(Object.create(storage) as MemoryStorage, { keys });
+    expect(fieldOf((await open(listing)).structure.value, 'size')).toBe(3_219);
+    expect(reads).toHaveBeenCalledTimes(3);
   });
 
   it('reports missing and damaged records', async () => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { recoverStructure } from '../../../../runtime/resources/durable/structure-records.ts';
+import { StructureRecovery } from '../../../../runtime/resources/durable/structure-records.ts';
+import type { RecoveredStructure as Recovered } from '../../../../runtime/resources/durable/structure-records.ts';
 import { withoutKey } from '../../../../runtime/tla/functions/function-merge.ts';
 import {
   asFunction,
@@ -35,14 +36,12 @@ function afterBatch(disk: Disk, { records }: Recovered, before: Value | undefine
   return changed;
 }
 
-type Recovered = ReturnType<typeof recoverStructure>;
-
-const recovered = (disk: Disk): Recovered =>
-  recoverStructure(
-    's:',
-    [...disk].sort(([a], [b]) => (a < b ? -1 : 1)),
-    sizes,
-  );
+function recovered(disk: Disk): Recovered {
+  const entries = [...disk].sort(([a], [b]) => (a < b ? -1 : 1));
+  const recovery = new StructureRecovery('s:', entries.at(-1));
+  recovery.add(entries);
+  return recovery.finish(sizes);
+}
 
 describe('the records of a structure', () => {
   it('hold the value after any batch and any restart', () => {
@@ -104,7 +103,7 @@ function changedAt(value: Value, path: readonly Value[], element: Value | undefi
 it('old records are deleted as fast as large batches add new ones', () => {
   const keys = new Set<string>();
   const batch = { put: (key: string) => void keys.add(key), delete: (key: string) => void keys.delete(key) };
-  const { records } = recoverStructure('s:', [], {
+  const { records } = new StructureRecovery('s:', undefined).finish({
     fullRecordBytes: 100,
     copyAfterBytes: 0,
     deletedPerBatch: 2,
