@@ -8,7 +8,7 @@ import { loadConfig, serversInWords } from './config/config.ts';
 import { explain } from './explain.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
-import { tuneEngine } from './server/engine-settings.ts';
+import { limitGarbage, tuneEngine } from './server/engine-settings.ts';
 import { serveStatus } from './server/status.ts';
 
 const usage = `raftkvs-server runs one server of a replicated key-value store.
@@ -50,6 +50,7 @@ async function main(values: FlagValues): Promise<number> {
     throw new FlagError(`--status expects ${addressExpectation}, but got ${JSON.stringify(statusAddress)}`);
   }
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
+  limitGarbage();
   const server = await startServer(config, id, {
     logger: makeLogger({ debug: config.debug, forPeople }),
     trustData: values.text('trust-data'),

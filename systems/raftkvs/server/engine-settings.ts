@@ -1,8 +1,14 @@
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+
+/** The garbage that may gather in the heap between two full collections, unless that is less than `leastGrowthPercent`. */
+const garbageBytes = 24 * 1024 * 1024;
+const leastGrowthPercent = 10;
+const reviewMilliseconds = 250;
 
 /**
- * Makes V8 optimise a server's code sooner, and spend less time on it. A request passes through hundreds of small functions, which otherwise take
- * tens of thousands of requests to become fast. Later versions of V8 have a compiler tier for that, and not these flags.
+ * Makes V8 optimise a server's code sooner, and spend less time on it. A request passes through hundreds of small
+ * functions, which otherwise take tens of thousands of requests to become fast. Later versions of V8 have a compiler
+ * tier for that, and not these flags.
  */
 export function tuneEngine(): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
@@ -11,4 +17,17 @@ export function tuneEngine(): void {
   // Few young objects survive, so waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--semi-space-growth-factor=16');
+}
+
+/** By default, V8 lets a heap grow to four times its live data. A server can afford that only while it has few. */
+export function limitGarbage(): void {
+  /** 0 is V8's default. */
+  let growthPercent = 0;
+  const review = (): void => {
+    const wanted = (100 * garbageBytes) / getHeapStatistics().used_heap_size;
+    const percent = wanted > 30 ? 0 : Math.max(leastGrowthPercent, 5 * Math.ceil(wanted / 5));
+    if (percent !== growthPercent) setFlagsFromString(`--heap-growing-percent=${percent}`);
+    growthPercent = percent;
+  };
+  setInterval(review, reviewMilliseconds).unref();
 }
