@@ -8,7 +8,7 @@ export * from './analyze/index.ts';
 export * from './lower/index.ts';
 export type { DefinitionSymbol, OperatorSymbol } from './lower/index.ts';
 export * from './emit/index.ts';
-export { formatSpec, treeToJson } from './print/index.ts';
+export { formatAlgorithm, formatSpec, treeToJson } from './print/index.ts';
 export * from './pluscal/index.ts';
 
 export * from './compile.ts';

@@ -5,6 +5,8 @@
 import { inSourceOrder } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec } from '../resolve/index.ts';
+import { startsIn } from '../source/index.ts';
+import type { MacroDefinition } from '../syntax/index.ts';
 import { analysisOf } from './analysis.ts';
 import type { AnalyzeOptions } from './analysis.ts';
 import { moduleRules, rules } from './rules.ts';
@@ -16,6 +18,15 @@ export type { AnalyzeOptions } from './analysis.ts';
 export function analyze(spec: ResolvedSpec, options: AnalyzeOptions): readonly Diagnostic[] {
   const inModule = moduleRules.flatMap((rule) => rule({ spec }));
   if (spec.algorithm === undefined) return inSourceOrder(inModule);
+  const { macros } = spec.algorithm;
   const analysis = analysisOf(spec, spec.algorithm, options);
-  return inSourceOrder([...inModule, ...rules.flatMap((rule) => rule(analysis))]);
+  const found = rules.flatMap((rule) => rule(analysis)).map((one) => withoutLabelIn(macros, one));
+  return inSourceOrder([...inModule, ...found]);
+}
+
+/** A macro cannot have labels, so adding one there fixes nothing. */
+function withoutLabelIn(macros: readonly MacroDefinition[], diagnostic: Diagnostic): Diagnostic {
+  const { fix, ...rest } = diagnostic;
+  const isInMacro = fix !== undefined && macros.some(({ span }) => startsIn(fix.span, span));
+  return diagnostic.code === 'MP301' && isInMacro ? rest : diagnostic;
 }

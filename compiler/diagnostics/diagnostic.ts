@@ -1,5 +1,7 @@
 import type { Span } from '../source/index.ts';
 import type { DiagnosticCode } from './codes.ts';
+import { changeTo } from './fixes.ts';
+import type { Fix } from './fixes.ts';
 import { withRemedies } from './habits.ts';
 
 export type Severity = 'error' | 'warning';
@@ -20,6 +22,8 @@ export interface Diagnostic {
   readonly related: readonly RelatedSpan[];
   /** The remedy, as an imperative sentence or "Did you mean ...?". */
   readonly hint: string | undefined;
+  /** The hint as an edit, if it amounts to one. */
+  readonly fix?: Fix;
 }
 
 /** The result of a phase: a value as complete as the input allows, and the problems found. */
@@ -31,6 +35,8 @@ export interface PhaseResult<T> {
 export interface DiagnosticDetails {
   readonly related?: readonly RelatedSpan[];
   readonly hint?: string;
+  /** A string replaces the diagnostic's own span. */
+  readonly fix?: Fix | string | undefined;
 }
 
 export function errorAt(
@@ -39,7 +45,10 @@ export function errorAt(
   message: string,
   details: DiagnosticDetails = {},
 ): Diagnostic {
-  return { code, severity: 'error', message, span, related: details.related ?? [], hint: details.hint };
+  const { related = [], hint, fix } = details;
+  const diagnostic: Diagnostic = { code, severity: 'error', message, span, related, hint };
+  if (fix === undefined) return diagnostic;
+  return { ...diagnostic, fix: typeof fix === 'string' ? changeTo(fix, span) : fix };
 }
 
 export function warningAt(
@@ -48,7 +57,7 @@ export function warningAt(
   message: string,
   details: DiagnosticDetails = {},
 ): Diagnostic {
-  return { code, severity: 'warning', message, span, related: details.related ?? [], hint: details.hint };
+  return { ...errorAt(code, span, message, details), severity: 'warning' };
 }
 
 /** A caption for a span, or none if there is no span, as for a built-in symbol. */

@@ -2,6 +2,7 @@ import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
 import type { DiagnosticCode } from './codes.ts';
 import type { Diagnostic } from './diagnostic.ts';
+import { changeTo } from './fixes.ts';
 
 /** The codes that syntax from another language may trigger. */
 const causedByHabits: ReadonlySet<DiagnosticCode> = new Set([
@@ -68,6 +69,15 @@ const foreignSymbols: readonly ForeignSymbol[] = [
   { pattern: '[–—−]', message: 'is not the TLA+ minus sign', hint: 'Write a plain hyphen: `-`.' },
 ];
 
+/** The words and symbols that can be replaced in place. */
+const equivalents: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ...{ '!=': '#', '!==': '#', '<>': '#', '==': '=', '===': '=', '**': '^', '/': '\\div', '//': '\\*' },
+    ...{ '&&': '/\\', '&': '/\\', and: '/\\', '||': '\\/', '|': '\\/', or: '\\/', not: '~', in: '\\in' },
+    ...{ true: 'TRUE', false: 'FALSE', True: 'TRUE', False: 'FALSE', '–': '-', '—': '-', '−': '-' },
+  }),
+);
+
 const nothing = 'Declare CONSTANT NULL, and add NULL = NULL to the configuration.';
 const foreignNames: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -102,10 +112,14 @@ export function withRemedies(diagnostics: readonly Diagnostic[]): readonly Diagn
       end: endOfLine(span.source.text, span.end, habit.hidesLineEnd === true ? 2 : 1),
     });
     const { hint, message } = habit;
+    const { fix: _, ...plain } = diagnostic;
+    const meant = equivalents.get(habit.text);
+    const remedy =
+      meant !== undefined && hint.includes(meant) ? { hint, fix: changeTo(meant, span) } : { hint };
     const better =
       message === undefined
-        ? { ...diagnostic, hint }
-        : { ...diagnostic, code: 'MP103' as const, message, span, related: [], hint };
+        ? { ...plain, ...remedy }
+        : { ...plain, code: 'MP103' as const, message, span, related: [], ...remedy };
     remedied.add(better);
     return better;
   });

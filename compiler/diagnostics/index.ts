@@ -7,6 +7,8 @@ export { diagnosticTitles } from './codes.ts';
 export type { DiagnosticCode } from './codes.ts';
 export { errorAt, failed, hasErrors, inSourceOrder, relatedAt, warningAt } from './diagnostic.ts';
 export type { Diagnostic, DiagnosticDetails, PhaseResult, RelatedSpan, Severity } from './diagnostic.ts';
+export { addLabel, changeTo, insertAfter } from './fixes.ts';
+export type { Fix } from './fixes.ts';
 export { closest, countHint, fewSearches, nameHint } from './suggest.ts';
 export { diagnosticsToJson } from './json.ts';
 export type { JsonDiagnostic, JsonPlace } from './json.ts';

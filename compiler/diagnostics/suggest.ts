@@ -31,9 +31,12 @@ export function fewSearches(): (word: string, candidates: () => Iterable<string>
   };
 }
 
-/** The hint for an unknown name: the spelling suggestion if there is one, or else `otherwise`. */
-export function nameHint(near: string | undefined, otherwise: string): { readonly hint: string } {
-  return { hint: near === undefined ? otherwise : `Did you mean ${near}?` };
+/** The hint for an unknown name: the spelling suggestion and its fix if there is one, or else `otherwise`. */
+export function nameHint(
+  near: string | undefined,
+  otherwise: string,
+): { readonly hint: string; readonly fix?: string } {
+  return near === undefined ? { hint: otherwise } : { hint: `Did you mean ${near}?`, fix: near };
 }
 
 /** The hint for a wrong number of arguments. */

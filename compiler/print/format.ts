@@ -1,10 +1,10 @@
 import { depthProblem } from '../depth.ts';
 import { errorAt, hasErrors } from '../diagnostics/index.ts';
-import type { PhaseResult } from '../diagnostics/index.ts';
-import { Source } from '../source/index.ts';
+import type { Diagnostic, PhaseResult } from '../diagnostics/index.ts';
+import { Source, startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { algorithmText as readAlgorithmText, parseModule } from '../syntax/index.ts';
-import type { Algorithm, Module } from '../syntax/index.ts';
+import type { Algorithm, Module, ParsedModule } from '../syntax/index.ts';
 import { algorithmText } from './algorithm-printer.ts';
 import { sameTree } from './same-tree.ts';
 import { Trivia } from './trivia.ts';
@@ -16,18 +16,29 @@ import { Trivia } from './trivia.ts';
  * `value` is undefined if the spec has syntax errors, and is the original text if it has no algorithm.
  */
 export function formatSpec(source: Source): PhaseResult<string | undefined> {
-  const { value: module, diagnostics } = parseModule(source);
-  if (hasErrors(diagnostics)) return { value: undefined, diagnostics };
+  const parsed = parseModule(source);
+  return hasErrors(parsed.diagnostics)
+    ? { value: undefined, diagnostics: parsed.diagnostics }
+    : formatAlgorithm(parsed);
+}
+
+/** Like `formatSpec`, but accepts syntax errors outside the algorithm. */
+export function formatAlgorithm({
+  value: module,
+  diagnostics,
+}: ParsedModule): PhaseResult<string | undefined> {
+  const { source } = module.span;
   const depth = depthProblem(module, 'whenWritten');
   if (depth !== undefined) return { value: undefined, diagnostics: [...diagnostics, depth] };
   const algorithm = algorithmOf(module);
   if (algorithm === undefined) return { value: source.text, diagnostics };
+  if (hasErrorsIn(algorithm, diagnostics)) return { value: undefined, diagnostics };
   const text = formatted(source, algorithm);
   const again = parseModule(new Source(source.name, text));
   const result = algorithmOf(again.value);
   const unchanged =
     result !== undefined &&
-    !hasErrors(again.diagnostics) &&
+    !hasErrorsIn(result, again.diagnostics) &&
     sameTree(again.value, module) &&
     sameComments(algorithm.span, result.span);
   if (!unchanged) {
@@ -40,6 +51,10 @@ export function formatSpec(source: Source): PhaseResult<string | undefined> {
     return { value: undefined, diagnostics: [...diagnostics, problem] };
   }
   return { value: text, diagnostics };
+}
+
+function hasErrorsIn(algorithm: Algorithm, diagnostics: readonly Diagnostic[]): boolean {
+  return hasErrors(diagnostics.filter(({ span }) => startsIn(span, algorithm.span)));
 }
 
 export function algorithmOf(module: Module): Algorithm | undefined {

@@ -4,7 +4,7 @@
  * trivia.ts preserves comments.
  */
 export { algorithmText } from './algorithm-printer.ts';
-export { algorithmOf, formatSpec } from './format.ts';
+export { algorithmOf, formatAlgorithm, formatSpec } from './format.ts';
 export { print } from './print.ts';
 export { treeToJson } from './json.ts';
 export type { JsonTree } from './json.ts';

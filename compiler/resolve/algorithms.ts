@@ -85,6 +85,7 @@ class AlgorithmResolver {
     this.makeLocals();
     const processBase = this.processBase();
     const foreignBase = this.withForeignLocals(processBase);
+    for (const macro of algorithm.macros) this.findings.observer?.deferred(macro, this.withSelf(foreignBase));
     const procedureBase = (procedure: ProcedureDefinition): Scope =>
       this.modular && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : foreignBase;
     const archetypes = algorithm.archetypes.map((archetype) =>
@@ -412,7 +413,7 @@ class AlgorithmResolver {
   private instance(instance: InstanceDeclaration): InstanceDeclaration {
     this.expressions.expression(instance.id, this.globals);
     const scope = this.withSelf(this.globals);
-    scope.define(instance.name.text, selfSymbol(instance.name.text));
+    scope.define(instance.name.text, selfSymbol(instance.name.text), { declared: instance.name.span });
     for (const argument of instance.args) this.statements.callArgument(argument, scope);
     return instance;
   }

@@ -3,6 +3,7 @@
  * because any comment is valid TLA+.
  */
 import { closest, errorAt, hasErrors, nameHint, warningAt } from '../diagnostics/index.ts';
+import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Algorithm, AnnotationComment, Expression, Name } from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
@@ -47,6 +48,7 @@ export class AnnotationResolver {
     if (!this.isMeant(comment) || set === undefined) return;
     const target = owner === undefined ? this.constant(comment) : this.member(owner, comment.name);
     this.findings.report(...set.diagnostics);
+    if (target !== undefined) this.findings.observer?.annotated(comment, target);
     if (target === undefined || hasErrors(set.diagnostics)) return;
     resolveSet(set.value);
     const span = { ...set.value.span, start: tag.span.start - 1 };
@@ -66,7 +68,7 @@ export class AnnotationResolver {
     const meant = otherSpellings.get(tag.text) ?? closest(tag.text, rolesOfTags.keys());
     if (meant === undefined || set === undefined || isProse) return;
     if (owner !== undefined || this.constantNamed(name) !== undefined)
-      this.ignore(tag.span, `there is no tag @${tag.text}`, `Did you mean @${meant}?`);
+      this.ignore(tag.span, `there is no tag @${tag.text}`, { hint: `Did you mean @${meant}?`, fix: meant });
   }
 
   /** False for a comment that may be prose. */
@@ -75,9 +77,11 @@ export class AnnotationResolver {
     const isNamed = owner !== undefined || this.constantNamed(name) !== undefined;
     const form = `@${tag.text} ${owner === undefined ? '' : `${owner.text}.`}${name.text}: Set`;
     if (set === undefined) {
-      if (isNamed && !isProse) this.ignore(name.span, `no colon follows ${name.text}`, `Write ${form}.`);
+      if (isNamed && !isProse)
+        this.ignore(name.span, `no colon follows ${name.text}`, { hint: `Write ${form}.` });
     } else if (isProse) {
-      if (isNamed) this.ignore(name.span, 'no TLA+ set follows the colon', `Write ${form}, or remove the @.`);
+      if (isNamed)
+        this.ignore(name.span, 'no TLA+ set follows the colon', { hint: `Write ${form}, or remove the @.` });
     } else if (!isNamed) {
       if (!hasErrors(set.diagnostics))
         this.ignore(name.span, `the spec has no constant ${name.text}`, this.hintFor(name));
@@ -85,17 +89,19 @@ export class AnnotationResolver {
     return false;
   }
 
-  private hintFor({ text }: Name): string {
+  private hintFor({ text }: Name): DiagnosticDetails {
     const owner = this.bodies.find((body) => membersOf(body).some((name) => name.text === text));
     const names = this.constants.map(({ name }) => name);
     const near = owner === undefined ? closest(text, names) : `${owner.name.text}.${text}`;
-    return nameHint(near, 'Name a constant, or a parameter or local as Archetype.name.').hint;
+    return nameHint(near, 'Name a constant, or a parameter or local as Archetype.name.');
   }
 
   private constant({ name }: AnnotationComment): AnnotationTarget | undefined {
     const symbol = this.constantNamed(name);
     if (symbol?.arity === 0) return { kind: 'constant', name: name.text, symbol };
-    this.error(name.span, `${name.text} has parameters, so it cannot have a type.`, 'Remove the annotation.');
+    this.error(name.span, `${name.text} has parameters, so it cannot have a type.`, {
+      hint: 'Remove the annotation.',
+    });
     return undefined;
   }
 
@@ -103,7 +109,7 @@ export class AnnotationResolver {
     const body = this.bodies.find((one) => one.name.text === owner.text);
     if (body === undefined) {
       const names = this.bodies.map((one) => one.name.text);
-      const { hint } = nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);
+      const hint = nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);
       this.error(owner.span, `There is no archetype or procedure ${owner.text}.`, hint);
       return undefined;
     }
@@ -118,7 +124,7 @@ export class AnnotationResolver {
     const names = [...members.map(({ text }) => text), ...(hasSelf ? ['self'] : [])];
     const otherwise =
       names.length === 0 ? 'Remove the annotation.' : `Name one of these: ${names.join(', ')}.`;
-    const { hint } = nameHint(closest(name.text, names), otherwise);
+    const hint = nameHint(closest(name.text, names), otherwise);
     this.error(name.span, `${owner.text} has no parameter or local ${name.text}.`, hint);
     return undefined;
   }
@@ -128,11 +134,10 @@ export class AnnotationResolver {
     const reference = target.kind === 'parameter' && target.symbol.ref ? target.symbol : undefined;
     if (reference !== undefined && (tag.text !== 'indices' || reference.arity > 0)) return true;
     const cause = reference === undefined ? 'is not a ref parameter' : 'has no indices';
-    this.error(
-      tag.span,
-      `${target.name} ${cause}, so @${tag.text} does not apply.`,
-      'Write @values instead.',
-    );
+    this.error(tag.span, `${target.name} ${cause}, so @${tag.text} does not apply.`, {
+      hint: 'Write @values instead.',
+      fix: 'values',
+    });
     return false;
   }
 
@@ -150,12 +155,12 @@ export class AnnotationResolver {
     return false;
   }
 
-  private ignore(span: Span, cause: string, hint: string): void {
-    this.findings.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, { hint }));
+  private ignore(span: Span, cause: string, remedy: DiagnosticDetails): void {
+    this.findings.report(warningAt('MP912', span, `This is not read as an annotation: ${cause}.`, remedy));
   }
 
-  private error(span: Span, message: string, hint: string): void {
-    this.findings.report(errorAt('MP214', span, message, { hint }));
+  private error(span: Span, message: string, remedy: DiagnosticDetails): void {
+    this.findings.report(errorAt('MP214', span, message, remedy));
   }
 }
 

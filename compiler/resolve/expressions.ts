@@ -78,7 +78,9 @@ export class ExpressionResolver {
       case 'boolean':
       case 'builtinSet':
       case 'atSign':
+        return;
       case 'error':
+        this.findings.observer?.skipped(span, scope);
         return;
       case 'application':
         this.application(expression, scope, 0);
@@ -259,6 +261,7 @@ export class ExpressionResolver {
       stepParams += step.args.length;
       members = (name) => {
         const member = entry.members.get(name.text);
+        this.findings.observer?.used(name.text, name.span, member, () => entry.members);
         if (member === undefined && !scope.isIncomplete()) {
           this.findings.report(
             errorAt('MP201', name.span, `Instance ${entry.name} has no ${name.text}.`, {

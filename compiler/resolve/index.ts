@@ -15,16 +15,20 @@ import { missingModules } from './missing-modules.ts';
 import { ModuleElaborator } from './modules.ts';
 import type { FindModule } from './module-loader.ts';
 import { Findings } from './naming.ts';
+import type { NameObserver } from './observer.ts';
 import { Scope } from './scope.ts';
 import type { Bindings, ResolvedSpec } from './symbols.ts';
 
-export { countOf } from './macros.ts';
-export { arityOf } from './naming.ts';
+export { announcementOf, countOf } from './macros.ts';
+export { arityOf, parameterAritiesOf } from './naming.ts';
 export type * from './symbols.ts';
 export type { Outline, Redefinition } from './outline.ts';
+export { observeFragment, observeMacro } from './fragments.ts';
+export type { NameObserver, Slotted } from './observer.ts';
+export type { Entry, Scope, Slot } from './scope.ts';
 export type { FindModule } from './module-loader.ts';
 export { patternNames, boundNames } from './binders.ts';
-export { libraryModuleWith, standardModules, yieldsToFile } from './standard-modules.ts';
+export { libraryModuleWith, standardModuleNames, standardModules, yieldsToFile } from './standard-modules.ts';
 export type { StandardModule } from './standard-modules.ts';
 export { assignedByJump } from './assigned-by-jumps.ts';
 export { resourcesForTlc } from './library-resources.ts';
@@ -51,9 +55,10 @@ export function resolveSpec(
     readonly implicitModules?: readonly string[];
     /** Those of the root module. */
     readonly annotations?: readonly AnnotationComment[];
+    readonly observer?: NameObserver;
   },
 ): PhaseResult<ResolvedSpec> & { readonly allowances: readonly Allowance[] } {
-  const findings = new Findings();
+  const findings = new Findings(options.observer);
   const definitions = new DefinitionResolver(findings);
   let resolved: Algorithm | undefined;
   const elaborator: ModuleElaborator = new ModuleElaborator(

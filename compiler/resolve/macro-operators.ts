@@ -14,6 +14,7 @@ export function bindMacroOperators(
     const name = `${macro.text}_${suffix}`;
     const entry = find(name);
     if (entry?.kind !== 'operator') return undefined;
+    findings.observer?.used(name, macro.span, { entry, shadowable: false, instanceParams: 0 }, () => []);
     if (entry.params.length === params.length && entry.params.every(({ arity }) => arity === 0)) return entry;
     findings.report(
       errorAt(

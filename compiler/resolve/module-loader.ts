@@ -1,4 +1,4 @@
-import { closest, errorAt, hasErrors } from '../diagnostics/index.ts';
+import { closest, errorAt, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseTranslated } from '../syntax/index.ts';
 import type { MappingMacroDefinition, Module, Name, Unit } from '../syntax/index.ts';
@@ -217,12 +217,12 @@ export class ModuleLoader {
     scope.incomplete = true;
     const near = closest(name.text, standardModuleNames());
     this.findings.report(
-      errorAt('MP204', name.span, `There is no module ${name.text}.`, {
-        hint:
-          near === undefined
-            ? `Put ${name.text}.tla next to the spec, or name a standard module.`
-            : `Did you mean ${near}?`,
-      }),
+      errorAt(
+        'MP204',
+        name.span,
+        `There is no module ${name.text}.`,
+        nameHint(near, `Put ${name.text}.tla next to the spec, or name a standard module.`),
+      ),
     );
   }
 }

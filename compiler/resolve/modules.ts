@@ -221,8 +221,10 @@ export class ModuleElaborator {
       },
     };
     const around = this.current;
+    this.findings.observer?.entered(module, scope);
     this.loader.during(module, () => {
       this.current = elaboration;
+      this.findings.module = module;
       for (const name of module.extends) {
         this.extend(name, elaboration);
         this.outline.import(module, name.text, elaboration.exports.keys(), 'extends');
@@ -250,6 +252,7 @@ export class ModuleElaborator {
       for (const symbol of this.operators.slice(before)) this.outline.libraries.set(symbol, module.name.text);
     });
     this.current = around;
+    this.findings.module = around?.module;
     if (instance === undefined) this.scopes.set(module.span, scope);
     return elaboration;
   }
@@ -342,6 +345,7 @@ export class ModuleElaborator {
    */
   private statement(unit: Statement, own: (unit: Unit) => Unit, to: Elaboration): void {
     const definition = definitionOf(unit);
+    if (unit.kind === 'skipped') this.findings.observer?.skipped(unit.span, to.scope);
     if (definition === undefined) {
       if (unit.kind === 'skipped') this.theorems.withoutFormula(unit, to.scope);
       return;
@@ -422,13 +426,17 @@ export class ModuleElaborator {
     to: Elaboration,
   ): void {
     this.substituter.substitute(declared, name, arity, instance, to.scope);
-    const slot = to.scope.own(name.text);
-    if (slot === undefined) return;
+    const substitute = to.scope.own(name.text);
+    if (substitute === undefined) return;
+    const slot = { ...substitute, declared: name.span };
+    to.scope.import(name.text, slot);
     to.substituted.set(name.text, slot);
+    const explicit = instance.substitutions.get(name.text);
+    this.findings.find(name.text, (explicit?.name ?? instance.moduleName).span, to.scope);
     if (!isSymbol(slot.entry)) return;
     if (!isSamePlace(slot.entry.span, name.span) || slot.entry.kind === 'operator')
       this.outline.rebindings.push({ prefix: instance.prefix, declaration: name.span });
-    const at = (instance.substitutions.get(name.text)?.value ?? instance.moduleName).span;
+    const at = (explicit?.value ?? instance.moduleName).span;
     const instanceParams = instance.params.length;
     this.findings.substitutions.push({ declared, name, symbol: slot.entry, at, instance, instanceParams });
   }

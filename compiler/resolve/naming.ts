@@ -1,7 +1,9 @@
-import { errorAt, fewSearches, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
-import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
+import { errorAt, fewSearches, insertAfter, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
+import type { Diagnostic, Fix, RelatedSpan } from '../diagnostics/index.ts';
+import { spanText, startsIn } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import type { Allowance, AnnotationComment, InstanceDefinition, Name } from '../syntax/index.ts';
+import type { Allowance, AnnotationComment, InstanceDefinition, Module, Name } from '../syntax/index.ts';
+import type { NameObserver } from './observer.ts';
 import type { Entry, Scope, Slot } from './scope.ts';
 import { catalogueRow, libraryModuleWith, modulesThatDefine, standardModule } from './standard-modules.ts';
 import type {
@@ -27,6 +29,20 @@ export class Findings {
   readonly annotations: AnnotationComment[] = [];
   /** The candidate that a misspelt word most likely means. */
   readonly closest = fewSearches();
+  readonly observer: NameObserver | undefined;
+  /** The module whose units are being resolved. */
+  module: Module | undefined;
+
+  constructor(observer?: NameObserver) {
+    this.observer = observer;
+  }
+
+  /** Looks up a name that the text mentions or implies at `span`. */
+  find(text: string, span: Span, scope: Scope): Slot | undefined {
+    const slot = scope.find(text);
+    this.observer?.used(text, span, slot, () => scope.usable());
+    return slot;
+  }
 
   bindings(): Bindings {
     const { references, declarations, letInstances, derived, substitutions, macroOperators } = this;
@@ -65,7 +81,7 @@ export function isSymbol(entry: Entry): entry is Symbol {
  * from a missing module is not reported.
  */
 export function findForUse(text: string, span: Span, scope: Scope, findings: Findings): Slot | undefined {
-  const slot = scope.find(text);
+  const slot = findings.find(text, span, scope);
   if (slot === undefined) {
     if (!scope.isIncomplete()) findings.report(unknownName(text, span, scope, findings));
     return undefined;
@@ -89,19 +105,35 @@ function unknownName(text: string, span: Span, scope: Scope, findings: Findings)
   const [module] = modules;
   if (module !== undefined) {
     const choice = modules.length > 1 ? modules.slice(0, 3).join(' or ') : module;
-    return errorAt('MP201', span, `${what} is not defined.`, { hint: `Add ${choice} to EXTENDS.` });
+    return errorAt('MP201', span, `${what} is not defined.`, {
+      hint: `Add ${choice} to EXTENDS.`,
+      fix: extending(module, findings.module, span),
+    });
   }
   const near = findings.closest(text, () => scope.names());
   const library = libraryModuleWith(text);
   if (near === undefined && library !== undefined)
     return errorAt('MP201', span, `${what} is not defined.`, {
       hint: `Define it, or add ${library} to EXTENDS.`,
+      fix: extending(library, findings.module, span),
     });
   const otherwise =
     text === 'Done'
       ? 'Write "Done" in quotes. Labels are strings.'
       : 'Define or declare it above, or add the module that defines it to EXTENDS.';
   return errorAt('MP201', span, `${what} is not defined.`, nameHint(near, otherwise));
+}
+
+/** Adds a module to the EXTENDS of the module that contains `use`. */
+function extending(added: string, module: Module | undefined, use: Span): Fix | undefined {
+  if (module === undefined || !startsIn(use, module.span)) return undefined;
+  const title = `Add ${added} to EXTENDS`;
+  const last = module.extends.findLast(({ text, span }) => spanText(span) === text);
+  if (last !== undefined) return insertAfter(last.span, `, ${added}`, title);
+  const { source, end } = module.name.span;
+  const dashes = /^\s*-+/.exec(source.text.slice(end))?.[0].length ?? 0;
+  const lineEnd = source.text.includes('\r\n') ? '\r\n' : '\n';
+  return insertAfter({ ...use, end: end + dashes }, `${lineEnd}EXTENDS ${added}`, title);
 }
 
 /**
@@ -119,6 +151,7 @@ export function declare(
   if (clash !== undefined && clash !== symbol) findings.report(definedTwice(name, clash));
   else if (options.hides !== true) warnOfTranslation(name, scope, findings);
   scope.define(name.text, symbol, options);
+  findings.observer?.declared(name, symbol);
   if (isSymbol(symbol)) findings.declarations.set(name, symbol);
 }
 

@@ -38,6 +38,8 @@ export interface Slot {
   readonly instanceParams: number;
   /** The process, label or procedure for which plain PlusCal defines this name. SANY rejects an inner binding of it. */
   readonly translates?: Span | undefined;
+  /** The declaration of the name, if that is not the entry's: a substituted constant, or the label of an action. */
+  readonly declared?: Span | undefined;
 }
 
 /** The names visible at a point in the source: a chain of tables, innermost first. */
@@ -114,9 +116,14 @@ export class Scope {
 
   /** Every visible name that may be used here, innermost first. */
   *names(): Generator<string> {
+    for (const [name] of this.usable()) yield name;
+  }
+
+  *usable(): Generator<readonly [string, Slot]> {
     for (let scope: Scope | undefined = this; scope !== undefined; scope = scope.parent) {
       for (const [name, slot] of scope.slots) {
-        if (scope.sees(name) && slot.entry.kind !== 'hidden' && slot.entry.kind !== 'special') yield name;
+        if (scope.sees(name) && slot.entry.kind !== 'hidden' && slot.entry.kind !== 'special')
+          yield [name, slot];
       }
     }
   }

@@ -87,7 +87,9 @@ export class StatementResolver {
       case 'skip':
       case 'return':
       case 'goto':
+        return statement;
       case 'errorStatement':
+        this.findings.observer?.skipped(statement.span, scope);
         return statement;
     }
   }
@@ -200,6 +202,8 @@ export class StatementResolver {
       return { kind: 'errorStatement', span: call.span, label: call.label };
     }
     this.expressions.callScopes.set(call, scope);
+    // The expansion lacks the arguments that the macro does not use.
+    for (const { span } of call.args) this.findings.observer?.skipped(span, scope);
     const expansion = expandMacro(macro, call.args, call);
     for (const [node, foreign] of expansion.foreignNames) this.foreignNames.set(node, foreign);
     for (const node of expansion.broken) this.broken.add(node);

@@ -55,7 +55,7 @@ export class Substituter {
     const explicit = instance.substitutions.get(name.text);
     const isParameter = instance.params.some((param) => param.name.text === name.text);
     if (explicit === undefined && !isParameter) {
-      const slot = instance.outer.scope.find(name.text);
+      const slot = this.findings.find(name.text, instance.moduleName.span, instance.outer.scope);
       if (slot === undefined || !isSymbol(slot.entry)) {
         this.missing(name, instance);
         scope.incomplete = true;
@@ -130,9 +130,9 @@ export class Substituter {
     if (value.kind === 'application' && params.some((param) => param.name.text === value.name.text))
       return undefined;
     if (value.kind === 'application' && value.args.length === 0 && value.steps.length === 0) {
-      slot = outer.find(value.name.text);
+      slot = this.findings.find(value.name.text, value.span, outer);
     } else if (value.kind === 'operatorSymbol' && !languageOperators.has(value.operator)) {
-      slot = outer.find(value.operator);
+      slot = this.findings.find(value.operator, value.span, outer);
     }
     if (slot === undefined || slot.instanceParams > 0 || !isSymbol(slot.entry)) return undefined;
     if (arityOf(slot.entry) !== arity) return undefined;

@@ -1,10 +1,9 @@
 import { relatedAt, warningAt } from '../diagnostics/index.ts';
-import type { Span } from '../source/index.ts';
 import type { Algorithm, Name } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
 import type { Findings } from './naming.ts';
 import { hasActions } from './never-ends.ts';
-import type { Scope } from './scope.ts';
+import type { Scope, Slot } from './scope.ts';
 import { reservedNames, translatedNames } from './translation-table.ts';
 
 /** True if a name is undefined or hidden in a scope. */
@@ -18,7 +17,7 @@ function defineTranslation(
   name: string,
   arity: number,
   scope: Scope,
-  options: { readonly shadowable?: boolean; readonly translates?: Span | undefined } = {},
+  options: Partial<Pick<Slot, 'shadowable' | 'translates' | 'declared'>> = {},
 ): void {
   if (!isFree(name, scope)) return;
   scope.define(name, { kind: 'translation', name, span: undefined, arity }, options);
@@ -69,7 +68,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Fi
           },
         ),
       );
-    defineTranslation(name.text, arity, scope, { shadowable: true, translates });
+    defineTranslation(name.text, arity, scope, { shadowable: true, translates, declared: name.span });
   };
   const areLabelsThere = hasActions(algorithm);
   const bodies = [

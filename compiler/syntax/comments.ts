@@ -42,7 +42,10 @@ export function allowancesIn(module: Module, comments: readonly Comment[]): read
  * The comment directly above an offset, without its delimiters. It must be on lines of its own, with no blank line
  * after it. Comments on consecutive lines are joined.
  */
-export function commentBefore(text: TokenText, offset: number): string | undefined {
+export function commentBefore(
+  text: Pick<TokenText, 'source' | 'comments'>,
+  offset: number,
+): string | undefined {
   const source = text.source.text;
   const parts: Comment[] = [];
   let next = offset;

@@ -1,5 +1,5 @@
-import { closest, errorAt } from '../diagnostics/index.ts';
-import type { Diagnostic, DiagnosticCode, RelatedSpan } from '../diagnostics/index.ts';
+import { changeTo, closest, errorAt } from '../diagnostics/index.ts';
+import type { Diagnostic, DiagnosticCode, DiagnosticDetails, RelatedSpan } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { tokenMatcher } from './chevrotain.ts';
 import type { TokenType } from './chevrotain.ts';
@@ -74,7 +74,7 @@ export class SyntaxFailure extends Error {
 }
 
 /** Guesses the user's intent from an unexpected token and the one before it. */
-function hintFor(before: Token | undefined, actual: Token | undefined): { readonly hint?: string } {
+function hintFor(source: Source, before: Token | undefined, actual: Token | undefined): DiagnosticDetails {
   const slip = actual === undefined ? undefined : slips[actual.image];
   if (slip !== undefined) return { hint: slip };
   const parted = partedHint(before, actual);
@@ -86,9 +86,13 @@ function hintFor(before: Token | undefined, actual: Token | undefined): { readon
       upper !== token.image && keywordType(upper, 'module') !== undefined
         ? upper
         : closest(token.image, moduleSpellings());
-    if (meant !== undefined) return { hint: `Did you mean \`${meant}\`?` };
+    if (meant !== undefined) return keywordHint(meant, tokenSpan(source, token));
   }
   return {};
+}
+
+export function keywordHint(meant: string, misspelt: Span): DiagnosticDetails {
+  return { hint: `Did you mean \`${meant}\`?`, fix: changeTo(meant, misspelt) };
 }
 
 /** A hint for text such as `=<<1>>`, whose first token is `=<`. */
@@ -248,13 +252,13 @@ export class Cursor {
       return errorAt('MP103', place, `${expected} after this.`, {
         related,
         hint: 'Complete this line.',
-        ...hintFor(before, undefined),
+        ...hintFor(this.source, before, undefined),
       });
     }
     return errorAt('MP103', span, `${expected}, but found \`${actual.image}\`.`, {
       related,
       hint: `Add the missing syntax before \`${actual.image}\`, or remove that token.`,
-      ...hintFor(before, actual),
+      ...hintFor(this.source, before, actual),
     });
   }
 

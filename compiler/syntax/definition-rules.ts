@@ -26,7 +26,8 @@ interface Head {
   readonly comment: string | undefined;
 }
 
-export type BodyRecovery = (failure: unknown) => Expression;
+/** `start` is the offset of the body. */
+export type BodyRecovery = (failure: unknown, start: number) => Expression;
 
 /** Definitions, in modules and in LET (Specifying Systems, section 17.3). */
 export abstract class DefinitionRules extends BinderRules {
@@ -75,11 +76,12 @@ export abstract class DefinitionRules extends BinderRules {
 
   private *body(onFailure: BodyRecovery | undefined): Rule<Expression> {
     if (onFailure === undefined) return yield* call(this.expression());
+    const start = this.startOffset;
     try {
       return yield* call(this.expression());
     } catch (failure) {
       this.forget();
-      return onFailure(failure);
+      return onFailure(failure, start);
     }
   }
 

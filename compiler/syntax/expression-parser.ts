@@ -297,10 +297,14 @@ export class ExpressionParser extends DefinitionRules {
       default:
         if (!this.atName()) return yield* call(this.operatorFirst());
         if (token.firstOnLine && startsDefinition(this.text, token.index)) {
-          return this.fail('Expected an expression');
+          return this.missingOperand();
         }
         return yield* call(this.named());
     }
+  }
+
+  protected missingOperand(): Expression {
+    return this.fail('Expected an expression');
   }
 
   /** `<(a, b)`, an infix operator in front of its operands. It is read as `((a) < (b))`. */
@@ -308,7 +312,7 @@ export class ExpressionParser extends DefinitionRules {
     const token = this.peek();
     const operator = infixOperators.get(canonicalSpelling(token.image))?.operator;
     if (operator === undefined || operator === '\\X' || !this.at(t.LeftParenthesis, 1))
-      return this.fail('Expected an expression');
+      return this.missingOperand();
     const grouped = (inner: Expression): Expression => ({ kind: 'parenthesized', inner, span: inner.span });
     const operatorSpan = tokenSpan(this.source, this.advance());
     this.open(t.LeftParenthesis);

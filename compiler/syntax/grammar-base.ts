@@ -1,5 +1,5 @@
 import { errorAt, warningAt } from '../diagnostics/index.ts';
-import type { Diagnostic, RelatedSpan } from '../diagnostics/index.ts';
+import type { Diagnostic, DiagnosticDetails, RelatedSpan } from '../diagnostics/index.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { EmbeddedActionsParser, isRecognitionException, tokenMatcher } from './chevrotain.ts';
@@ -134,7 +134,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     if (this.RECORDING_PHASE)
       return recorded(this.OR(definitionStarts.map((type) => ({ ALT: () => this.CONSUME(type) }))));
     return this.read((parser) =>
-      parser.definition(local, first.startOffset, (failure) => {
+      parser.definition(local, first.startOffset, (failure, bodyStart) => {
         this.moveTo(this.expressions.position);
         this.note(failure);
         const start = this.expressions.spanFrom(this.ahead().startOffset).start;
@@ -142,7 +142,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
         this.expressions.position = this.position;
         const span = { source: this.text.source, start, end: this.ahead(-1).endOffset };
         this.expressions.broken.push(span);
-        return { kind: 'error', span };
+        return { kind: 'error', span: this.expressions.spanFrom(bodyStart) };
       }),
     );
   });
@@ -222,7 +222,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   }
 
   /** Guesses the user's intent from an unexpected token. */
-  protected abstract hintFor(expected: string, token: Token): { readonly hint?: string };
+  protected abstract hintFor(expected: string, token: Token): DiagnosticDetails;
 }
 
 /** A definition begins with a name, with RECURSIVE or with `-.`. */

@@ -9,7 +9,7 @@ export type * from './modules.ts';
 export { parseExpression, parseFurtherModule, parseModule, parseTranslated, parseUnits } from './parse.ts';
 export type { ParsedModule } from './parse.ts';
 export type { AnnotationComment } from './annotations.ts';
-export { algorithmText } from './comments.ts';
+export { algorithmText, commentBefore } from './comments.ts';
 export type { AlgorithmText, Allowance } from './comments.ts';
 export type { Comment } from './lexer.ts';
 export {
@@ -23,6 +23,7 @@ export { numberLiteral } from './literals.ts';
 export { byName, mappingAt, plainDefinition } from './named.ts';
 export { canonicalSpelling, infixOperators, postfixOperators, prefixOperators } from './operators.ts';
 export { symbolSpellings } from './operators.ts';
+export { fragmentsIn } from './fragments.ts';
 export { keywordType, moduleSpellings, statementSpellings } from './tokens.ts';
 export { fairnessOf, optionValue } from './translation-options.ts';
 export type { AlgorithmFairness } from './translation-options.ts';

@@ -180,7 +180,7 @@ function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]
   const meant = closest(token.image, symbolSpellings) ?? '\\';
   const message = `\`${token.image}\` is not a TLA+ operator.`;
   diagnostics.push(
-    errorAt('MP101', tokenSpan(source, token), message, { hint: `Did you mean \`${meant}\`?` }),
+    errorAt('MP101', tokenSpan(source, token), message, { hint: `Did you mean \`${meant}\`?`, fix: meant }),
   );
   setType(token, symbolType(meant) ?? OperatorToken);
   token.image = meant;

@@ -170,13 +170,12 @@ export class ModuleReader {
   private definition(local: boolean, first: Token): Unit {
     const { parser } = this;
     return parser.read(
-      parser.definition(local, first.startOffset, (failure): Expression => {
+      parser.definition(local, first.startOffset, (failure, bodyStart): Expression => {
         this.note(failure);
-        const bodyStart = parser.startOffset;
+        const failedAt = parser.startOffset;
         this.skipUnit(first);
-        const span = parser.spanFrom(bodyStart);
-        parser.broken.push(span);
-        return { kind: 'error', span };
+        parser.broken.push(parser.spanFrom(failedAt));
+        return { kind: 'error', span: parser.spanFrom(bodyStart) };
       }),
     );
   }

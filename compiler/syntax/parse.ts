@@ -33,6 +33,8 @@ let algorithmParser: AlgorithmGrammar | undefined;
 export interface ParsedModule extends PhaseResult<Module> {
   /** The spans that failed to parse and have been reported. Their declarations are unknown. */
   readonly broken: readonly Span[];
+  /** In source order. Those inside the algorithm follow the one that holds it. */
+  readonly comments: readonly Comment[];
   readonly allowances: readonly Allowance[];
   readonly annotations: readonly AnnotationComment[];
 }
@@ -53,7 +55,14 @@ export function parseModule(source: Source): ParsedModule {
     const name = { kind: 'name' as const, text: '', span };
     const none = { translation: undefined, pluscalTranslation: undefined };
     const value: Module = { kind: 'module', name, extends: [], units: [], span, ...none };
-    return { value, diagnostics: [diagnostic], broken: [wholeOf(source)], allowances: [], annotations: [] };
+    return {
+      value,
+      diagnostics: [diagnostic],
+      broken: [wholeOf(source)],
+      comments: [],
+      allowances: [],
+      annotations: [],
+    };
   }
   return moduleAt(source, start);
 }
@@ -121,6 +130,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
   const comments = [...text.comments.filter((one) => one.start < end), ...(algorithm?.comments ?? [])];
   return {
     value,
+    comments: comments.toSorted((a, b) => a.start - b.start),
     allowances: allowancesIn(value, comments),
     annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (window) =>
       expressionIn(source, window),

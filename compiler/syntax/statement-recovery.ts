@@ -1,10 +1,11 @@
-import { closest, errorAt } from '../diagnostics/index.ts';
+import { closest, errorAt, insertAfter } from '../diagnostics/index.ts';
+import type { DiagnosticDetails } from '../diagnostics/index.ts';
 import type { Statement } from './algorithms.ts';
 import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
 import type { IToken, TokenType } from './chevrotain.ts';
 import type { Expression } from './expressions.ts';
-import { partedHint } from './cursor.ts';
+import { keywordHint, partedHint } from './cursor.ts';
 import { startsDefinition } from './definition-heads.ts';
 import { GrammarBase } from './grammar-base.ts';
 import type { Token } from './lexer.ts';
@@ -35,7 +36,7 @@ export abstract class StatementRecovery extends GrammarBase {
   protected braces = true;
   private isAssigning = false;
 
-  protected hintFor(expected: string, token: Token): { readonly hint?: string } {
+  protected hintFor(expected: string, token: Token): DiagnosticDetails {
     const parted = partedHint(token, this.text.tokens[token.index + 1]);
     if (parted !== undefined) return { hint: parted };
     if (expected === `Expected ${t.Underscore.LABEL ?? ''}`) return { hint: this.wholeHint(token) };
@@ -46,8 +47,8 @@ export abstract class StatementRecovery extends GrammarBase {
     const word = atWord ? token : this.text.tokens[token.index - 1];
     if (!atWord && !expected.includes(':=')) return {};
     const meant = word === undefined ? undefined : closest(word.image, t.statementSpellings());
-    if (meant !== undefined) return { hint: `Did you mean \`${meant}\`?` };
-    return token.tokenType === t.EqualSign ? { hint: 'Write `:=` to assign; `=` compares.' } : {};
+    if (word !== undefined && meant !== undefined) return keywordHint(meant, this.name(word).span);
+    return token.tokenType === t.EqualSign ? { hint: 'Write `:=` to assign; `=` compares.', fix: ':=' } : {};
   }
 
   /** Runs an assignment's rule, with `@` allowed in its expressions. */
@@ -68,6 +69,7 @@ export abstract class StatementRecovery extends GrammarBase {
 
   protected override readExpression(): Expression {
     if (!this.expressions.inStatement) return super.readExpression();
+    const first = this.ahead();
     try {
       this.expressions.isAssigned = this.isAssigning;
       return super.readExpression();
@@ -75,9 +77,8 @@ export abstract class StatementRecovery extends GrammarBase {
       const start = this.ahead();
       this.note(failure);
       this.skipExpression(this.expressions.openBrackets);
-      const span = this.spanFrom(start);
-      this.expressions.broken.push(span);
-      return { kind: 'error', span };
+      this.expressions.broken.push(this.spanFrom(start));
+      return { kind: 'error', span: this.spanFrom(first) };
     } finally {
       this.expressions.isAssigned = false;
     }
@@ -143,6 +144,7 @@ export abstract class StatementRecovery extends GrammarBase {
     this.diagnostics.push(
       errorAt('MP103', span, `Expected \`;\` after this, before \`${found.image}\`.`, {
         hint: 'Separate statements with semicolons.',
+        fix: insertAfter(span, ';', 'Insert ;'),
       }),
     );
   }

@@ -1,4 +1,4 @@
-import { errorAt, fewSearches } from '../../diagnostics/index.ts';
+import { errorAt, fewSearches, nameHint } from '../../diagnostics/index.ts';
 import { allSteps } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
@@ -20,12 +20,12 @@ export const gotosHaveTargets: Rule = ({ bodies }) => {
         ];
       const near = closest(target.text, () => labels);
       return [
-        errorAt('MP304', target.span, `There is no label ${target.text} in ${body.kind} ${body.name}.`, {
-          hint:
-            near === undefined
-              ? 'Use a label of the same body. A goto cannot leave it.'
-              : `Did you mean ${near}?`,
-        }),
+        errorAt(
+          'MP304',
+          target.span,
+          `There is no label ${target.text} in ${body.kind} ${body.name}.`,
+          nameHint(near, 'Use a label of the same body. A goto cannot leave it.'),
+        ),
       ];
     });
   });

@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { addLabel, errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { Statement } from '../../syntax/index.ts';
 import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
@@ -28,6 +28,7 @@ function inSequence(statements: readonly Statement[]): readonly Diagnostic[] {
         {
           related: [{ span: headOf(step.statement), message: 'the previous statement' }],
           hint: 'Add a label, such as `step:`, before it.',
+          fix: addLabel(next.statement.span),
         },
       ),
     ];

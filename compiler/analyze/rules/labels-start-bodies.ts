@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { addLabel, errorAt } from '../../diagnostics/index.ts';
 import { headOf, stepsOf } from '../analysis.ts';
 import type { Rule } from '../analysis.ts';
 
@@ -19,7 +19,7 @@ export const labelsStartBodies: Rule = ({ bodies }) =>
         'MP301',
         headOf(first.statement),
         `The first statement of ${body.kind} ${body.name} needs a label.`,
-        { hint: 'Add a label, such as `step:`, before it.' },
+        { hint: 'Add a label, such as `step:`, before it.', fix: addLabel(first.statement.span) },
       ),
     ];
   });

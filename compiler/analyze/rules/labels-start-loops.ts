@@ -1,4 +1,4 @@
-import { errorAt } from '../../diagnostics/index.ts';
+import { addLabel, errorAt } from '../../diagnostics/index.ts';
 import { anyStatement } from '../../syntax/index.ts';
 import type { Statement } from '../../syntax/index.ts';
 import { allSteps, branchesOf, headOf, stepsOf } from '../analysis.ts';
@@ -15,7 +15,10 @@ export const labelsStartLoops: Rule = ({ bodies }) =>
         const call = macroCallOf(statement, body.statements);
         return errorAt('MP301', headOf(statement), 'A while loop needs a label of its own.', {
           ...(call === undefined
-            ? { hint: 'Add a label before `while`. Each iteration starts a new step there.' }
+            ? {
+                hint: 'Add a label before `while`. Each iteration starts a new step there.',
+                fix: addLabel(statement.span),
+              }
             : {
                 related: [{ span: headOf(call), message: 'the macro is called here' }],
                 hint: 'Begin the macro with its loop, and write a label before the call.',

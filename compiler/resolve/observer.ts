@@ -1,0 +1,26 @@
+/** The resolver's report on names, for editors. Bindings are keyed by nodes of copied trees, but these events by spans. */
+import type { Span } from '../source/index.ts';
+import type { AnnotationComment, MacroDefinition, Module, Name } from '../syntax/index.ts';
+import type { Entry, Scope, Slot } from './scope.ts';
+import type { AnnotationTarget } from './symbols.ts';
+
+/**
+ * Text that is copied, as in macros and instances, causes one event for each copy. A scope grows after the event, so
+ * read it during the event to get the names that are visible there.
+ */
+export interface NameObserver {
+  entered(module: Module, scope: Scope): void;
+  declared(name: Name, entry: Entry): void;
+  /**
+   * `slot` is undefined for an unknown name, and `candidates` lists the names that could stand in its place. If `span`
+   * has another text, the name is implied there: INSTANCE without WITH implies the constants of its module.
+   */
+  used(text: string, span: Span, slot: Slot | undefined, candidates: () => Iterable<Slotted>): void;
+  annotated(comment: AnnotationComment, target: AnnotationTarget): void;
+  /** The resolver passes over text that did not parse. */
+  skipped(span: Span, scope: Scope): void;
+  /** The resolver binds the names of a macro only where it is called. `scope` is that of its definition. */
+  deferred(macro: MacroDefinition, scope: Scope): void;
+}
+
+export type Slotted = readonly [name: string, slot: Slot];
