@@ -9,4 +9,6 @@ export { emptyConfig } from './config.ts';
 export type { Config, ConfigName, ConfigValue } from './config.ts';
 export { withConstants } from './override.ts';
 export { hasOwnConfig } from './block.ts';
+export { configTokens } from './tokens.ts';
+export { isKeyword as isConfigKeyword } from './parse.ts';
 export { keywords as configKeywords, misspeltKeyword, parseConfig, parseConstant } from './parse.ts';

@@ -1,4 +1,4 @@
-import type { Diagnostic, PhaseResult, Span } from '../../compiler/internals.ts';
+import type { Diagnostic, DiagnosticDetails, PhaseResult, Span } from '../../compiler/internals.ts';
 import type { Source } from '../../compiler/internals.ts';
 import { closest, errorAt, inSourceOrder, warningAt } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
@@ -409,8 +409,8 @@ class ConfigParser {
     }
   }
 
-  private report(span: Span, message: string, hint?: string): void {
-    this.diagnostics.push(errorAt('MP110', span, message, hint === undefined ? {} : { hint }));
+  private report(span: Span, message: string, hint?: string | DiagnosticDetails): void {
+    this.diagnostics.push(errorAt('MP110', span, message, typeof hint === 'string' ? { hint } : hint));
   }
 
   private fail(message: string, hint?: string): never {
@@ -445,7 +445,7 @@ export function misspeltKeyword(text: string): string | undefined {
   return isKeyword(upper) || upper === text ? meantKeyword(text) : undefined;
 }
 
-function isKeyword(text: string): text is Keyword {
+export function isKeyword(text: string): text is Keyword {
   return (keywords as readonly string[]).includes(text);
 }
 
@@ -455,9 +455,9 @@ function meantKeyword(text: string): string | undefined {
 }
 
 /** Suggests the keyword that a word may misspell. */
-function keywordHint(text: string): string | undefined {
+function keywordHint(text: string): DiagnosticDetails | undefined {
   const near = meantKeyword(text);
-  return near === undefined ? undefined : `Did you mean ${near}?`;
+  return near === undefined ? undefined : { hint: `Did you mean ${near}?`, fix: near };
 }
 
 function shown(token: ConfigToken): string {

@@ -12,10 +12,30 @@ import { SymmetryProblem } from './machine/symmetry.ts';
 import type { LoweredModel } from './model-parts.ts';
 import { Expressions } from './plan/expressions.ts';
 import { Planner } from './plan/plan.ts';
+import type { FilledRole, NamedRole, Plan } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import { planRestarts } from './plan/restart-plan.ts';
 import type { Problems } from './problems.ts';
+
+/** Plans the configuration's formulas. It evaluates nothing. */
+export function planned(
+  { bound, layout, levels, unfolding }: CompiledSpec,
+  roles: readonly NamedRole[],
+  problems: Problems,
+): {
+  readonly expressions: Expressions;
+  readonly filled: readonly FilledRole[];
+  readonly plan: Plan | undefined;
+} {
+  const expressions = new Expressions();
+  const filled = roles.map((role, index) => ({
+    ...role,
+    definition: bound.added[index] as LoweredOperator,
+  }));
+  const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
+  return { expressions, filled, plan };
+}
 
 /** Returns undefined after adding an error to `problems`. */
 export function assemble(
@@ -26,13 +46,8 @@ export function assemble(
   const { source, roles, bigIntegers, tuning } = lowered;
   const hasRestarts = lowered.restarts !== undefined;
   const spec = new CompiledSpec(lowered.bound, { source, bigIntegers, hasRestarts, ...settings });
-  const { bound, layout, levels, unfolding } = spec;
-  const expressions = new Expressions();
-  const filled = roles.map((role, index) => ({
-    ...role,
-    definition: bound.added[index] as LoweredOperator,
-  }));
-  const plan = problems.taken(new Planner(bound, filled, expressions, levels, unfolding, layout).plan());
+  const { bound, layout, unfolding } = spec;
+  const { expressions, filled, plan } = planned(spec, roles, problems);
   const restarts =
     lowered.restarts &&
     problems.taken(planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers));

@@ -3,8 +3,9 @@ import { Source, errorAt, hasErrors, inSourceOrder, withinStack } from '../../co
 import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Config } from '../config/index.ts';
 import { parseConstant } from '../config/index.ts';
-import { assemble } from './assemble.ts';
-import type { CompiledSpec, SpecSettings } from './compiled-spec.ts';
+import { assemble, planned } from './assemble.ts';
+import { CompiledSpec } from './compiled-spec.ts';
+import type { SpecSettings } from './compiled-spec.ts';
 import { withConstantsDrawn } from './drawn-constants.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { LoweredModel, Tuning } from './model-parts.ts';
@@ -52,6 +53,8 @@ export interface BuildModelOptions extends Pick<SpecSettings, 'notedActions'> {
   readonly tuning?: Tuning;
   /** Default: a new context. */
   readonly context?: EvaluationContext;
+  /** Stops before anything of the spec is evaluated, which may take forever or write files. There is no model then. */
+  readonly onlyPlans?: boolean;
 }
 
 /** Makes a spec and a configuration into a model. All problems are reported together; warnings may come with a model. Pure. */
@@ -105,6 +108,10 @@ class ModelBuilder {
     }
     const { source, overrides, tuning = {}, context } = this.options;
     const bigIntegers = overrides?.bigIntegers === true;
+    if (this.options.onlyPlans === true) {
+      planned(new CompiledSpec(bound, { source }), roles, this.problems);
+      return undefined;
+    }
     const draw = (spec: BoundSpec): ReturnType<typeof withConstantsDrawn> =>
       withConstantsDrawn(spec, { source, bigIntegers, context }, overrides?.seed ?? 0);
     const checksDeadlock = config.checkDeadlock ?? true;

@@ -39,6 +39,7 @@ export type { TlcStatistics } from './tlc-statistics.ts';
 export { counterExampleValue, recordOfState, recordOfStep } from './reflection.ts';
 export { Random, seedOfWalk } from './random.ts';
 export { initialConfigText, requirementsOf } from './plan/initial-config.ts';
+export { partsOf } from './plan/names.ts';
 export { optionSpan } from './plan/restart-plan.ts';
 export { listenToWarnings } from './plan/warnings.ts';
 export { collectorOf } from './model.ts';

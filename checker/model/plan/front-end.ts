@@ -12,6 +12,7 @@ import type {
 import {
   bindConstants,
   checkWithUnits,
+  errorAt,
   hasErrors,
   spanText,
   warningAt,
@@ -123,7 +124,10 @@ function withMisspeltStatements(
     const meant = misspeltKeyword(word);
     if (meant === undefined || statements.has(lineOf(diagnostic))) continue;
     const message = `${word} is not a configuration keyword, and the spec does not define it.`;
-    statements.set(lineOf(diagnostic), { ...diagnostic, message, hint: `Did you mean ${meant}?` });
+    statements.set(
+      lineOf(diagnostic),
+      errorAt(code, span, message, { hint: `Did you mean ${meant}?`, fix: meant }),
+    );
   }
   return diagnostics.flatMap((diagnostic) => {
     const { code, span } = diagnostic;

@@ -20,7 +20,7 @@ export interface NamedExpression {
 
 /** Wraps a name, or a command-line expression, in a definition. A name such as `M!Inv` is looked up in the instance. */
 export function namedExpression(name: ConfigName, number: number): NamedExpression {
-  const parts = name.text.split('!').map((text): Name => ({ kind: 'name', text, span: name.span }));
+  const parts = partsOf(name);
   const last = parts.pop() as Name;
   const { span } = name;
   const body: Expression = {
@@ -31,6 +31,14 @@ export function namedExpression(name: ConfigName, number: number): NamedExpressi
     span,
   };
   return { name: name.text, span, unit: definitionOf(`model$${number}`, body, span) };
+}
+
+/** Splits `M!Inv` into its names. */
+export function partsOf({ text: whole, span }: ConfigName): Name[] {
+  return Array.from(whole.matchAll(/[^!]+/g), ({ 0: text, index }) => {
+    const start = span.start + index;
+    return { kind: 'name', text, span: { ...span, start, end: start + text.length } };
+  });
 }
 
 /** Parses an expression given as text. */
