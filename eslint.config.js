@@ -7,9 +7,10 @@ import tseslint from 'typescript-eslint';
  * itself. `doors` lists the folders that may import each library.
  */
 const arrows = {
-  cli: ['checker', 'compiler', 'runtime'],
+  cli: ['editor', 'checker', 'compiler', 'runtime'],
+  editor: ['checker', 'compiler'],
   checker: ['compiler', 'runtime'],
-  web: ['checker'],
+  web: ['editor', 'checker'],
   simulation: ['checker', 'runtime'],
   systems: ['generated', 'runtime'],
   generated: [],
@@ -88,6 +89,8 @@ const doors = {
   '@jridgewell/gen-mapping': ['compiler/emit'],
   picocolors: ['compiler/diagnostics', 'cli'],
   yargs: ['cli'],
+  'vscode-languageserver': ['editor', 'cli', 'web'],
+  'vscode-languageserver-textdocument': ['editor'],
   level: ['runtime/resources'],
   'node:net': ['runtime/net'],
   'node:tls': ['runtime/net'],
@@ -106,6 +109,7 @@ const doors = {
 const ours = [
   'catalogue',
   'cli',
+  'editor',
   'web',
   'simulation',
   'checker',

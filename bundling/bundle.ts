@@ -5,7 +5,7 @@ import { bundleForBrowsers } from './browser.ts';
 import { withClassNames } from './class-names.ts';
 import { withConstantBindings } from './constants.ts';
 import { inlinePageScript } from './page-script.ts';
-import { bundleLauncher, bundleProgram, licencesOf } from './program.ts';
+import { bundleLauncher, bundleModule, bundleProgram, licencesOf } from './program.ts';
 
 /**
  * Rebuilds the JavaScript in dist/ as a few dozen files, because hundreds of small ones are slow to load. The entry
@@ -64,6 +64,7 @@ for (const { path, text } of outputFiles) {
 }
 writeFileSync('dist/chunks/LICENSES.txt', licencesOf(Object.keys(metafile.inputs)));
 const inputs = await Promise.all(Object.entries(programs).map(([name, entry]) => bundleProgram(name, entry)));
+inputs.push(await bundleModule('cli/commands/lsp/serve.ts', 'dist/programs/lsp.cjs'));
 writeFileSync('dist/programs/LICENSES.txt', licencesOf(inputs.flat()));
 await bundleLauncher('dist/checker/parallel/worker.cjs', true);
 await bundleLauncher('dist/cli/main.js', false);

@@ -39,6 +39,29 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
   return Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));
 }
 
+/** Writes an entry with all its libraries as a CommonJS module. Returns the input files. */
+export async function bundleModule(entry: string, outfile: string): Promise<readonly string[]> {
+  const { metafile } = await build({
+    entryPoints: [entry],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    target: 'es2023',
+    mainFields: ['module', 'main'],
+    // VS Code supplies this module to its extensions.
+    external: ['vscode'],
+    banner: { js: `'use strict';const importMetaUrl = require('node:url').pathToFileURL(__filename).href;` },
+    define: { 'import.meta.url': 'importMetaUrl' },
+    minifyWhitespace: true,
+    lineLimit: 200,
+    legalComments: 'none',
+    plugins: [inlinePageScript],
+    logLevel: 'warning',
+    metafile: true,
+  });
+  return Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));
+}
+
 export async function bundleLauncher(outfile: string, isWorker: boolean): Promise<void> {
   await build({
     entryPoints: ['bundling/launcher.ts'],

@@ -57,11 +57,7 @@ export function findModules(
   terminal: Terminal,
 ): (name: string) => Source | undefined {
   const own = specPath === undefined ? terminal.workingDirectory : dirname(specPath);
-  const others = modulePath.map((folder) => {
-    const path = pathOf(folder, terminal);
-    if (!isFolder(path)) throw new InputProblem(`--module-path: there is no folder ${folder}`);
-    return path;
-  });
+  const others = modulePathFolders(modulePath, terminal);
   return (name) => {
     for (const folder of [own, ...others]) {
       const path = join(folder, `${name}.tla`);
@@ -71,6 +67,15 @@ export function findModules(
     }
     return undefined;
   };
+}
+
+/** Resolves the folders of `--module-path`. Throws InputProblem if one is missing. */
+export function modulePathFolders(modulePath: readonly string[], terminal: Terminal): readonly string[] {
+  return modulePath.map((folder) => {
+    const path = pathOf(folder, terminal);
+    if (!isFolder(path)) throw new InputProblem(`--module-path: there is no folder ${folder}`);
+    return path;
+  });
 }
 
 /** Reads a file, named as messages show it. Throws InputProblem. */

@@ -6,6 +6,7 @@ import { evalCommand } from './eval.ts';
 import { explainCommand } from './explain.ts';
 import { formatCommand } from './format.ts';
 import { initCommand } from './init/index.ts';
+import { lspCommand } from './lsp/index.ts';
 import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
 import { replCommand } from './repl/index.ts';
@@ -25,4 +26,5 @@ export const verbs: readonly Verb[] = [
   verb(evalCommand),
   verb(replCommand),
   verb(explainCommand),
+  verb(lspCommand),
 ];
