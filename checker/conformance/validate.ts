@@ -43,10 +43,12 @@ import { StepRunner } from './search/step-runner.ts';
 /** Compiles a spec for recorded logs, with their ids if it needs them, and validates them. Throws LogProblem. */
 export function validateRecordings(
   given: SpecToCompile,
-  logs: readonly Log[],
+  all: readonly Log[],
   options: ValidationOptions,
   compiler: SpecCompiler,
 ): PhaseResult<ConformanceReport | undefined> {
+  const configured = compiler.compile(given);
+  const [logs, nestedNote] = withoutForeignNested(all, configured.value);
   const contexts = new Set<LoggedContext>();
   for (const { starts, events } of logs) {
     for (const { context } of starts) contexts.add(context);
@@ -56,7 +58,6 @@ export function validateRecordings(
     }
   }
   const { ids: wanted = [] } = options;
-  const configured = compiler.compile(given);
   const fits = [...contexts].every((context) => (configured.value?.processOf(context) ?? -1) >= 0);
   const ids =
     fits && wanted.length === 0
@@ -67,7 +68,7 @@ export function validateRecordings(
   const stale = staleCodeNote(logs, spec);
   try {
     const report = validateLogs(spec, logs, options, ids !== undefined);
-    const notes = [ids?.note, ...report.notes, stale].filter((note) => note !== undefined);
+    const notes = [ids?.note, nestedNote, ...report.notes, stale].filter((note) => note !== undefined);
     // The run fits the spec, but the next run of that code may not.
     if (options.strict === true && stale !== undefined && report.result === 'conforms') {
       const message = `No verdict: ${report.spec} explains this run, but the code is stale`;
@@ -78,6 +79,32 @@ export function validateRecordings(
     if (error instanceof LogProblem && stale !== undefined) error.message += ` ${stale}`;
     throw error;
   }
+}
+
+/** A spec may model a resource by a mapping macro, and then has no process for the archetypes inside it. */
+function withoutForeignNested(
+  logs: readonly Log[],
+  spec: LoggedSpec | undefined,
+): readonly [judged: readonly Log[], note: string | undefined] {
+  const isRun = (archetype: string): boolean =>
+    spec?.layout.declarations.some(({ body }) => body.name === archetype) !== false;
+  const foreign = new Set(
+    logs.flatMap(({ starts }) =>
+      starts.flatMap(({ isNested, context }) =>
+        isNested === true && !isRun(context.archetype) ? context : [],
+      ),
+    ),
+  );
+  if (foreign.size === 0) return [logs, undefined];
+  const isJudged = ({ context }: { readonly context: LoggedContext }): boolean => !foreign.has(context);
+  const judged = logs.map((log) => ({
+    ...log,
+    starts: log.starts.filter(isJudged),
+    stops: log.stops.filter(isJudged),
+    events: log.events.filter(isJudged).map((event) => ({ ...event, clock: event.clock.filter(isJudged) })),
+  }));
+  const names = new Set([...foreign].map(({ archetype }) => archetype));
+  return [judged, `Not judged: the spec has no instance of the nested archetype ${[...names].join(' or ')}.`];
 }
 
 function idsOfContexts(contexts: readonly LoggedContext[]): IdSource {

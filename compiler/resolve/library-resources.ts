@@ -4,6 +4,8 @@
  * The PlusCal form copies the macros, their `_Commit` operators and the public definitions into the
  * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
  */
+import { nestedModel } from './library-nested.ts';
+
 const tla = String.raw;
 
 /** Takes the oldest message of any sender. Empty queues are removed, so that equal mailboxes are equal values. */
@@ -79,7 +81,9 @@ NewIntervalChannel(capacity, default) == [values |-> <<>>, capacity |-> capacity
 NewInputChannel(inputs, most) == [inputs |-> inputs, left |-> most, taken |-> <<>>]
 
 NewLog(commands) == [entries |-> <<>>, dropped |-> 0, commands |-> commands]
-NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]`;
+NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]
+
+${nestedModel.definitions}`;
 
 /** The part of the module that a PlusCal form needs. */
 export const resourcesForTlc = { bases, definitions: definitions.split(/\n+(?=\w)/) };
@@ -192,6 +196,8 @@ LOCAL SingleOutputChannel_Restart(outputs, crash) == Becomes(outputs, <<>>, cras
 LOCAL Persistent_Restart(value, crash) == {value}
 LOCAL PersistentLog_Restart(log, crash) == {log}
 LOCAL FileSystem_Restart(file, crash) == {file}
+
+${nestedModel.operators}
 
 (* --mpcal Resources {
   mapping macro TcpMailbox {
@@ -336,5 +342,7 @@ LOCAL FileSystem_Restart(file, crash) == {file}
     read { await Assert($variable.exists, "This file does not exist."); yield $variable.content; }
     write { yield [exists |-> TRUE, content |-> $value]; }
   }
+
+  ${nestedModel.macros}
 } *)
 `;

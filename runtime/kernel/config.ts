@@ -1,6 +1,7 @@
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
 import type { Chooser } from './chooser.ts';
+import type { MPCalContext } from './context.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { StateHome } from './durable-state/keeper.ts';
 import { ContextConfigError } from './errors.ts';
@@ -13,6 +14,14 @@ export type ConstantOperator = (...args: Value[]) => Value;
 /** A constant operator as the host gives it. */
 export type PlainOperator = (...args: Value[]) => Plain;
 
+/** Follows the steps of the archetypes inside a resource. */
+export interface StepObserver {
+  /** Called before the resources of a section commit. It has read those in `inputs`. */
+  committing(context: MPCalContext, touched: readonly Resource[], inputs: ReadonlySet<Resource>): void;
+  /** Called once each resource has committed, or has begun to. */
+  committed(): void;
+}
+
 /** The combined configuration of a context. */
 export interface ContextSettings {
   readonly constants: Map<string, Plain>;
@@ -24,6 +33,8 @@ export interface ContextSettings {
   durableState: StateHome | undefined;
   chooser: Chooser | undefined;
   tracing: TracingOptions | undefined;
+  /** Set if the context runs inside a resource. */
+  observer?: StepObserver | undefined;
 }
 
 /** One piece of a context's configuration. */

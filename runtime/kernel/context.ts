@@ -160,7 +160,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   async stop(): Promise<void> {
     this.stopRequested = true;
     this.stopping?.abort();
-    if (this.phase !== 'committing' && this.phase !== 'running') this.end(undefined);
+    if (this.phase === 'committing') for (const resource of this.touched) resource.onStopping();
+    else if (this.phase !== 'running') this.end(undefined);
     await this.underWay?.left;
   }
 

@@ -57,6 +57,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         params: this.valuesOf(archetype.requiredValParams.map(shortName)),
         spec: archetype.module,
         isDurable: this.isDurable,
+        isNested: settings.observer !== undefined,
         isResumed: [...settings.refParams.values(), settings.durableState?.variable ?? []]
           .flat()
           .flatMap((resource) => [...durableResources(resource)])

@@ -207,6 +207,9 @@ export abstract class Resource {
     return true;
   }
 
+  /** Called when the context is told to stop during an asynchronous commit. A vote that may take long should veto. */
+  onStopping(): void {}
+
   /** Makes the section's changes final. Called on every touched resource, even if it was only read. */
   abstract commit(scope: CommitScope): void | Promise<void>;
 

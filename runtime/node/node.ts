@@ -58,6 +58,7 @@ export class SystemNode<Self = Plain> {
   private readonly contexts = new Set<MPCalContext>();
   private readonly endpoints: { close(cause: unknown): Promise<void> }[] = [];
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
+  private readonly nestedResources: Pick<resources.NestedArchetype, 'inspect' | 'close'>[] = [];
   /** The reads from the storage that have not finished. */
   private readonly opening = new Set<Promise<unknown>>();
   private closing: Promise<void> | undefined = undefined;
@@ -122,6 +123,17 @@ export class SystemNode<Self = Plain> {
     return this.own(resources.newTask(work, options));
   }
 
+  /** A resource that the archetypes from `factory` implement. They run until the node closes. */
+  nested<Read = Plain, Written = Plain>(
+    factory: resources.NestedFactory,
+    options?: Omit<resources.NestedArchetypeOptions<Read, Written>, 'scheduler'>,
+  ): resources.NestedArchetype<Read, Written> {
+    this.requireOpen();
+    const nested = resources.newNestedArchetype(factory, { ...options, scheduler: this.parts.scheduler });
+    this.nestedResources.push(nested);
+    return this.own(nested);
+  }
+
   /** Reads TRUE once the timeout and a random part of the offset have passed. A write restarts it. */
   timer(timeoutMilliseconds: number, offsetMilliseconds = 0): resources.TimerResource {
     return this.own(resources.newTimerResource(timeoutMilliseconds, offsetMilliseconds, this.environment));
@@ -183,7 +195,7 @@ export class SystemNode<Self = Plain> {
 
   /** Says where each running archetype stands, and what it waits for. */
   inspect(): Inspection[] {
-    return [...this.contexts].map((context) => context.inspect());
+    return [...this.contexts, ...this.nestedResources].flatMap((running) => running.inspect());
   }
 
   /** The commits and waits of each label, the syncs and the network's counters, in Prometheus' text format. */
@@ -216,6 +228,8 @@ export class SystemNode<Self = Plain> {
     const ports = this.metricsPorts.map(async (port) => (await port).close());
     await Promise.allSettled([...contexts.map((context) => context.stop()), ...this.opening, ...ports]);
     const outcomes = await Promise.allSettled(contexts.map((context) => context.close()));
+    // Nested archetypes use the node's other resources, so they stop first.
+    await Promise.allSettled(this.nestedResources.map((nested) => nested.close()));
     await this.owned.close();
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
   }

@@ -16,6 +16,8 @@ export type ResourceErrorCode =
   | 'RESOURCE_FULL'
   /** The host program's consumer of an output failed. */
   | 'RESOURCE_CONSUMER_FAILED'
+  /** An archetype inside a resource has ended or failed. */
+  | 'RESOURCE_NESTED_FAILED'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */

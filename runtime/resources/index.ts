@@ -63,6 +63,12 @@ export { FailureDetector, newFailureDetector } from './mailboxes/failure-detecto
 export type { FailureDetectorOptions } from './mailboxes/failure-detector.ts';
 export { Monitor, newMonitor } from './mailboxes/monitor.ts';
 
+// ---- resources that are written as archetypes
+export { NestedArchetype, newNestedArchetype } from './nested/nested-archetype.ts';
+export type { NestedArchetypeOptions } from './nested/nested-archetype.ts';
+export type { NestedFactory } from './nested/inner-archetypes.ts';
+export { NestedArchetypeConstantDefs } from './nested/protocol.ts';
+
 // ---- failures
 export { ResourceError } from './errors.ts';
 export type { ResourceErrorCode } from './errors.ts';

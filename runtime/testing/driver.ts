@@ -54,16 +54,34 @@ export class Driver {
 
   /** Reads in a separate section, retrying after each wake-up until the read succeeds. */
   async readValue(): Promise<Value> {
+    const [value] = await this.readsOf((attempt) => [this.read(attempt)]);
+    return value as Value;
+  }
+
+  /** Retries a section after each wake-up until none of its reads blocks, and then aborts it. */
+  async readsOf(section: (attempt: TestAttempt) => Iterable<Value | undefined>): Promise<readonly Value[]> {
     for (;;) {
       const attempt = this.attempt();
-      const value = this.read(attempt);
-      if (value !== undefined) {
+      const values: (Value | undefined)[] = [];
+      for (const value of section(attempt)) {
+        values.push(value);
+        if (value === undefined) break;
+      }
+      if (values.every((value) => value !== undefined)) {
         attempt.abort();
-        return value;
+        return values;
       }
       const parked = attempt.park();
       await until(() => parked.woken);
     }
+  }
+
+  /** Makes a section's reads ready, if they may block. */
+  async prepare(
+    { suspends }: ResourceCapabilities,
+    section: (attempt: TestAttempt) => Iterable<Value | undefined>,
+  ): Promise<void> {
+    if (suspends === true) await this.readsOf(section);
   }
 
   /** Writes and commits in a separate section. */

@@ -5,7 +5,10 @@ import type { ResourceCapabilities } from './subject.ts';
 
 export function valueTests(capabilities: ResourceCapabilities, it: DefineTest): void {
   it('returns the same value to every read in a section', async (driver) => {
-    if (capabilities.suspends === true) await driver.readValue();
+    await driver.prepare(capabilities, function* (attempt) {
+      yield driver.read(attempt);
+      yield driver.read(attempt);
+    });
     const attempt = driver.attempt();
     const first = driver.read(attempt);
     assert.notEqual(first, undefined);

@@ -8,6 +8,10 @@ export function updateTests(capabilities: ResourceCapabilities, it: DefineTest):
   if (capabilities.reads !== 'value') return;
   it('shows a section its own latest write', async (driver) => {
     const before = await driver.readValue();
+    await driver.prepare(capabilities, function* (attempt) {
+      for (const value of driver.subject.samples)
+        yield driver.write(attempt, value) ? driver.read(attempt) : undefined;
+    });
     const attempt = driver.attempt();
     const once = driver.after(before, driver.first);
     assert.equal(driver.write(attempt, driver.first), true);

@@ -67,6 +67,8 @@ export interface RecordedProcess {
   readonly isDurable?: boolean;
   /** It starts from state that an earlier process has stored. */
   readonly isResumed?: boolean;
+  /** It runs inside a resource. */
+  readonly isNested?: boolean;
 }
 
 function textsOf(values: ReadonlyMap<string, Value>): Record<string, string> {
@@ -108,6 +110,7 @@ export class Recorder {
       volatile = [],
       isDurable,
       isResumed,
+      isNested,
     }: RecordedProcess,
     options: TracingOptions,
     host: TraceHost,
@@ -125,6 +128,7 @@ export class Recorder {
       ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
       ...(isResumed === true && { resumed: true }),
+      ...(isNested === true && { nested: true }),
       ...(stored.length > 0 && { stored }),
       ...(volatile.length > 0 && { volatile }),
       origin: this.target.originMilliseconds,

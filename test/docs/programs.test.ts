@@ -64,17 +64,21 @@ async function run(text: string): Promise<{ readonly printed: string; readonly a
   return { printed: lines.join('\n'), announced: announced.join('\n') };
 }
 
-describe.each(['host-programs.md', 'types.md', 'durability.md', 'contexts.md', 'values.md'])(
-  'docs/%s',
-  (page) => {
-    compileSpecs(page);
-    it.each(blocks(page, 'ts'))('the program at $place prints its documented output', async ({ text }) => {
-      const { printed, announced } = await run(text);
-      expect(printed).toBe(announced);
-      expect(announced).not.toBe('');
-    });
-  },
-);
+describe.each([
+  'host-programs.md',
+  'types.md',
+  'durability.md',
+  'contexts.md',
+  'nested-archetypes.md',
+  'values.md',
+])('docs/%s', (page) => {
+  compileSpecs(page);
+  it.each(blocks(page, 'ts'))('the program at $place prints its documented output', async ({ text }) => {
+    const { printed, announced } = await run(text);
+    expect(printed).toBe(announced);
+    expect(announced).not.toBe('');
+  });
+});
 
 describe('docs/simulation.md', () => {
   const [test, program] = blocks('simulation.md', 'ts');

@@ -109,6 +109,8 @@ export interface LoggedStart {
   readonly isDurable?: boolean;
   /** It started from state that an earlier process had stored. */
   readonly isResumed?: boolean;
+  /** It ran inside a resource. */
+  readonly isNested?: boolean;
   /** The parameters whose resources are on disk: `ABroker.jobs`. */
   readonly stored?: readonly string[];
   /** The parameters whose resources are only in memory. */

@@ -47,6 +47,7 @@ export class RecordedLines {
           : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
       isDurable: durable === true,
       isResumed: resumed === true,
+      isNested: header['nested'] === true,
       stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
       volatile: listIn(volatile, 'volatile', place).map((name) => textIn(name, 'volatile', place)),
     };

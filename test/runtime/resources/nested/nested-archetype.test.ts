@@ -1,0 +1,267 @@
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import type { Plain } from '../../../../runtime/index.ts';
+import { Harness, ManualClock, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { outputTo, settle, testNode } from '../../node/fixtures.ts';
+import { register, registers as spec, replicas, runTestRig } from './hosts.ts';
+
+const defaults = { reads: 'value', writes: 'updates', indexable: false, afterClose: 'error' } as const;
+
+resourceSuite(it, 'a nested archetype', { ...defaults, suspends: true, timersWhileParked: 1 }, () => {
+  const harness = new Harness();
+  const scheduler = new rt.Scheduler({ ...rt.nodeEnvironment(), clock: harness.clock });
+  const resource = rt.newNestedArchetype(register(rt.newLocalSharedVariable(0)), { scheduler });
+  return { resource, harness, samples: [1, 2] };
+});
+
+/** A node whose time stands still, with a nested register. */
+async function setUp(refused: readonly number[] = []) {
+  const clock = new ManualClock();
+  const node = await testNode({ environment: { ...rt.nodeEnvironment(), clock } });
+  const [heard, outputs]: [Plain[], Plain[]] = [[], []];
+  const stored = rt.newLocalSharedVariable(0);
+  const x = node.nested(register(stored, heard, refused));
+  const pass = async (milliseconds: number): Promise<void> => {
+    await settle();
+    for (let left = milliseconds; left > 0; left -= 500) {
+      clock.advance(500);
+      await settle();
+    }
+  };
+  return { node, x, stored, heard, outputs, out: outputTo(outputs), pass };
+}
+
+const short = (heard: readonly Plain[]): string => heard.join(' ').replaceAll('_req', '');
+
+describe('a nested archetype', () => {
+  it('gets each access of a section once, in one transaction', async () => {
+    const { node, x, stored, heard, outputs, out } = await setUp();
+    await node.run(spec.newASetAndGet, { params: { x, value: 7, out } });
+    expect([short(heard), outputs, stored.value]).toEqual(['write read precommit commit', [7], 7]);
+  });
+
+  it.each([
+    [1, 'read abort read write precommit commit'],
+    [2, 'read write abort read write precommit commit'],
+    [3, 'read write precommit abort read write precommit commit'],
+  ])(
+    'is told to abort after it refuses request %i, and the section runs again',
+    async (refused, expected) => {
+      const { node, x, stored, heard } = await setUp([refused]);
+      await node.run(spec.newAIncrement, { params: { x, times: 1 } });
+      expect([short(heard), stored.value]).toEqual([expected, 1]);
+    },
+  );
+
+  it('is asked less and less often while it refuses', async () => {
+    const { node, x, heard, pass } = await setUp(Array.from({ length: 100 }, (_, count) => 2 * count + 1));
+    void node.run(spec.newAIncrement, { params: { x, times: 1 } });
+    await pass(0);
+    await pass(0);
+    expect(short(heard)).toBe(Array(4).fill('read abort').join(' '));
+    await pass(10_000);
+    expect(heard.length / 2).toBeGreaterThan(10);
+    expect(heard.length / 2).toBeLessThan(20);
+  });
+
+  it('may take any time to answer, even with ABORTED', async () => {
+    const { node, stored, heard, pass } = await setUp();
+    const [late, gate] = [rt.newChannel(1), rt.newChannel(1)];
+    const x = node.nested((requests, answers) => [
+      register(stored, heard, [1])(requests, late),
+      spec.newAForward({ self: 'last', params: { from: gate, to: answers } }),
+    ]);
+    const running = node.run(spec.newAIncrement, { params: { x, times: 1 } });
+    await pass(5_000);
+    expect(short(heard)).toBe('read');
+    void node.run(spec.newAForward, { self: 'gate', params: { from: late, to: gate } });
+    await running;
+    expect(stored.value).toBe(1);
+  });
+
+  it('is told to abort when another resource vetoes', async () => {
+    const { node, x, stored, heard } = await setUp();
+    const y = node.nested(register(rt.newLocalSharedVariable(0), [], [2]));
+    await node.run(spec.newASetBoth, { params: { x, y } });
+    expect([short(heard), stored.value]).toEqual(['write precommit abort write precommit commit', 1]);
+  });
+
+  it('tries each choice of a section, although they ask different things', async () => {
+    const { node, x, stored, outputs, out } = await setUp();
+    await node.run(spec.newATry, { params: { x, out } });
+    expect([outputs, stored.value]).toEqual([[3], 3]);
+  });
+
+  it('keeps the sections of several archetypes apart', async () => {
+    const { node, x, stored } = await setUp();
+    await Promise.all(
+      [1, 2, 3].map((self) => node.run(spec.newAIncrement, { self, params: { x, times: 20 } })),
+    );
+    expect(stored.value).toBe(60);
+  });
+
+  it('serves a reader beside an archetype that writes without a pause', async () => {
+    const { node, x, outputs, out } = await setUp();
+    void node.run(spec.newASetAlways, { params: { x } });
+    await node.run(spec.newAAwait, { self: 2, params: { x, least: 10, out } });
+    expect(outputs).toHaveLength(1);
+  });
+
+  it('is told to abort when the section has taken another branch', async () => {
+    const { node, x, heard, outputs, out, pass } = await setUp();
+    const other = rt.newInputChannel();
+    const running = node.run(spec.newAEither, { params: { x, other, out } });
+    await until(() => heard.length > 0);
+    other.push('other');
+    await running;
+    await pass(500);
+    expect([short(heard), outputs]).toEqual(['read abort', ['other']]);
+  });
+});
+
+describe('a section that awaits a nested archetype', () => {
+  it('sends nothing while it waits, and wakes when a resource behind the answer changes', async () => {
+    const { node, x, stored, heard, outputs, out, pass } = await setUp();
+    const running = node.run(spec.newAAwait, { params: { x, least: 5, out } });
+    await pass(5_000);
+    expect(node.inspect().map(({ label, waitsFor }) => [label, ...waitsFor])).toEqual([
+      ['AAwait.wait', 'x'],
+      ['ARegister.take', 'in'],
+    ]);
+    expect(short(heard)).toBe('read abort');
+    await node.run(spec.newASet, { self: 2, params: { x: stored, value: 5 } });
+    await running;
+    expect([short(heard), outputs]).toEqual(['read abort read precommit commit', [5]]);
+  });
+
+  it('sends nothing while it waits for archetypes that pass requests on', async () => {
+    const { node, stored, heard, out, pass } = await setUp();
+    const [inward, outward, inputs] = [rt.newChannel(1), rt.newChannel(1), rt.newInputChannel()];
+    const x = node.nested((requests, answers) => [
+      spec.newAForward({ self: 'first', params: { from: requests, to: inward } }),
+      register(stored, heard)(inward, outward),
+      spec.newAForward({ self: 'last', params: { from: outward, to: answers } }),
+      spec.newAForward({ self: 'updates', params: { from: inputs, to: stored } }),
+    ]);
+    const running = node.run(spec.newAAwait, { params: { x, least: 5, out } });
+    await pass(5_000);
+    expect(short(heard)).toBe('read abort');
+    inputs.push(5);
+    await running;
+  });
+
+  it.each([0, 1, 2, 3, 4, 5, 6])('sees a change that comes %i turns after it has started', async (turns) => {
+    const { node, x, stored, outputs, out } = await setUp();
+    const running = node.run(spec.newAAwait, { params: { x, least: 5, out } });
+    for (let turn = 0; turn < turns; turn += 1) await new Promise(setImmediate);
+    await node.run(spec.newASet, { self: 2, params: { x: stored, value: 5 } });
+    await running;
+    expect(outputs).toEqual([5]);
+  });
+});
+
+describe('a faulty nested archetype', () => {
+  const failureOf = async (factory: rt.NestedFactory, options = {}): Promise<string> => {
+    const node = await testNode();
+    const params = { x: node.nested(factory, options), times: 1 };
+    const error = await node.run(spec.newAIncrement, { params }).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(rt.ArchetypeError);
+    return (error as Error).message;
+  };
+  const replying =
+    (reply: Plain): rt.NestedFactory =>
+    (requests, out) =>
+      spec.newAReply({ self: 0, params: { in: requests, out, reply } });
+  const stopped = 'AIncrement.increment of process 1 failed: a nested archetype has stopped: ';
+
+  it.each([
+    [{ tpe: 'write_ack' }, 'answer "read_req" with a record whose tpe is "read_ack" or "aborted"'],
+    [7, 'answer "read_req" with a record whose tpe is "read_ack" or "aborted"'],
+    [{ tpe: 'read_ack' }, 'add the field value'],
+  ])('fails at its own label if it answers %j', async (reply, remedy) => {
+    const text = rt.toTlaString(rt.toValue(reply));
+    expect(await failureOf(replying(reply))).toBe(
+      `${stopped}AReply.reply of process 0 failed: the answer ${text} is wrong: ${remedy}`,
+    );
+  });
+
+  it('may not refuse to abort', async () => {
+    expect(await failureOf(replying({ tpe: 'aborted' }))).toContain(
+      'answer "abort_req" with a record whose tpe is "abort_ack"',
+    );
+  });
+
+  it('may not answer without a request', async () => {
+    const factory: rt.NestedFactory = (_, x) => spec.newASet({ self: 0, params: { x, value: 1 } });
+    expect(await failureOf(factory)).toContain('no request awaits one');
+  });
+
+  it('fails the section if it ends', async () => {
+    expect(await failureOf((requests) => spec.newAOnce({ self: 0, params: { in: requests } }))).toContain(
+      'the nested archetype AOnce(0) has ended',
+    );
+  });
+
+  it('fails the section that reads an answer of the wrong type', async () => {
+    const message = await failureOf(replying({ tpe: 'read_ack', value: 'one' }), { reads: spec.Count });
+    expect(message).toMatch(/the answer of a nested archetype.*"one"/u);
+  });
+
+  it('never sees a write of the wrong type', async () => {
+    const [node, heard] = [await testNode(), [] as Plain[]];
+    const x = node.nested(register(rt.newLocalSharedVariable(0), heard), { writes: spec.Count });
+    await expect(node.run(spec.newASet, { params: { x, value: -1 } })).rejects.toThrow(
+      /a write to a nested/u,
+    );
+    expect(heard).toEqual([]);
+  });
+
+  it('makes close reject if no section has met its failure', async () => {
+    const nested = rt.newNestedArchetype((_, x) => spec.newASet({ self: 0, params: { x, value: 1 } }));
+    await settle();
+    await expect(nested.close()).rejects.toMatchObject({ code: 'RESOURCE_NESTED_FAILED' });
+  });
+
+  it('does not keep its node from closing if it never votes', async () => {
+    const node = await testNode();
+    const x = node.nested((from) => spec.newAForward({ self: 0, params: { from, to: rt.newDummy() } }));
+    const running = node.run(spec.newASet, { params: { x, value: 1 } });
+    await settle();
+    expect(
+      await Promise.race([node.close().then(() => running), setTimeout(5_000, 'stuck')]),
+    ).toBeUndefined();
+  });
+
+  it('is refused if its factory returns no context', () => {
+    expect(() => rt.newNestedArchetype(() => [])).toThrow('must return its contexts');
+  });
+});
+
+it('a context without a node closes its nested archetypes and their resources', async () => {
+  const stored = rt.newChannel(1);
+  const x = rt.newNestedArchetype((requests, answers) => [
+    register(rt.newLocalSharedVariable(0))(requests, answers),
+    spec.newAForward({ self: 0, params: { from: stored, to: rt.newDummy() } }),
+  ]);
+  const context = spec.newASet({ self: 1, params: { x, value: 1 } });
+  onTestFinished(() => context.close());
+  await context.run();
+  await context.close();
+  expect(x.inspect().map(({ status }) => status)).toEqual(['ended', 'ended']);
+  expect(() => stored.read(new Harness().attempt())).toThrow('the channel is closed');
+});
+
+it('three nodes that add 10, 20 and 30 to a nested CRDT each count up to 60', async () => {
+  const addresses = new Map<Plain, string | undefined>();
+  const options = { listen: '127.0.0.1:0', peers: (id: Plain) => addresses.get(id) };
+  const nodes = await Promise.all(replicas.map((self) => rt.openNode({ self, ...options })));
+  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
+  for (const { self, address } of nodes) addresses.set(self, address);
+  const counts = await Promise.all(nodes.map((node) => runTestRig(node, 10 * node.self, 60)));
+  expect(counts.map((seen) => [seen.length, seen.at(-1)])).toEqual([
+    [11, 60],
+    [21, 60],
+    [31, 60],
+  ]);
+});

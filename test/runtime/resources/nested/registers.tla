@@ -1,0 +1,60 @@
+---- MODULE registers ----
+\* Variables behind the nested protocol, and archetypes that use them.
+EXTENDS Integers, Sequences, Resources
+
+Count == Nat
+\* @reads AIncrement.x: Count
+\* @writes AIncrement.x: Count
+
+Ack(request) ==
+  CASE request.tpe = WRITE_REQ -> [tpe |-> WRITE_ACK]
+    [] request.tpe = PRECOMMIT_REQ -> [tpe |-> PRECOMMIT_ACK]
+    [] request.tpe = COMMIT_REQ -> [tpe |-> COMMIT_ACK]
+    [] request.tpe = ABORT_REQ -> [tpe |-> ABORT_ACK]
+Answer(request, value) == IF request.tpe = READ_REQ THEN [tpe |-> READ_ACK, value |-> value] ELSE Ack(request)
+
+(* --mpcal registers {
+  \* Takes a request at one label, answers it at the next, and tidies up at a third. It refuses the requests whose
+  \* numbers are in `refused`.
+  archetype ARegister(ref in, ref out, ref stored, ref heard, refused)
+    variables request = <<>>, draft = <<>>, count = 0;
+  {
+    take: while (TRUE) {
+      request := in; heard := request.tpe; count := count + 1;
+    answer:
+      if (count \in refused) { out := [tpe |-> ABORTED]; }
+      else {
+        out := Answer(request, IF draft = <<>> THEN stored ELSE draft[1]);
+        if (request.tpe = WRITE_REQ) { draft := <<request.value>>; }
+        else if (request.tpe = COMMIT_REQ /\ draft # <<>>) { stored := draft[1]; draft := <<>>; }
+        else if (request.tpe = ABORT_REQ) { draft := <<>>; };
+      };
+    tidy: request := <<>>;
+    };
+  }
+
+  archetype AForward(ref from, ref to) variables message = <<>>; {
+    take: while (TRUE) { message := from; give: to := message; };
+  }
+  archetype AReply(ref in, ref out, reply) { reply: while (TRUE) { with (request = in) { out := reply; }; }; }
+  archetype AOnce(ref in) { once: with (request = in) { assert request.tpe = READ_REQ; }; }
+
+  archetype AIncrement(ref x, times) variables i = 0; {
+    increment: while (i < times) { x := x + 1; i := i + 1; };
+  }
+  archetype ASetAndGet(ref x, value, ref out) { set: x := value; out := x; }
+  archetype ASet(ref x, value) { set: x := value; }
+  archetype ASetBoth(ref x, ref y) { set: x := 1; y := 2; }
+  archetype ASetAlways(ref x) variables i = 0; { set: while (TRUE) { i := i + 1; x := i; }; }
+  archetype AAwait(ref x, least, ref out) { wait: with (value = x) { await value >= least; out := value; }; }
+  archetype ATry(ref x, ref out) {
+    try: with (value \in 1..4) { x := value; await x = 3; out := value; };
+  }
+  archetype AEither(ref x, ref other, ref out) {
+    choose: either { await x > 0; out := "x"; } or { out := other; };
+  }
+
+  variables register = 0;
+  process (Counting \in {1, 2}) == instance AIncrement(ref register, 3) mapping register via Persistent;
+} *)
+====
