@@ -59,10 +59,11 @@ export type { Attempt, Carrier, CommitScope, Outlet, Verdict } from './kernel/in
 export type { DurableParticipant, Storage, StorageOperation, WriteBatch } from './kernel/index.ts';
 
 // The network.
-export { formatAddress, Hub, parseAddress, startHub, tcpTransport } from './net/index.ts';
+export { formatAddress, Hub, newTlsTransport, parseAddress, startHub, tcpTransport } from './net/index.ts';
 export { clocksFeature } from './tracing/index.ts';
 export type { Address, DropCause, HubOptions, MonitorServerOptions, NetworkCounters } from './net/index.ts';
 export type { Connection, ConnectionHandler, Listener, Transport } from './net/index.ts';
+export type { PeerIdentity, PeerName, TlsOptions, TlsTransport } from './net/index.ts';
 export type {
   ChannelOptions,
   Inbox,

@@ -21,8 +21,8 @@ export interface AcceptorOptions {
 export interface CallerListener {
   callerCame(duplex: Duplex): void;
   callerLeft(duplex: Duplex): void;
-  /** A reliable sender has connected, though it may not accept messages on that connection. */
-  senderCame(name: string): void;
+  /** The process at this address seems to have connected, though that connection may not carry our messages. */
+  senderCame(address: string): void;
 }
 
 /**
@@ -94,6 +94,11 @@ export class Acceptor {
       return;
     }
     if (introduction === undefined) return;
+    // A certificate proves a name, but not a port. A caller that claimed another's address would get its messages.
+    if (duplex.wire.peer !== undefined) {
+      this.listener.senderCame(introduction.address);
+      return;
+    }
     // A process on another machine may report the same address as a local one, such as 127.0.0.1:8001.
     if (!hasHost(introduction.address, duplex.wire.remoteHost)) return;
     const { address } = introduction;
@@ -129,7 +134,8 @@ export class Acceptor {
   private onHello(duplex: Duplex, reader: ByteReader): DropCause | undefined {
     if (reader.integer() !== frameKinds.hello) return 'malformed';
     const { name, target, session, link } = readHello(reader);
-    const key = JSON.stringify([name, target]);
+    // No peer can take over the session of another by using its name.
+    const key = JSON.stringify([name, target, duplex.wire.peer]);
     let known = this.sessions.get(key);
     if (known !== undefined && (known.session !== session || (link !== '' && known.link !== link))) {
       known.close('superseded');

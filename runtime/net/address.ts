@@ -35,11 +35,16 @@ export function hasHost(address: string, host: string | undefined): boolean {
   return named === seen || (isLoopback(named) && isLoopback(seen));
 }
 
+/** True for an address that stands for every interface. Peers cannot dial it. */
+export function isWildcard({ host }: Address): boolean {
+  return ['', '0.0.0.0', '::'].includes(host);
+}
+
 /** A dual-stack socket reports IPv4 addresses as `::ffff:10.0.0.7`. */
 function plainHost(host: string): string {
   return host.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127(\.\d+){3}$/.test(host);
+export function isLoopback(host: string): boolean {
+  return /^(localhost|::1|127(\.\d+){3})$/.test(plainHost(host));
 }

@@ -4,6 +4,7 @@
  * - `oversized`, `checksum`, `truncated`: a frame was too large, corrupt, or cut off by a disconnect.
  * - `malformed`: a frame violated the protocol.
  * - `badMessage`: every message from the peer was refused.
+ * - `refused`: the peer's credentials were missing or not accepted.
  * - `creditExceeded`: the peer sent more than it was granted.
  * - `handshakeTimeout`: the peer did not finish the handshake in time.
  * - `stalled`: the peer stopped accepting or acknowledging data.
@@ -20,6 +21,7 @@ export const dropCauses = [
   'truncated',
   'malformed',
   'badMessage',
+  'refused',
   'creditExceeded',
   'handshakeTimeout',
   'stalled',

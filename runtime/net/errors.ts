@@ -10,6 +10,10 @@ import { numberFault } from '../number-option.ts';
  * - `MESSAGES_UNDELIVERED` (a warning): the hub closed or gave up on a peer before all messages arrived.
  * - `PEER_UNREACHABLE` (a warning): attempts to connect to a peer have failed for five seconds.
  * - `MAILBOX_MISSING` (a warning): a message was sent to a mailbox that this hub does not have.
+ * - `CREDENTIALS_INVALID`: a certificate or key cannot be used. After the start it is a warning, and the old ones stay.
+ * - `CERTIFICATE_EXPIRING` (a warning): this process's certificate is in the last tenth of its life.
+ * - `PEER_REFUSED` (a warning): one side of a connection did not accept the other's credentials.
+ * - `PORT_UNPROTECTED` (a warning): a port beyond loopback accepts plain TCP.
  * - `OPTION_INVALID`: an option has an invalid value.
  * - `CLOSED`: the hub was used after `close`.
  */
@@ -26,6 +30,10 @@ export type NetworkErrorCode =
   | 'MESSAGES_UNDELIVERED'
   | 'PEER_UNREACHABLE'
   | 'MAILBOX_MISSING'
+  | 'CREDENTIALS_INVALID'
+  | 'CERTIFICATE_EXPIRING'
+  | 'PEER_REFUSED'
+  | 'PORT_UNPROTECTED'
   | 'OPTION_INVALID'
   | 'CLOSED';
 

@@ -2,7 +2,7 @@ import { simulated } from '../simulated.ts';
 import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import { clocksFeature, tracingOfEnvironment } from '../tracing/index.ts';
-import { formatAddress, parseAddress } from './address.ts';
+import { formatAddress, isWildcard, parseAddress } from './address.ts';
 import type { Address } from './address.ts';
 import { Announcements } from './relaxed/announcements.ts';
 import { newCounters } from './counters.ts';
@@ -15,7 +15,7 @@ import { gated } from './relaxed/gated-channel.ts';
 import type { HubContext } from './hub-context.ts';
 import { checkFeatures } from './wire/introduction.ts';
 import { LocalChannel, RelaxedLocalChannel } from './local-channel.ts';
-import type { Inbox, Letter, OutgoingChannel } from './mail.ts';
+import type { Admits, Inbox, Letter, OutgoingChannel } from './mail.ts';
 import { Peers } from './peers.ts';
 import { dataOverheadBytes, randomId } from './wire/protocol.ts';
 import { Acceptor } from './acceptor.ts';
@@ -23,21 +23,25 @@ import type { RelaxedLink } from './relaxed/link.ts';
 import { RelaxedLinks } from './relaxed/links.ts';
 import { ReliableLink, undelivered } from './reliable/link.ts';
 import { Routes } from './relaxed/routes.ts';
-import { defaultTransport } from './tcp-transport.ts';
-import type { Listener, NetEnvironment, Transport } from './transport.ts';
+import { transportOf } from './tls/index.ts';
+import type { TransportOptions } from './tls/index.ts';
+import type { Listener, NetEnvironment, PeerIdentity, Transport } from './transport.ts';
+import { listenOn, usualHandshakeMilliseconds } from './listen.ts';
 import { protocols } from './wire/wire.ts';
 
-export interface HubOptions {
+export interface HubOptions extends TransportOptions {
   /**
    * The `host:port` to listen on. Port 0 picks a free port. Without an address, peers can only reply on connections
    * that this process opened (see `MailboxesOptions.replyRoutes`).
    */
   readonly listenAddress?: string;
-  readonly environment: NetEnvironment;
-  /** Default: plain TCP. */
-  readonly transport?: Transport;
   /**
-   * Identifies this process to receivers across restarts, so it must be unique. Default: the listening address, or a
+   * The `host:port` at which peers reach this process, if that is not where it listens. Port 0 stands for the port it
+   * listens on.
+   */
+  readonly advertisedAddress?: string | undefined;
+  /**
+   * Identifies this process to receivers across restarts, so it must be unique. Default: the advertised address, or a
    * random name if that has no specific host.
    */
   readonly name?: string;
@@ -46,6 +50,8 @@ export interface HubOptions {
    * Default: 64 MiB.
    */
   readonly frameLimitBytes?: number;
+  /** A lower limit for the frames from an authenticated peer. A larger frame ends the connection at its header. */
+  readonly frameLimitOf?: (peer: PeerIdentity) => number;
   /** The maximum number of incoming connections. Default: 1,024. */
   readonly connectionLimit?: number;
   /** The time an incoming connection has to finish its handshake. Default: 5,000. */
@@ -66,6 +72,8 @@ export interface HubOptions {
 export interface ChannelOptions extends LinkLimits {
   /** Relaxed channels to an address: have no room while the mailbox is unreachable. */
   readonly blockWhenUnreachable?: boolean;
+  /** With TLS: the peers that may receive this channel's messages. Default: any authenticated peer. */
+  readonly admits?: Admits;
 }
 
 /** A mailbox's handle on its hub. */
@@ -100,8 +108,12 @@ export class Hub {
   /** Use `startHub`. */
   constructor(options: HubOptions) {
     this.options = options;
-    const { environment, transport = defaultTransport(), frameLimitBytes = 64 * 1024 * 1024 } = options;
-    const { connectionLimit = 1024, handshakeTimeoutMilliseconds = 5_000, lingerMilliseconds = 0 } = options;
+    const { environment, frameLimitOf, frameLimitBytes = 64 * 1024 * 1024 } = options;
+    const {
+      connectionLimit = 1024,
+      handshakeTimeoutMilliseconds = usualHandshakeMilliseconds,
+      lingerMilliseconds = 0,
+    } = options;
     // A recording process needs its peers to attach clocks to their messages.
     const ofRecording = (simulated.find?.() ?? tracingOfEnvironment()) === undefined ? [] : [clocksFeature];
     const features = [...(options.features ?? []), ...ofRecording];
@@ -114,9 +126,10 @@ export class Hub {
     this.directory = new Directory(counters, environment);
     this.context = {
       environment,
-      transport,
+      transport: transportOf(options),
       counters,
       frameLimitBytes,
+      frameLimitOf,
       directory: this.directory,
       warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
@@ -131,7 +144,10 @@ export class Hub {
       {
         callerCame: (duplex) => this.linkOf(duplex)?.offer(duplex),
         callerLeft: (duplex) => this.linkOf(duplex)?.withdraw(duplex),
-        senderCame: (name) => this.reliableLinks.get(name)?.noteAlive(),
+        senderCame: (address) => {
+          this.reliableLinks.get(address)?.noteAlive();
+          this.relaxedLinks.hurry(address);
+        },
       },
     );
     this.relaxedLinks = new RelaxedLinks(this.context);
@@ -152,6 +168,15 @@ export class Hub {
     return this.listener === undefined ? undefined : formatAddress(this.listener.address);
   }
 
+  /** The address at which peers reach this process. Undefined if it does not listen, or only knows a wildcard. */
+  get advertisedAddress(): string | undefined {
+    return this.context.peers.own.address || undefined;
+  }
+
+  get transport(): Transport {
+    return this.context.transport;
+  }
+
   /** The features that this process announces. */
   get features(): readonly string[] {
     return this.context.peers.own.features;
@@ -168,14 +193,18 @@ export class Hub {
 
   /** Use `startHub`. */
   async listen(): Promise<void> {
-    if (this.options.listenAddress === undefined) return;
-    const address = parseAddress(this.options.listenAddress);
-    this.listener = await this.context.transport.listen(address, (connection) =>
-      this.acceptor.accept(connection),
-    );
-    // Peers cannot dial a wildcard address.
-    if (['', '0.0.0.0', '::'].includes(address.host)) return;
-    const ownAddress = formatAddress(this.listener.address);
+    const { listenAddress, advertisedAddress, handshakeTimeoutMilliseconds } = this.options;
+    const advertised = advertisedAddress === undefined ? undefined : parseAddress(advertisedAddress);
+    if (advertised !== undefined && (listenAddress === undefined || isWildcard(advertised))) {
+      const remedy = listenAddress === undefined ? 'an address to listen on' : 'a host that peers can dial';
+      throw new NetworkError('OPTION_INVALID', `cannot advertise ${advertisedAddress}: give ${remedy}`);
+    }
+    if (listenAddress === undefined) return;
+    const accept = this.acceptor.accept.bind(this.acceptor);
+    this.listener = await listenOn(this.context, listenAddress, accept, handshakeTimeoutMilliseconds);
+    const { host, port } = advertised ?? this.listener.address;
+    if (isWildcard({ host, port })) return;
+    const ownAddress = formatAddress({ host, port: port || this.listener.address.port });
     this.context.peers.own = { ...this.context.peers.own, address: ownAddress };
     if (this.options.name === undefined) this.name = ownAddress;
   }
@@ -224,7 +253,7 @@ export class Hub {
       const caller = this.acceptor.callerOf(protocols.reliable, key);
       if (caller !== undefined) link.offer(caller);
     }
-    return link.open(id, options.bufferMessages, options.bufferBytes);
+    return link.open(id, options.bufferMessages, options.bufferBytes, options.admits);
   }
 
   /** An at-most-once channel to mailbox `id` of the process at `address`; see RelaxedLink. */
@@ -235,7 +264,7 @@ export class Hub {
       ? new RelaxedLocalChannel(this.directory, id)
       : this.relaxedLinks
           .to(target, options, () => this.acceptor.callerOf(protocols.relaxed, key, options.isUrgent))
-          .open(id);
+          .open(id, options.admits);
     return options.blockWhenUnreachable === true ? gated(channel) : channel;
   }
 
@@ -245,7 +274,7 @@ export class Hub {
    */
   openRouted(id: Value, options: ChannelOptions): OutgoingChannel {
     if (this.isClosed) throw new NetworkError('CLOSED', 'this hub has been closed');
-    return this.relaxedLinks.toMailbox(id, options);
+    return this.relaxedLinks.toMailbox(id, options, options.admits);
   }
 
   /**
@@ -259,8 +288,18 @@ export class Hub {
   }
 
   /** Like `featuresOf`, for the connected process that announced mailbox `id`. Undefined if there is none. */
-  featuresOfMailbox(id: Value): readonly string[] | undefined {
-    return this.context.routes.get(id, false)?.features;
+  featuresOfMailbox(id: Value, admits?: Admits): readonly string[] | undefined {
+    return this.context.routes.get(id, false, admits)?.features;
+  }
+
+  /** The authenticated peer that announced mailbox `id` first, among those that are still connected. */
+  holderOf(id: Value): PeerIdentity | undefined {
+    return this.context.routes.holderOf(id);
+  }
+
+  /** If the last attempt to connect to `address` failed over either side's credentials, a sentence that says why. */
+  refusalAt(address: string): string | undefined {
+    return this.context.peers.refusalAt(formatAddress(parseAddress(address)));
   }
 
   /** Calls `listener` whenever a result of `featuresOf` may have changed. Returns a function that unsubscribes. */
@@ -288,7 +327,7 @@ export class Hub {
 
   /** True if the mailbox is on this hub. The id alone is not enough, because another process may use it too. */
   private isHere(target: string, id: Value): boolean {
-    if (this.address !== undefined) return target === this.address;
+    if (this.address !== undefined) return target === (this.advertisedAddress ?? this.address);
     if (!this.directory.has(id)) return false;
     const ownAddress = this.ownAddresses.get(id);
     return ownAddress === undefined || ownAddress() === target;

@@ -1,5 +1,15 @@
 /** The interfaces between mailbox resources and the network, for sending and for receiving. */
 
+import type { PeerIdentity } from './transport.ts';
+
+/** Decides whether an authenticated peer may receive the messages for a mailbox. */
+export type Admits = (peer: PeerIdentity) => boolean;
+
+/** Plain TCP has no identities, so it admits everyone. */
+export function isAdmitted(peer: PeerIdentity | undefined, admits: Admits | undefined): boolean {
+  return peer === undefined || admits === undefined || admits(peer);
+}
+
 /** The sending end of one mailbox of one process. */
 export interface OutgoingChannel {
   /** False if the buffer is full. Subscribers are then notified when it has room. */
@@ -77,8 +87,14 @@ export interface Inbox {
    * A message with an `origin` is within its sender's capacity. Call `origin.consumed` once, when the section that
    * reads it commits. A message without one may find the mailbox full. Return `invalid` or throw to reject a message,
    * which is then skipped, counted and reported.
+   *
+   * `peer` is the authenticated sender. It is undefined on plain TCP, and for a message from this process.
    */
-  accept(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'invalid';
+  accept(
+    payload: Uint8Array,
+    origin: MessageOrigin | undefined,
+    peer?: PeerIdentity,
+  ): 'taken' | 'full' | 'invalid';
 }
 
 export interface MessageOrigin {
@@ -89,6 +105,8 @@ export interface MessageOrigin {
 export interface Letter {
   readonly payload: Uint8Array;
   readonly origin: MessageOrigin;
+  /** The sender, unless a mailbox has already accepted the message. */
+  readonly peer?: PeerIdentity | undefined;
 }
 
 /** Tracks the count and size of outgoing messages against their limits, and notifies subscribers when room frees up. */

@@ -4,7 +4,7 @@ import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { MutableCounters } from './counters.ts';
 import { NetworkError } from './errors.ts';
 import type { Inbox, Letter, MessageOrigin } from './mail.ts';
-import type { NetEnvironment } from './transport.ts';
+import type { NetEnvironment, PeerIdentity } from './transport.ts';
 
 /** A sender attached to a mailbox id. The mailbox may not currently exist. */
 export interface Deliverer {
@@ -16,8 +16,8 @@ export interface Deliverer {
 
 /** The connection on which a message arrived. A peer that does not listen has only a host. */
 interface Sender {
-  readonly address: string | undefined;
-  readonly wire: { readonly remoteHost: string | undefined };
+  readonly address?: string | undefined;
+  readonly wire: { readonly remoteHost?: string | undefined; readonly peer: PeerIdentity | undefined };
 }
 
 /** State that all places of one hub share. */
@@ -71,7 +71,7 @@ export class MailboxSlot {
     if (inbox !== undefined) {
       const letters = this.kept;
       this.forgetKept();
-      for (const { payload, origin } of letters) this.hand(inbox, payload, origin);
+      for (const { payload, origin, peer } of letters) this.hand(inbox, payload, origin, { wire: { peer } });
     }
     for (const deliverer of [...this.deliverers]) deliverer.inboxChanged();
     this.context.noteIdle(this);
@@ -92,7 +92,7 @@ export class MailboxSlot {
       return 'gone';
     }
     // The payload is part of a larger buffer; a copy releases the rest.
-    this.keep({ payload: Uint8Array.from(payload), origin });
+    this.keep({ payload: Uint8Array.from(payload), origin, peer: sender?.wire.peer });
     return 'taken';
   }
 
@@ -153,7 +153,7 @@ export class MailboxSlot {
     let answer: 'taken' | 'full' | 'invalid';
     let cause: unknown;
     try {
-      answer = inbox.accept(payload, origin);
+      answer = inbox.accept(payload, origin, sender?.wire.peer);
     } catch (error) {
       answer = 'invalid';
       cause = error;
@@ -178,7 +178,9 @@ export class MailboxSlot {
     const now = environment.clock.nowMilliseconds();
     if (now - this.warnedMilliseconds < warningIntervalMilliseconds) return;
     this.warnedMilliseconds = now;
-    const name = sender?.address ?? sender?.wire.remoteHost;
+    const peer = sender?.wire.peer;
+    const name =
+      peer === undefined ? (sender?.address ?? sender?.wire.remoteHost) : JSON.stringify(peer.name);
     const from = name === undefined ? '' : `${this.refusals === 1 ? '' : ', the last'} from ${name}`;
     const count = this.refusals === 1 ? 'a message' : `${this.refusals} messages`;
     const reason =
@@ -186,7 +188,9 @@ export class MailboxSlot {
         ? 'isAcceptable answered false'
         : cause instanceof TlaValueError
           ? complaintOf(cause)
-          : String(cause);
+          : cause instanceof NetworkError
+            ? cause.message
+            : String(cause);
     environment.warn?.(
       new NetworkError(
         'MESSAGE_REFUSED',

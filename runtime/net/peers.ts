@@ -3,6 +3,7 @@ import type { Introduction } from './wire/introduction.ts';
 interface Peer {
   holders: number;
   features: readonly string[] | undefined;
+  refusal?: string | undefined;
 }
 
 /** Peers' introductions by address, kept while a link or connection refers to them. */
@@ -22,6 +23,16 @@ export class Peers {
    */
   featuresOf(address: string): readonly string[] | undefined {
     return address === this.own.address ? this.own.features : this.byAddress.get(address)?.features;
+  }
+
+  refusalAt(address: string): string | undefined {
+    return this.byAddress.get(address)?.refusal;
+  }
+
+  /** Records whether the last attempt to connect failed over credentials. */
+  noteRefusal(address: string, refusal: string | undefined): void {
+    const peer = this.byAddress.get(address);
+    if (peer !== undefined) peer.refusal = refusal;
   }
 
   /** Keeps the entry for `address` until a matching `release`. */

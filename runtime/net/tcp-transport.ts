@@ -1,12 +1,12 @@
 import { createConnection, createServer } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import type { AddressInfo, OnReadOpts, Server, Socket } from 'node:net';
 import { formatAddress } from './address.ts';
 import type { Address } from './address.ts';
 import { Deque } from '../deque.ts';
 import { simulated } from '../simulated.ts';
 import { NetworkError } from './errors.ts';
 import type { NetworkErrorCode } from './errors.ts';
-import type { Connection, ConnectionHandler, Listener, Transport } from './transport.ts';
+import type { Connection, ConnectionHandler, Listener, PeerIdentity, Transport } from './transport.ts';
 
 /** `write` returns false once this many bytes are queued. */
 const highWaterBytes = 1024 * 1024;
@@ -25,45 +25,64 @@ const readMemory = new ArrayBuffer(64 * 1024);
 
 /** Plain TCP. */
 export const tcpTransport: Transport = {
-  listen(address, onConnection) {
-    return new Promise((resolve, reject) => {
-      const server = createServer({
-        noDelay: true,
-        keepAlive: true,
-        keepAliveInitialDelay: keepAliveMilliseconds,
-      });
-      server.on('connection', (socket) => onConnection(new TcpConnection(socket, true)));
-      server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(address, error)));
-      server.listen({ port: address.port, ...(address.host === '' ? {} : { host: address.host }) }, () => {
-        server.removeAllListeners('error');
-        // Later errors are failed accepts, such as too many open files. The peer will dial again.
-        server.on('error', () => undefined);
-        resolve(new TcpListener(server, address));
-      });
-    });
-  },
+  acceptsPlain: true,
+
+  listen: (address, onConnection) =>
+    listenForSockets(address, (socket) => onConnection(acceptedConnection(socket))),
 
   connect(address) {
     const socket = createConnection({
       port: address.port,
-      host: address.host === '' ? 'localhost' : address.host,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: keepAliveMilliseconds,
-      onread: {
-        buffer: new Uint8Array(readMemory),
-        callback: (length) => {
-          const bytes = Buffer.allocUnsafe(length);
-          bytes.set(new Uint8Array(readMemory, 0, length));
-          connection.receive(bytes);
-          return true;
-        },
-      },
+      host: dialledHost(address),
+      ...readingInto((bytes) => connection.receive(bytes)),
     });
-    const connection = new TcpConnection(socket, false);
+    const connection = new TcpConnection(socket);
+    socket.once('connect', () => {
+      tune(socket);
+      connection.open();
+    });
     return connection;
   },
 };
+
+/** Rejects with a NetworkError. */
+export function listenForSockets(address: Address, onSocket: (socket: Socket) => void): Promise<Listener> {
+  return new Promise((resolve, reject) => {
+    const server = createServer((socket) => onSocket(tune(socket)));
+    server.once('error', (error: NodeJS.ErrnoException) => reject(listenError(address, error)));
+    server.listen({ port: address.port, ...(address.host === '' ? {} : { host: address.host }) }, () => {
+      server.removeAllListeners('error');
+      // Later errors are failed accepts, such as too many open files. The peer will dial again.
+      server.on('error', () => undefined);
+      resolve(new TcpListener(server, address));
+    });
+  });
+}
+
+export function acceptedConnection(socket: Socket): Connection {
+  const connection = new TcpConnection(socket);
+  connection.open();
+  return connection;
+}
+
+export function dialledHost({ host }: Address): string {
+  return host === '' ? 'localhost' : host;
+}
+
+export function tune(socket: Socket): Socket {
+  return socket.setNoDelay(true).setKeepAlive(true, keepAliveMilliseconds);
+}
+
+/** The option with which a dialled socket passes its input to `receive`. */
+export function readingInto(receive: (bytes: Uint8Array) => void): { readonly onread: OnReadOpts } {
+  const callback = (length: number): boolean => {
+    const bytes = Buffer.allocUnsafe(length);
+    bytes.set(new Uint8Array(readMemory, 0, length));
+    receive(bytes);
+    return true;
+  };
+  return { onread: { buffer: new Uint8Array(readMemory), callback } };
+}
 
 /** TCP, or the network of a simulated process. */
 export function defaultTransport(): Transport {
@@ -86,10 +105,12 @@ class TcpListener implements Listener {
   }
 }
 
-class TcpConnection implements Connection {
+export class TcpConnection implements Connection {
   failure: string | undefined = undefined;
+  refusal: string | undefined = undefined;
+  peer: PeerIdentity | undefined = undefined;
   private readonly socket: Socket;
-  private readonly accepted: boolean;
+  private isOpen = false;
   private silent = false;
   private handler: ConnectionHandler | undefined = undefined;
   /** Bytes that arrived before `start`. */
@@ -99,21 +120,25 @@ class TcpConnection implements Connection {
   private partsBytes = 0;
   private readonly fed = (): void => this.feed();
 
-  constructor(socket: Socket, accepted: boolean) {
+  constructor(socket: Socket) {
     this.socket = socket;
-    this.accepted = accepted;
     // A socket can fail before `start`, and an error without a listener would crash the process.
     socket.on('error', (error: NodeJS.ErrnoException) => (this.failure = error.code));
+    socket.on('data', (bytes) => this.receive(bytes));
+  }
+
+  /** The transport calls this when the connection is ready, before or after `start`. */
+  open(): void {
+    this.isOpen = true;
+    if (!this.silent) this.handler?.onOpen();
   }
 
   start(handler: ConnectionHandler): void {
     const { socket } = this;
     let ended = false;
-    if (this.accepted) handler.onOpen();
-    else socket.on('connect', () => this.silent || handler.onOpen());
+    if (this.isOpen) handler.onOpen();
     this.handler = handler;
-    for (const bytes of this.early.splice(0)) this.receive(bytes);
-    socket.on('data', (bytes) => this.receive(bytes));
+    for (const bytes of this.early.splice(0)) if (!this.silent) handler.onData(bytes);
     socket.on('drain', () => this.silent || handler.onDrain());
     socket.on('end', () => (ended = true));
     socket.on('close', (hadError) => {
@@ -124,8 +149,9 @@ class TcpConnection implements Connection {
   }
 
   receive(bytes: Uint8Array): void {
+    if (this.silent) return;
     if (this.handler === undefined) this.early.push(bytes);
-    else if (!this.silent) this.handler.onData(bytes);
+    else this.handler.onData(bytes);
   }
 
   write(bytes: Uint8Array): boolean {

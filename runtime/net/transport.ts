@@ -1,14 +1,37 @@
+import type { Value } from '../tla/index.ts';
 import type { Address } from './address.ts';
+import type { DropCause } from './counters.ts';
 
-/**
- * The byte transport under the protocols. Production uses TCP, and simulation uses an in-memory network with faults. To
- * add encryption or authentication, wrap one transport in another.
- */
+/** The byte transport under the protocols: TCP, TLS, or a simulation's network in memory. */
 export interface Transport {
+  /** True if anyone who reaches a listener can use it. Listening beyond loopback then gives a warning. */
+  readonly acceptsPlain?: boolean;
   /** Accepts connections; rejects with a NetworkError. With port 0 the system picks one. */
-  listen(address: Address, onConnection: (connection: Connection) => void): Promise<Listener>;
+  listen(
+    address: Address,
+    onConnection: (connection: Connection) => void,
+    admission?: Admission,
+  ): Promise<Listener>;
   /** Starts connecting. The handler passed to `start` receives the outcome. */
   connect(address: Address): Connection;
+}
+
+/** For a transport that has a handshake of its own, before it reports a connection. */
+export interface Admission {
+  readonly timeoutMilliseconds: number;
+  onDropped(cause: DropCause): void;
+}
+
+/** The common name in a peer's certificate, or the name of its token. */
+export interface PeerName {
+  readonly name: string;
+  readonly isToken: boolean;
+}
+
+/** A peer that has proved its name. */
+export interface PeerIdentity extends PeerName {
+  /** True if it may send and receive as the process `id` of the spec. */
+  mayActAs(id: Value): boolean;
 }
 
 export interface Listener {
@@ -30,6 +53,10 @@ export interface Connection {
   readonly waitingBytes?: number;
   /** The system's code for the error that ended the connection, such as `ECONNREFUSED`, if known. */
   readonly failure?: string | undefined;
+  /** The authenticated peer, from `onOpen` on. Undefined on plain TCP. */
+  readonly peer?: PeerIdentity | undefined;
+  /** If either side did not accept the other's credentials, a sentence that says why. */
+  readonly refusal?: string | undefined;
   /** Flushes queued bytes, then closes. */
   end(): void;
   /** Closes immediately and discards queued bytes. `onClose` is not called. */
@@ -51,6 +78,7 @@ export interface ConnectionHandler {
 export interface NetEnvironment {
   readonly clock: {
     nowMilliseconds(): number;
+    unixMilliseconds?(): number;
     setTimer(delayMilliseconds: number, action: () => void): NetTimer;
   };
   /** Uniform in [0, 1). */

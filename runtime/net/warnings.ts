@@ -3,7 +3,8 @@ import { ValueMap } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { DropCause } from './counters.ts';
 import { NetworkError } from './errors.ts';
-import type { NetEnvironment, NetTimer } from './transport.ts';
+import type { NetworkErrorCode } from './errors.ts';
+import type { Connection, NetEnvironment, NetTimer } from './transport.ts';
 
 /** Processes start in any order, and open their mailboxes after they listen. A shorter wait is no sign of a mistake. */
 const patienceMilliseconds = 5_000;
@@ -11,8 +12,34 @@ const patienceMilliseconds = 5_000;
 const mostMissingIds = 8;
 const mostShownIds = 8;
 
-/** Explains, once each, the two mistakes that leave a sender waiting without an error. */
+const throttleMilliseconds = 60_000;
+const mostThrottledWarnings = 20;
+
+/** Passes on warnings that peers can cause: each text once a minute, and only so many texts. */
+export class Throttle {
+  private readonly environment: NetEnvironment;
+  private readonly recent = new Set<string>();
+  private sinceMilliseconds = -Infinity;
+
+  constructor(environment: NetEnvironment) {
+    this.environment = environment;
+  }
+
+  warn(code: NetworkErrorCode, message: string): void {
+    const now = this.environment.clock.nowMilliseconds();
+    if (now - this.sinceMilliseconds >= throttleMilliseconds) {
+      this.recent.clear();
+      this.sinceMilliseconds = now;
+    }
+    if (this.recent.has(message) || this.recent.size >= mostThrottledWarnings) return;
+    this.recent.add(message);
+    this.environment.warn?.(new NetworkError(code, message));
+  }
+}
+
+/** Explains, once each, the mistakes that leave a sender waiting without an error. */
 export class Warnings {
+  private readonly refusals: Throttle;
   private readonly environment: NetEnvironment;
   private readonly mailboxes: () => Iterable<Value>;
   /** The addresses whose present outage has been reported. Several links may lead to one address. */
@@ -25,19 +52,30 @@ export class Warnings {
   constructor(environment: NetEnvironment, mailboxes: () => Iterable<Value>) {
     this.environment = environment;
     this.mailboxes = mailboxes;
+    this.refusals = new Throttle(environment);
   }
 
-  /** An attempt to connect has failed. `failure` is the system's error code, if there is one. */
+  /** The process at `address` may not receive the messages for mailbox `id`. */
+  wrongReceiver(address: string | undefined, name: string | undefined, id: Value): void {
+    const problem = `the certificate at ${address} is for ${JSON.stringify(name)}, which may not act as ${abbreviate(id)}`;
+    this.refused(`${problem}, so it gets no messages. Correct the address or the certificate`);
+  }
+
+  refused(message: string): void {
+    this.refusals.warn('PEER_REFUSED', message);
+  }
+
+  /** An attempt to connect has failed. */
   dialFailed(
     address: string,
     outageMilliseconds: number,
     cause: DropCause,
-    failure: string | undefined,
+    { failure, refusal }: Pick<Connection, 'failure' | 'refusal'>,
   ): void {
     if (outageMilliseconds < patienceMilliseconds || this.unreachable.has(address)) return;
     this.unreachable.add(address);
     const seconds = Math.round(outageMilliseconds / 1_000);
-    const message = `${address} has been unreachable for ${seconds} s: ${adviceFor(cause, failure)}`;
+    const message = `${address} has been unreachable for ${seconds} s: ${refusal ?? adviceFor(cause, failure)}`;
     this.environment.warn?.(new NetworkError('PEER_UNREACHABLE', message));
   }
 
@@ -85,6 +123,8 @@ export class Warnings {
 }
 
 function adviceFor(cause: DropCause, failure: string | undefined): string {
+  if (cause === 'refused')
+    return 'it may not receive these messages. Correct the address or the certificate.';
   if (failure === 'ECONNREFUSED') return 'nothing listens there. Start that process, or correct its address.';
   if (failure === 'ENOTFOUND' || failure === 'EAI_AGAIN')
     return 'the host name does not resolve. Correct the address.';

@@ -9,7 +9,7 @@ import type {
 } from '../kernel/index.ts';
 import type { Resource, Scheduler } from '../kernel/index.ts';
 import { OwnedResources } from '../kernel/owned-resources.ts';
-import type { Hub } from '../net/index.ts';
+import type { Hub, Transport } from '../net/index.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, requireNumber } from '../resources/errors.ts';
@@ -76,6 +76,11 @@ export class SystemNode<Self = Plain> {
   /** The address on which the node listens, with the actual port. */
   get address(): string | undefined {
     return this.parts.hub.address;
+  }
+
+  /** The node's network, with its TLS. Monitors and failure detectors share it if they get the node as their options. */
+  get transport(): Transport {
+    return this.parts.hub.transport;
   }
 
   /** Mailboxes that deliver in order and exactly once, unless a node crashes. Messages outside `schema` are dropped. */

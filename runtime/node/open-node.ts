@@ -1,19 +1,23 @@
 import { ContextConfigError, DurableStore, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, Storage } from '../kernel/index.ts';
-import { startHub } from '../net/index.ts';
-import type { Transport } from '../net/index.ts';
+import { newTlsTransport, startHub } from '../net/index.ts';
+import type { TlsOptions, Transport } from '../net/index.ts';
 import { openLevelStorage } from '../resources/index.ts';
-import { toValue } from '../tla/index.ts';
+import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import { SystemNode } from './node.ts';
 import { addressBookOf } from './peers.ts';
 import type { Peers } from './peers.ts';
 
 export interface NodeOptions<Self> {
-  /** The id of this process in the spec. Default: the address on which it listens. */
+  /** The id of this process in the spec. Default: the address at which peers reach it. */
   readonly self?: Self;
   /** The `host:port` to listen on. Port 0 picks a free one. Default: peers can only answer, on relaxed mailboxes. */
   readonly listen?: string | undefined;
+  /** The `host:port` at which peers reach the node, if that is not `listen`. Port 0 stands for the port of `listen`. */
+  readonly advertise?: string | undefined;
+  /** Encrypts and authenticates every connection. A simulation ignores it. Default: plain TCP. */
+  readonly tls?: TlsOptions | undefined;
   /** Default: none. But if `self` is left out, every id is the address of its node. */
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
@@ -26,17 +30,28 @@ export interface NodeOptions<Self> {
   readonly transport?: Transport | undefined;
 }
 
-const optionNames = ['self', 'listen', 'peers', 'directory', 'storage', 'environment', 'transport'];
+const optionNames = [
+  'self',
+  'listen',
+  'advertise',
+  'tls',
+  'peers',
+  'directory',
+  'storage',
+  'environment',
+  'transport',
+];
 
 /** Opens the storage, then listens. If either fails, nothing stays open. */
 export async function openNode<Self extends Plain = string>(
   options: NodeOptions<Self>,
 ): Promise<SystemNode<Self>> {
-  const { self, listen, directory, transport, environment = nodeEnvironment() } = options;
+  const { self, listen, advertise, directory, environment = nodeEnvironment() } = options;
   const fault = faultOf(options);
   if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
   if (self !== undefined) toValue(self, 'self');
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
+  const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment);
   const storage =
     directory === undefined
@@ -47,22 +62,36 @@ export async function openNode<Self extends Plain = string>(
     const hub = await startHub({
       environment,
       ...(listen !== undefined && { listenAddress: listen }),
-      ...(transport && { transport }),
+      advertisedAddress: advertise,
+      transport,
     });
-    return new SystemNode((self ?? hub.address) as Self, { scheduler, hub, store, addressOf });
+    return new SystemNode((self ?? hub.advertisedAddress) as Self, { scheduler, hub, store, addressOf });
   } catch (error) {
     await store?.close();
     throw error;
   }
 }
 
+/** Peers would drop every message for a node whose certificate does not fit its id, so we refuse to start. */
+function secureTransport(options: NodeOptions<Plain>, environment: Environment): Transport | undefined {
+  const { tls, self, advertise, listen } = options;
+  const transport = tls === undefined ? undefined : newTlsTransport(tls, environment);
+  const [identity, id] = [transport?.identity, toValue(self ?? advertise ?? listen ?? '')];
+  if (identity?.mayActAs(id) !== false) return transport;
+  throw new ContextConfigError(
+    `openNode: the certificate ${tls?.cert} is for "${identity.name}", which may not act as ${toTlaString(id)}. ` +
+      'Use a certificate whose common name is the id, or give tls.mayActAs.',
+  );
+}
+
 function faultOf(options: NodeOptions<Plain>): string | undefined {
-  const { self, listen, directory, storage } = options;
+  const { self, listen, advertise, directory, storage, tls, transport } = options;
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
   if (unknown !== undefined) return `${unknown} is not an option. Use ${optionNames.join(', ')}.`;
   if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
+  if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';
   if (self !== undefined) return undefined;
   if (listen === undefined) return 'the node needs an id. Give self, or listen to use the address as the id.';
-  if (!/^(0\.0\.0\.0|\[::\]|):\d+$/.test(listen)) return undefined;
-  return `peers cannot dial ${listen}, so it cannot be the id. Give self, or listen on one interface.`;
+  if (advertise !== undefined || !/^(0\.0\.0\.0|\[::\]|):\d+$/.test(listen)) return undefined;
+  return `peers cannot dial ${listen}, so it cannot be the id. Give self or advertise, or listen on one interface.`;
 }

@@ -12,8 +12,8 @@ import type { NetContext } from '../wire/wire.ts';
 
 /** The body size of a watch frame. Monitors reject large frames. */
 const watchFrameBytes = 1024;
-/** A new connection needs one round trip to open, one for the preambles and one for the first poll. */
-const firstRoundTrips = 3;
+/** A new connection needs one round trip to open, one for any TLS, one for the preambles and one for the first poll. */
+const firstRoundTrips = { plain: 3, tls: 4 };
 /** Node's timers can fire this much early relative to the clock. */
 const timerSlackMilliseconds = 1;
 
@@ -49,7 +49,9 @@ export class MonitorClient {
   watch(id: Value, report: (isAlive: boolean) => void): void {
     if (this.watched.length >= watchLimit)
       throw new NetworkError('OPTION_INVALID', `more than ${watchLimit} nodes watched at one monitor`);
-    this.watched.push({ id: encodeValue(id), report });
+    // A monitor can vouch only for the nodes that its certificate may act as.
+    const mayVouch = (): boolean => this.wire?.peer?.mayActAs(id) ?? true;
+    this.watched.push({ id: encodeValue(id), report: (isAlive) => report(isAlive && mayVouch()) });
   }
 
   /** Sends a poll unless one is outstanding. Reconnects if that one is older than `patienceMilliseconds`. */
@@ -75,7 +77,8 @@ export class MonitorClient {
   expire(timeoutMilliseconds: number): number {
     if (this.waitingSince === undefined) return Infinity;
     const now = this.context.environment.clock.nowMilliseconds();
-    const needed = this.roundTrips.limitMilliseconds(this.hasAnswered ? 1 : firstRoundTrips);
+    const first = firstRoundTrips[this.wire?.peer === undefined ? 'plain' : 'tls'];
+    const needed = this.roundTrips.limitMilliseconds(this.hasAnswered ? 1 : first);
     const rest = this.waitingSince + Math.max(timeoutMilliseconds, needed) - now;
     if (rest > timerSlackMilliseconds) return rest;
     this.reportSilence();

@@ -1,24 +1,21 @@
 import type { Value } from '../../tla/index.ts';
-import { formatAddress, parseAddress } from '../address.ts';
+import { formatAddress } from '../address.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import { newCounters } from '../counters.ts';
 import type { DropCause, NetworkCounters } from '../counters.ts';
 import { monitorFrames, watchLimit } from './protocol.ts';
 import { idLimitBytes, readId } from '../wire/protocol.ts';
-import { defaultTransport } from '../tcp-transport.ts';
-import type { Connection, Listener, NetEnvironment, Transport } from '../transport.ts';
+import { listenOn, usualHandshakeMilliseconds } from '../listen.ts';
+import { transportOf } from '../tls/index.ts';
+import type { TransportOptions } from '../tls/index.ts';
+import type { Connection, Listener } from '../transport.ts';
 import { handshakeLimitBytes, protocols, Wire } from '../wire/wire.ts';
 import type { NetContext } from '../wire/wire.ts';
 
-export interface MonitorServerOptions {
-  readonly environment: NetEnvironment;
-  /** Default: plain TCP. */
-  readonly transport?: Transport;
+export interface MonitorServerOptions extends TransportOptions {
   /** The maximum number of connections. Default: 1,024. */
   readonly connectionLimit?: number;
 }
-
-const handshakeTimeoutMilliseconds = 5_000;
 
 /** Replies to failure detectors' polls about the nodes in this process. */
 export class MonitorServer {
@@ -30,7 +27,7 @@ export class MonitorServer {
   private closed = false;
 
   constructor(options: MonitorServerOptions, isAlive: (id: Value) => boolean) {
-    const { environment, transport = defaultTransport() } = options;
+    const [{ environment }, transport] = [options, transportOf(options)];
     this.context = { environment, transport, counters: newCounters(), frameLimitBytes: handshakeLimitBytes };
     this.connectionLimit = options.connectionLimit ?? 1024;
     this.isAlive = isAlive;
@@ -47,9 +44,7 @@ export class MonitorServer {
 
   /** Rejects with a NetworkError. */
   async listen(address: string): Promise<void> {
-    this.listener = await this.context.transport.listen(parseAddress(address), (connection) =>
-      this.accept(connection),
-    );
+    this.listener = await listenOn(this.context, address, (connection) => this.accept(connection));
   }
 
   /** Pushes the current states to all watchers. */
@@ -87,7 +82,7 @@ export class MonitorServer {
     );
     const watcher = new Watcher(wire, this.isAlive);
     this.watchers.add(watcher);
-    wire.setDeadline(handshakeTimeoutMilliseconds, 'handshakeTimeout');
+    wire.setDeadline(usualHandshakeMilliseconds, 'handshakeTimeout');
     wire.start();
   }
 }

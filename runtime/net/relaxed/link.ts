@@ -1,8 +1,9 @@
-import { ValueMap, encodeValue } from '../../tla/index.ts';
+import { ValueMap, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import type { Address } from '../address.ts';
 import { setLongTimer } from '../../timers.ts';
-import { LossyChannel } from '../mail.ts';
+import { isAdmitted, LossyChannel } from '../mail.ts';
+import type { Admits } from '../mail.ts';
 import { ByteReader } from '../wire/bytes.ts';
 import type { DropCause } from '../counters.ts';
 import { Deque } from '../../deque.ts';
@@ -73,9 +74,13 @@ export class RelaxedLink {
     );
   }
 
-  open(id: Value): ProbedChannel {
-    const known = this.channels.get(id);
-    if (known !== undefined) return known;
+  open(id: Value, admits?: Admits): ProbedChannel {
+    const channel = this.channels.get(id) ?? this.newChannel(id);
+    if (admits !== undefined) channel.admits = admits;
+    return channel;
+  }
+
+  private newChannel(id: Value): RelaxedChannel {
     this.channelCount += 1;
     const channel = new RelaxedChannel(
       this.channelCount,
@@ -98,6 +103,11 @@ export class RelaxedLink {
 
   withdraw(duplex: Duplex): void {
     this.dialer.withdraw(duplex);
+  }
+
+  /** Skips the backoff, because the peer has shown that it is alive. */
+  hurry(): void {
+    this.dialer.hurry();
   }
 
   /** Flushes the queue to the connection, if there is one, and closes it. */
@@ -179,6 +189,7 @@ export class RelaxedLink {
       if (payloadBytes === undefined || (batch.length > 0 && bytes + payloadBytes > comfortableBodyBytes))
         break;
       const message = this.takeOldest();
+      if (!this.mayReceive(wire, message.channel)) continue;
       batch.push(message);
       bytes += payloadBytes;
       if (message.channel.openedOn !== this.connections) {
@@ -186,6 +197,7 @@ export class RelaxedLink {
         unopened.push(message.channel);
       }
     }
+    if (batch.length === 0) return;
     if (unopened.length > 0) {
       frame.begin();
       frame.integer(frameKinds.open);
@@ -204,6 +216,14 @@ export class RelaxedLink {
     }
     wire.sendFrame();
     this.context.counters.messagesOut += batch.length;
+  }
+
+  /** Counts and reports a message that this peer must not get. The other mailboxes at its address may still be its own. */
+  private mayReceive({ peer }: Wire, { admits, id }: RelaxedChannel): boolean {
+    if (isAdmitted(peer, admits)) return true;
+    this.context.counters.messagesDroppedPeerDown += 1;
+    this.context.warnings.wrongReceiver(this.dialer.duplex?.address, peer?.name, decodeValue(id));
+    return false;
   }
 
   /** Drops a connection that makes no progress while messages are queued. */
@@ -248,6 +268,7 @@ class RelaxedChannel extends LossyChannel implements ProbedChannel {
   readonly id: Uint8Array;
   /** The number of the last connection on which this channel was opened. */
   openedOn = 0;
+  admits: Admits | undefined = undefined;
   readonly connect: () => void;
   readonly probe: ProbedChannel['probe'];
   readonly watch: ProbedChannel['watch'];

@@ -4,7 +4,7 @@ import type { Address } from '../address.ts';
 import type { LinkLimits } from '../wire/dialer.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
-import type { OutgoingChannel } from '../mail.ts';
+import type { Admits, OutgoingChannel } from '../mail.ts';
 import { RelaxedLink } from './link.ts';
 import { RoutedChannel } from './routed-channel.ts';
 
@@ -33,10 +33,10 @@ export class RelaxedLinks {
   }
 
   /** The channel to a mailbox that has no address. */
-  toMailbox(id: Value, limits: LinkLimits): OutgoingChannel {
+  toMailbox(id: Value, limits: LinkLimits, admits: Admits | undefined): OutgoingChannel {
     const { counters, routes } = this.context;
     return new RoutedChannel(() => {
-      const duplex = routes.get(id, limits.isUrgent === true);
+      const duplex = routes.get(id, limits.isUrgent === true, admits);
       if (duplex === undefined) counters.messagesDroppedNoRoute += 1;
       return duplex === undefined ? undefined : this.by(duplex, limits).open(id);
     });
@@ -45,6 +45,11 @@ export class RelaxedLinks {
   /** The link to the process at the other end, if it has an address. */
   of({ address = '', isUrgent }: Duplex): RelaxedLink | undefined {
     return this.byAddress.get(linkKey(address, isUrgent));
+  }
+
+  /** Lets the links to `address` dial without a pause. */
+  hurry(address: string): void {
+    for (const isUrgent of [false, true]) this.byAddress.get(linkKey(address, isUrgent))?.hurry();
   }
 
   close(): void {

@@ -1,5 +1,8 @@
 import { ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { isAdmitted } from '../mail.ts';
+import type { Admits } from '../mail.ts';
+import type { PeerIdentity } from '../transport.ts';
 import type { Duplex } from '../wire/duplex.ts';
 
 /** Mailboxes one connection may announce. */
@@ -12,17 +15,23 @@ interface Announced {
 
 /**
  * Routes to mailboxes without an address. Every process announces its mailboxes on its connections, and the latest
- * announcement wins. A connection's routes are removed when it closes.
+ * announcement by an admitted peer wins. A connection's routes are removed when it closes.
  */
 export class Routes {
-  private readonly usual = new ValueMap<Duplex>();
-  private readonly urgent = new ValueMap<Duplex>();
+  /** The connections that have announced each mailbox, oldest first. */
+  private readonly usual = new ValueMap<Duplex[]>();
+  private readonly urgent = new ValueMap<Duplex[]>();
   private readonly announced = new Map<Duplex, Announced>();
 
   /** Falls back to the other kind of connection if the peer has only one. */
-  get(mailbox: Value, isUrgent: boolean): Duplex | undefined {
+  get(mailbox: Value, isUrgent: boolean, admits?: Admits): Duplex | undefined {
     const [first, second] = isUrgent ? [this.urgent, this.usual] : [this.usual, this.urgent];
-    return first.get(mailbox) ?? second.get(mailbox);
+    return latest(first.get(mailbox), admits) ?? latest(second.get(mailbox), admits);
+  }
+
+  /** The peer that announced the mailbox first, among those that are still connected. */
+  holderOf(mailbox: Value): PeerIdentity | undefined {
+    return this.usual.get(mailbox)?.[0]?.wire.peer;
   }
 
   /** True if the peer has announced the mailbox, or may have it without being able to announce it. */
@@ -39,8 +48,9 @@ export class Routes {
       if (known.count >= routeLimit) return false;
       known.count += 1;
       known.mailboxes.set(mailbox, mailbox);
+      const ways = this.routesFor(duplex);
+      ways.set(mailbox, [...(ways.get(mailbox) ?? []), duplex]);
     }
-    this.routesFor(duplex).set(mailbox, duplex);
     return true;
   }
 
@@ -61,10 +71,16 @@ export class Routes {
 
   private forgetRoute(duplex: Duplex, mailbox: Value): void {
     const ways = this.routesFor(duplex);
-    if (ways.get(mailbox) === duplex) ways.delete(mailbox);
+    const rest = ways.get(mailbox)?.filter((other) => other !== duplex) ?? [];
+    if (rest.length === 0) ways.delete(mailbox);
+    else ways.set(mailbox, rest);
   }
 
-  private routesFor(duplex: Duplex): ValueMap<Duplex> {
+  private routesFor(duplex: Duplex): ValueMap<Duplex[]> {
     return duplex.isUrgent ? this.urgent : this.usual;
   }
+}
+
+function latest(ways: readonly Duplex[] | undefined, admits: Admits | undefined): Duplex | undefined {
+  return ways?.findLast(({ wire }) => isAdmitted(wire.peer, admits));
 }

@@ -14,7 +14,7 @@ import { comfortableBodyBytes } from '../wire/frames.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionText, readIntroduction } from '../wire/introduction.ts';
 import { SendBuffer } from '../mail.ts';
-import type { OutgoingChannel } from '../mail.ts';
+import type { Admits, OutgoingChannel } from '../mail.ts';
 import { buildHello, frameKinds, randomId, readWelcome } from '../wire/protocol.ts';
 import { ReliableChannel } from './channel.ts';
 import type { NetTimer } from '../transport.ts';
@@ -51,6 +51,7 @@ export class ReliableLink {
   private readonly dialer: Dialer;
   private readonly channels = new ValueMap<ReliableChannel>();
   private readonly channelsByNumber: ReliableChannel[] = [];
+  private readonly guards = new ValueMap<{ readonly id: Value; readonly admits: Admits }>();
   /** Channels not yet opened on the current connection. */
   private unopened: ReliableChannel[] = [];
   /** The send order: one entry per queued message, except those known to lack a grant. */
@@ -86,7 +87,8 @@ export class ReliableLink {
   }
 
   /** The channel to mailbox `id`. The first call sets its buffer size. */
-  open(id: Value, bufferMessages: number, bufferBytes: number): OutgoingChannel {
+  open(id: Value, bufferMessages: number, bufferBytes: number, admits?: Admits): OutgoingChannel {
+    if (admits !== undefined) this.guards.set(id, { id, admits });
     this.users += 1;
     this.dialer.isUnattended = false;
     const known = this.channels.get(id);
@@ -187,7 +189,17 @@ export class ReliableLink {
     else this.dialer.request();
   }
 
+  /** The messages of all channels share one sequence, so the peer must be entitled to them all. */
+  private isTrusted({ peer }: Wire): boolean {
+    const violated = peer && [...this.guards.values()].find(({ admits }) => !admits(peer));
+    if (violated === undefined) return true;
+    this.context.warnings.wrongReceiver(this.target, peer?.name, violated.id);
+    this.dialer.fail('refused');
+    return false;
+  }
+
   private greet(wire: Wire): void {
+    if (!this.isTrusted(wire)) return;
     buildHello(wire.frame, { name: this.name, session: this.session, target: this.target, link: this.link });
     wire.sendFrame();
   }
@@ -259,6 +271,7 @@ export class ReliableLink {
   }
 
   private flush(wire: Wire): void {
+    if (this.unopened.length > 0 && !this.isTrusted(wire)) return;
     while (this.unopened.length > 0 && wire.hasRoom) this.sendOpen(wire);
     while (this.hasNext() && wire.hasRoom) this.sendData(wire);
     if (this.waiting > 0 && this.watchdog === undefined) {

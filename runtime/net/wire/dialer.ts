@@ -168,7 +168,10 @@ export class Dialer {
     if (this.current === undefined) return;
     this.ready = true;
     this.wantedMilliseconds = undefined;
-    if (this.address !== undefined) this.context.warnings.connected(formatAddress(this.address));
+    if (this.address !== undefined) {
+      this.context.warnings.connected(formatAddress(this.address));
+      this.context.peers.noteRefusal(formatAddress(this.address), undefined);
+    }
     this.establishedMilliseconds = this.context.environment.clock.nowMilliseconds();
     this.current.wire.clearDeadline();
     this.current.wire.acceptLargeFrames();
@@ -239,11 +242,7 @@ export class Dialer {
 
   private lost(duplex: Duplex, cause: DropCause): void {
     if (this.current !== duplex) return;
-    // Without senders, a peer's absence holds up nothing. Discarding its messages has a warning of its own.
-    if (this.address !== undefined && !this.isUnattended) {
-      const address = formatAddress(this.address);
-      this.context.warnings.dialFailed(address, this.outageMilliseconds, cause, this.dialled?.failure);
-    }
+    if (this.address !== undefined) this.reportLoss(formatAddress(this.address), duplex.wire, cause);
     this.current = undefined;
     this.isGreeting = false;
     this.ready = false;
@@ -254,6 +253,17 @@ export class Dialer {
     this.failures += 1;
     this.earliestMilliseconds = now + regular * (0.5 + this.context.environment.random());
     this.handler.onClosed(cause);
+  }
+
+  private reportLoss(address: string, wire: Wire, cause: DropCause): void {
+    const failure = this.dialled?.failure;
+    const demand = `${address} refused the connection: it requires TLS, and no certificate was presented`;
+    const refusal = wire.isTlsDemanded ? demand : this.dialled?.refusal;
+    if (wire.isTlsDemanded) this.context.warnings.refused(demand);
+    this.context.peers.noteRefusal(address, refusal);
+    // Without senders, a peer's absence holds up nothing. Discarding its messages has a warning of its own.
+    if (!this.isUnattended)
+      this.context.warnings.dialFailed(address, this.outageMilliseconds, cause, { failure, refusal });
   }
 
   private get longestWaitMilliseconds(): number {

@@ -2,7 +2,7 @@ import { MalformedBytes } from './bytes.ts';
 import type { DropCause, MutableCounters } from '../counters.ts';
 import { setLongTimer } from '../../timers.ts';
 import { FrameBuilder, FrameDecoder } from './frames.ts';
-import type { Connection, NetEnvironment, NetTimer, Transport } from '../transport.ts';
+import type { Connection, NetEnvironment, NetTimer, PeerIdentity, Transport } from '../transport.ts';
 
 /** State shared by all parts of a network endpoint. */
 export interface NetContext {
@@ -11,6 +11,8 @@ export interface NetContext {
   readonly counters: MutableCounters;
   /** Largest frame body, in bytes, in either direction; the same in all processes that talk to each other. */
   readonly frameLimitBytes: number;
+  /** A lower limit for the frames from an authenticated peer. */
+  readonly frameLimitOf?: ((peer: PeerIdentity) => number) | undefined;
 }
 
 /** The purpose of a connection, as stated in both sides' preambles. */
@@ -20,6 +22,11 @@ export type Protocol = (typeof protocols)[keyof typeof protocols];
 const magic = Buffer.from('MPCAL\0', 'latin1');
 const wireVersion = 1;
 const preambleBytes = magic.length + 2;
+
+/** A TLS handshake starts with this byte, and a preamble never does. */
+export const tlsFirstByte = 0x16;
+/** The answer to a caller without TLS, in place of a preamble. Older versions take it for another version. */
+export const tlsDemand = Buffer.concat([magic, Buffer.from([wireVersion, tlsFirstByte])]);
 
 /** Largest frame a peer may send before its handshake is over. */
 export const handshakeLimitBytes = 4 * 1024;
@@ -125,6 +132,16 @@ export class Wire {
     return this.connection.remoteHost;
   }
 
+  /** The authenticated peer. Undefined on plain TCP. */
+  get peer(): PeerIdentity | undefined {
+    return this.connection.peer;
+  }
+
+  /** True if the peer has ended the connection because it is plain TCP. */
+  get isTlsDemanded(): boolean {
+    return this.preamble?.equals(tlsDemand) === true;
+  }
+
   /** The time the peer took to reply to the preamble. */
   get handshakeMilliseconds(): number {
     return this.answeredMilliseconds - this.openedMilliseconds;
@@ -150,7 +167,8 @@ export class Wire {
 
   /** Allows full-size frames. Call it after a valid handshake. */
   acceptLargeFrames(): void {
-    this.decoder.limitBytes = this.context.frameLimitBytes;
+    const { frameLimitBytes, frameLimitOf } = this.context;
+    this.decoder.limitBytes = Math.min(frameLimitBytes, (this.peer && frameLimitOf?.(this.peer)) ?? Infinity);
   }
 
   /** Drops the connection with `cause` unless `clearDeadline` is called in time. */
@@ -264,11 +282,17 @@ export class Wire {
     const preamble = Buffer.concat([begun, bytes.subarray(0, missing)]);
     const comparable = Math.min(preamble.length, magic.length);
     if (preamble.compare(magic, 0, comparable, 0, comparable) !== 0) {
+      // An answer shows a caller with TLS that we have none. A reset could have any cause.
+      if (preamble[0] === tlsFirstByte && this.expected === undefined) this.write(magic);
       this.finish('garbage');
       return nothing;
     }
     this.preamble = preamble;
     if (preamble.length < preambleBytes) return nothing;
+    if (this.isTlsDemanded) {
+      this.finish('refused');
+      return nothing;
+    }
     this.preamble = undefined;
     this.answeredMilliseconds = this.context.environment.clock.nowMilliseconds();
     const protocol = preamble[magic.length + 1];

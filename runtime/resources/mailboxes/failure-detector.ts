@@ -1,16 +1,13 @@
 import type { NeedsIndex } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt } from '../../kernel/resource.ts';
-import { MonitorClient, NetworkError, newCounters, defaultTransport } from '../../net/index.ts';
-import type { NetContext, NetEnvironment, NetTimer, NetworkCounters, Transport } from '../../net/index.ts';
+import { MonitorClient, NetworkError, newCounters, transportOf } from '../../net/index.ts';
+import type { NetContext, NetTimer, NetworkCounters, TransportOptions } from '../../net/index.ts';
 import { ValueMap, toTlaString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, requireNumber } from '../errors.ts';
 
-export interface FailureDetectorOptions {
-  readonly environment: NetEnvironment;
-  /** Default: plain TCP. */
-  readonly transport?: Transport;
+export interface FailureDetectorOptions extends TransportOptions {
   /** The time between polls of a monitor. Default: 200. */
   readonly pullIntervalMilliseconds?: number;
   /** The time a monitor has to reply before its nodes are suspected. Default: 100. It adapts to slow links, up to 1,000. */
@@ -41,7 +38,7 @@ export class FailureDetector extends Resource {
 
   constructor(monitorAddressOf: (id: Value) => string | undefined, options: FailureDetectorOptions) {
     super();
-    const { environment, transport = defaultTransport() } = options;
+    const [{ environment }, transport] = [options, transportOf(options)];
     this.monitorAddressOf = monitorAddressOf;
     this.pullIntervalMilliseconds = options.pullIntervalMilliseconds ?? 200;
     this.timeoutMilliseconds = options.timeoutMilliseconds ?? 100;

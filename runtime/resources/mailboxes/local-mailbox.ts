@@ -1,6 +1,6 @@
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
-import type { Hub, Inbox, Letter, MessageOrigin, Registration } from '../../net/index.ts';
+import type { Hub, Inbox, Letter, MessageOrigin, PeerIdentity, Registration } from '../../net/index.ts';
 import { TlaCodecError, decodeValue, encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { unsealed } from '../../tracing/index.ts';
@@ -28,7 +28,7 @@ export class LocalMailbox extends Resource implements Inbox {
   /** In a recording, a reader depends only on the message's sender, not on every earlier user of the mailbox. */
   readonly carriesClocks = true;
   private readonly dropsOverflow: boolean;
-  private readonly isAcceptable: (message: Value) => boolean;
+  private readonly isAcceptable: (message: Value, peer: PeerIdentity | undefined) => boolean;
   private readonly hub: Hub;
   private queue = new Deque<Received>();
   private queueBytes = 0;
@@ -48,7 +48,7 @@ export class LocalMailbox extends Resource implements Inbox {
     addressOf: () => string | undefined,
     capacity: MailboxCapacity,
     dropsOverflow: boolean,
-    isAcceptable: (message: Value) => boolean,
+    isAcceptable: LocalMailbox['isAcceptable'],
   ) {
     super();
     this.hub = hub;
@@ -63,11 +63,15 @@ export class LocalMailbox extends Resource implements Inbox {
    * Called by the network (see Inbox). Throws a TlaCodecError for invalid bytes, and propagates errors from
    * `isAcceptable`.
    */
-  accept(payload: Uint8Array, origin: MessageOrigin | undefined): 'taken' | 'full' | 'invalid' {
+  accept(
+    payload: Uint8Array,
+    origin: MessageOrigin | undefined,
+    peer?: PeerIdentity,
+  ): 'taken' | 'full' | 'invalid' {
     if (origin === undefined && this.isFull) return 'full';
     const { payload: message, clock } = unsealed(payload);
     const value = decodeValue(message);
-    if (!this.isAcceptable(value)) return 'invalid';
+    if (!this.isAcceptable(value, peer)) return 'invalid';
     this.push({ value, bytes: payload.length, origin, clock });
     this.wake();
     return 'taken';

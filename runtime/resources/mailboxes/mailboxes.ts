@@ -2,7 +2,7 @@ import type { NeedsIndex, Supplies } from '../../kernel/directions.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, Carrier } from '../../kernel/resource.ts';
 import { NetworkError } from '../../net/index.ts';
-import type { ChannelOptions, Hub } from '../../net/index.ts';
+import type { ChannelOptions, Hub, PeerIdentity } from '../../net/index.ts';
 import type { Schema } from '../../schema/index.ts';
 import { abbreviate } from '../../tla/errors.ts';
 import { ValueMap, makeTuple, requireValue, toValue } from '../../tla/index.ts';
@@ -80,10 +80,18 @@ export interface MailboxesOptions<T = Plain> {
    */
   readonly schema?: Schema<T>;
   /**
-   * Validates incoming messages, after `schema`. If it returns false or throws, the message is skipped, counted in `messagesRefused`
-   * and reported as a warning. A connection that delivers only invalid messages is dropped. Default: accept all.
+   * With TLS: returns the id of the process that a message claims to come from. It runs after `schema`. The message is
+   * refused unless the peer may act as that id. Default: any authenticated peer may send any message.
+   *
+   *     senderOf: (message) => fieldOf(message, 'from')
    */
-  readonly isAcceptable?: (message: Value) => boolean;
+  readonly senderOf?: (message: Value) => Plain;
+  /**
+   * Validates incoming messages, after `senderOf`. If it returns false or throws, the message is skipped, counted in
+   * `messagesRefused` and reported as a warning. A connection that delivers only invalid messages is dropped. `peer` is
+   * the authenticated sender; it is undefined without TLS and within one process. Default: accept all.
+   */
+  readonly isAcceptable?: (message: Value, peer: PeerIdentity | undefined) => boolean;
   /** Sees each message to another process as it leaves, which is after the sync that it waited for. */
   readonly onSent?: (message: Value) => void;
   /**
@@ -162,10 +170,12 @@ export class Mailboxes<T = Plain> extends Resource {
     this.unsubscribe = options.hub.onClose(() => {
       for (const mailbox of this.others()) mailbox.wake();
     });
-    const isAcceptable = (message: Value): boolean => {
+    const isAcceptable = (message: Value, peer: PeerIdentity | undefined): boolean => {
       const problem = options.schema?.problemWith(message, 'the message');
       if (problem !== undefined) throw problem;
-      return options.isAcceptable === undefined || options.isAcceptable(message);
+      if (peer !== undefined && options.senderOf !== undefined)
+        requireSender(peer, options.senderOf(message));
+      return options.isAcceptable === undefined || options.isAcceptable(message, peer);
     };
     for (const id of localIds) {
       const { hub } = options;
@@ -203,7 +213,8 @@ export class Mailboxes<T = Plain> extends Resource {
     const { hub, addressOf } = this.options;
     if (this.locals.get(id) !== undefined) return hub.features;
     const address = addressOf(id);
-    return address === undefined ? hub.featuresOfMailbox(this.hubIdOf(id)) : hub.featuresOf(address);
+    if (address !== undefined) return hub.featuresOf(address);
+    return hub.featuresOfMailbox(this.hubIdOf(id), (peer) => peer.mayActAs(id));
   }
 
   /** Relaxed mailboxes: tries to connect to the process with mailbox `id` without sending a message, so that its features become known. */
@@ -281,10 +292,11 @@ export class Mailboxes<T = Plain> extends Resource {
     hub.environment.warn?.(new NetworkError('UNKNOWN_MAILBOX', `${problem}, ${remedy}`));
   }
 
-  private newGroup(channelOptions: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
+  private newGroup(limits: ChannelOptions, skipsDisk?: () => boolean): RemoteMailboxes {
     const { hub } = this.options;
     const open: OpenWay = (id, address) => {
       const hubId = this.hubIdOf(id);
+      const channelOptions: ChannelOptions = { ...limits, admits: (peer) => peer.mayActAs(id) };
       if (address === undefined) return hub.openRouted(hubId, channelOptions);
       return this.isRelaxed
         ? hub.openRelaxed(address, hubId, channelOptions)
@@ -298,6 +310,12 @@ export class Mailboxes<T = Plain> extends Resource {
   private hubIdOf(id: Value): Value {
     return this.options.name === undefined ? id : makeTuple(this.options.name, id);
   }
+}
+
+function requireSender(peer: PeerIdentity, claimed: Plain): void {
+  const sender = toValue(claimed, 'the result of senderOf');
+  if (!peer.mayActAs(sender))
+    throw new NetworkError('MESSAGE_REFUSED', `this peer may not send as ${abbreviate(sender)}`);
 }
 
 /**
