@@ -7,6 +7,10 @@ export type RaftkvsErrorCode =
   | 'RAFTKVS_KEY_REUSED'
   /** The write has an idempotency key, which a member may be too old for. It had no effect. */
   | 'RAFTKVS_NOT_UPGRADED'
+  /** A certificate or token is missing or was not accepted. The write had no effect. */
+  | 'RAFTKVS_UNAUTHENTICATED'
+  /** The client's role is too low, and the write had no effect. */
+  | 'RAFTKVS_FORBIDDEN'
   /** The addresses lead to several clusters, or no longer to the one that the client has used. */
   | 'RAFTKVS_WRONG_CLUSTER'
   /** The request queue is full. */

@@ -17,6 +17,10 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
 
   -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
+  --listen HOST:PORT   listens here instead of at its mailboxAddr, which the
+                       others still dial; for containers, proxies and NAT
+  --listen-monitor HOST:PORT
+                       the same for its monitorAddr
   --status HOST:PORT   serves GET /status (JSON) and GET /metrics (Prometheus)
   --json               logs in JSON, also on a terminal
   --trust-data NAME    lets a new or copied data directory vote although the
@@ -34,6 +38,8 @@ Example: raftkvs-server -srvId 1 -c configs/local-3.yaml`;
 const flags: readonly Flag[] = [
   { name: 'srv-id', aliases: ['srvId'], kind: 'text' },
   { name: 'config', aliases: ['c'], kind: 'text' },
+  { name: 'listen', aliases: [], kind: 'text' },
+  { name: 'listen-monitor', aliases: [], kind: 'text' },
   { name: 'status', aliases: [], kind: 'text' },
   { name: 'trust-data', aliases: [], kind: 'text' },
   { name: 'json', aliases: [], kind: 'switch' },
@@ -41,22 +47,31 @@ const flags: readonly Flag[] = [
 
 async function main(values: FlagValues): Promise<number> {
   const id = idFlag(values, 'srv-id', '-srvId ID');
-  const config = loadConfig(requiredFlag(values, 'config', '-c FILE'));
+  const configPath = requiredFlag(values, 'config', '-c FILE');
+  const config = loadConfig(configPath);
   if (!config.servers.has(id)) {
     throw new FlagError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
-  const statusAddress = values.text('status');
-  if (statusAddress !== undefined && parseAddress(statusAddress) === undefined) {
-    throw new FlagError(`--status expects ${addressExpectation}, but got ${JSON.stringify(statusAddress)}`);
-  }
+  const statusAddress = addressFlag(values, 'status');
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
   limitGarbage();
   const server = await startServer(config, id, {
     logger: makeLogger({ debug: config.debug, forPeople }),
+    configPath,
+    listen: {
+      mailboxAddr: addressFlag(values, 'listen'),
+      monitorAddr: addressFlag(values, 'listen-monitor'),
+    },
     trustData: values.text('trust-data'),
   });
   tuneEngine();
   return await serve(server, statusAddress);
+}
+
+function addressFlag(values: FlagValues, name: string): string | undefined {
+  const address = values.text(name);
+  if (address === undefined || parseAddress(address) !== undefined) return address;
+  throw new FlagError(`--${name} expects ${addressExpectation}, but got ${JSON.stringify(address)}`);
 }
 
 /** Runs until a signal arrives or the server fails. */

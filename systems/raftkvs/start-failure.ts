@@ -1,3 +1,5 @@
+import { newTlsTransport } from 'mpcal-ts/runtime';
+import type { HubOptions, TlsOptions, TlsTransport } from 'mpcal-ts/runtime';
 import { codeOf, messageOf } from '../shared/text.ts';
 import { RaftkvsError } from './errors.ts';
 
@@ -14,6 +16,18 @@ const explanations: Readonly<Record<string, string>> = {
   ENOTDIR: 'has a file where a directory is needed: configure another path',
   ENOSPC: 'is on a full disk: make room, or configure another path',
 };
+
+/** Throws RAFTKVS_CANNOT_START if the credentials are unusable. Returns undefined in a simulation. */
+export function openTls(
+  environment: HubOptions['environment'],
+  options: TlsOptions,
+): TlsTransport | undefined {
+  try {
+    return newTlsTransport(options, environment);
+  } catch (cause) {
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', messageOf(cause), { cause });
+  }
+}
 
 /** Wraps a start-up error with its cause and remedy. `subject` names the unusable address or path. */
 export function startFailure(error: unknown, subject: string): RaftkvsError {

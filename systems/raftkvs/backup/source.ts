@@ -3,6 +3,7 @@ import type { ChannelOptions, Hub, Registration, Timer, TlaFunctionLike } from '
 import type { Logger } from '../../shared/log.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import type { ServerSecurity } from '../server/security.ts';
 import type { ServerStorage } from '../server/storage.ts';
 import { backupMailbox, backupReplyMailbox, backupRequestSchema, partCharacters } from './messages.ts';
 import type { BackupReply, BackupRequest } from './messages.ts';
@@ -23,6 +24,7 @@ interface Held {
 export interface BackupSourceParts {
   readonly hub: Hub;
   readonly link: ChannelOptions;
+  readonly security: ServerSecurity;
   readonly storage: ServerStorage;
   readonly variables: ServerVariables;
   readonly logger: Logger;
@@ -40,9 +42,11 @@ export class BackupSource {
   constructor(server: number, parts: BackupSourceParts) {
     this.server = server;
     this.parts = parts;
-    this.registration = receiveJson(parts.hub, backupMailbox, backupRequestSchema, (request) =>
-      this.handle(request),
-    );
+    this.registration = receiveJson(parts.hub, backupMailbox, backupRequestSchema, (request, peer) => {
+      const denial = parts.security.denial(peer, 'backup');
+      if (denial !== undefined) throw denial;
+      this.handle(request);
+    });
   }
 
   close(): void {
@@ -117,7 +121,8 @@ export class BackupSource {
   }
 
   private send(node: number, reply: BackupReply): void {
-    const { hub, link } = this.parts;
+    const { hub, security } = this.parts;
+    const link: ChannelOptions = { ...this.parts.link, admits: (peer) => !security.denial(peer, 'backup') };
     if (!hub.isClosed) sendJson(hub.openRouted(backupReplyMailbox(node), link), reply);
   }
 }

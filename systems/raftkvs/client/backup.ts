@@ -34,6 +34,8 @@ export async function backUp(
         signal.throwIfAborted();
       }
     });
+    const denial = lanes.servers.standing.errorFor('backup');
+    if (denial !== undefined) throw denial;
     const transfer = new BackupTransfer({
       ...lanes.connection,
       node,

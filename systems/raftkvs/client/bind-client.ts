@@ -26,6 +26,7 @@ import type { Start } from '../protocol/sessions.ts';
 import type { Lane } from './request-pool.ts';
 import { RequestTimer } from './request-timer.ts';
 import type { Backlog } from './request-timer.ts';
+import type { Standing } from './standing.ts';
 
 export interface ClientIdentity {
   /** Its node id. */
@@ -39,7 +40,7 @@ export interface ClientResources {
   /** Contains the client's mailbox. */
   readonly net: Mailboxes;
   readonly failureDetector: Resource;
-  readonly servers: Resource;
+  readonly servers: Resource & { readonly standing: Standing };
   readonly constants: MPCalContextConfig;
   readonly backlog: Backlog;
   readonly environment: Environment;
@@ -51,6 +52,8 @@ interface Pending {
   readonly request: Request;
   readonly resolve: (answer: Answer | Failure) => void;
   readonly reject: (error: unknown) => void;
+  /** Set when the request is abandoned because the cluster would not allow it. */
+  denial?: RaftkvsError | undefined;
 }
 
 /** One client of the cluster: an `AClient` with its channels. */
@@ -58,6 +61,7 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
   private readonly context: MPCalContext;
   private readonly identity: ClientIdentity;
   private readonly backlog: Backlog;
+  private readonly standing: Standing;
   private readonly requests = newInputChannel({ capacity: 1 });
   private readonly timer: RequestTimer;
   private readonly isAbandoned = new Gauge();
@@ -71,6 +75,7 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
       ensureArchetypeRefParam(name, interpose(name, resource));
     this.identity = identity;
     this.backlog = backlog;
+    this.standing = servers.standing;
     this.timer = new RequestTimer(config.clientRequestTimeout, backlog, environment);
     this.context = newMPCalContext(
       identity.node,
@@ -98,6 +103,8 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
   }
 
   send(request: Request): Promise<Answer | Failure> {
+    const denial = this.standing.errorFor(request.type);
+    if (denial !== undefined) return Promise.resolve({ failure: 'abandoned', isInDoubt: false, denial });
     this.isAbandoned.show(false);
     return new Promise((resolve, reject) => {
       if (this.broken === undefined) this.ask({ request, resolve, reject });
@@ -107,6 +114,13 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
 
   abandon(): void {
     this.isAbandoned.show(true);
+  }
+
+  /** Abandons the current request if the cluster would no longer allow it. */
+  review(): void {
+    if (this.pending === undefined) return;
+    this.pending.denial ??= this.standing.errorFor(this.pending.request.type);
+    if (this.pending.denial !== undefined) this.abandon();
   }
 
   async stop(): Promise<void> {
@@ -129,6 +143,8 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
     const answer = decodeAnswer(value);
     // The request had no effect in the expired session, so the next one may repeat it.
     if ('failure' in answer && answer.failure === 'ended' && !answer.isInDoubt) this.ask(pending);
+    else if ('failure' in answer && answer.failure === 'abandoned')
+      pending.resolve({ ...answer, denial: pending.denial });
     else pending.resolve(answer);
   }
 }

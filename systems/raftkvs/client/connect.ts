@@ -17,6 +17,8 @@ import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protoc
 import { configuredStart } from '../protocol/sessions.ts';
 import { backUp } from './backup.ts';
 import type { ClusterStatus } from './cluster-status.ts';
+import { clientNamedBy, clientTransport } from './credentials.ts';
+import type { ClientCredentials } from './credentials.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
 import { RequestPool } from './request-pool.ts';
@@ -25,10 +27,12 @@ import { changeServer } from './server-changes.ts';
 /** One connection can announce 4,096 mailboxes. */
 const mostGuests = 4_000;
 
-export interface ConnectOptions {
+export interface ConnectOptions extends ClientCredentials {
   /**
    * The configured clients that this process acts as, with one request in flight each. They must share an address, and
    * only one process may use an id at a time. Defaults to all clients that share client 1's address.
+   * With TLS, they need a certificate for `client-N`, which covers the ids at the address of client N. Without one, the
+   * default is no ids.
    *
    * If the list is empty or the configuration has no clients, the process needs no id or address, and any number of
    * processes can connect. This does not work with first-version servers.
@@ -102,13 +106,19 @@ export async function connect(
     const message = `concurrentRequests expects a whole number from 1 to ${mostGuests}, but got ${showValue(concurrentRequests)}`;
     throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
   }
-  const own = clientsOf(config, options.clientIds, environment);
+  const transport = clientTransport(config, options, environment);
+  const named = clientNamedBy(transport, options.token);
+  const own = clientsOf(config, options.clientIds, named, environment);
+  if (transport !== undefined && own !== undefined && own.address !== config.clients.get(named ?? 0)) {
+    const message = `${own.owner} needs a certificate for "${own.owner.replace(' ', '-')}", and no token. Omit the id to connect as a guest`;
+    throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
+  }
   const ended = new AbortController();
   const onFailure = (error: RaftkvsError): void => {
     pool.close(error);
     ended.abort(error);
   };
-  const lanes = await ClientLanes.open(config, own, { environment, interpose, onFailure });
+  const lanes = await ClientLanes.open(config, own, { environment, transport, interpose, onFailure });
   const newLane = () => (lanes.length < concurrentRequests ? lanes.startGuest() : undefined);
   const poolOptions = { environment, requestTimeoutMilliseconds, troubles: () => lanes.servers.troubles() };
   const pool = new RequestPool<Request, Answer | Failure>(
@@ -200,7 +210,10 @@ const refusals: Partial<Record<Failure['failure'], readonly [RaftkvsErrorCode, s
   ],
 };
 
-function errorOf({ failure, isInDoubt }: Failure): RaftkvsError {
+function errorOf({ failure, isInDoubt, denial }: Failure): RaftkvsError {
+  if (denial !== undefined && isInDoubt)
+    return new RaftkvsError('RAFTKVS_NO_ANSWER', `${denial.message}. A change may have taken effect before`);
+  if (denial !== undefined) return denial;
   const [code, cause, remedy] = refusals[failure] ?? [
     'RAFTKVS_NO_ANSWER',
     'the session of this client has expired',
@@ -223,10 +236,11 @@ function configOf(cluster: RaftkvsConfig | ClusterAddresses | string): RaftkvsCo
 function clientsOf(
   config: RaftkvsConfig,
   wanted: readonly number[] | undefined,
+  byDefault: number | undefined,
   environment: Environment,
 ): OwnClients | undefined {
-  if (wanted?.length === 0 || (wanted === undefined && config.clients.size === 0)) return undefined;
-  const address = config.clients.get(wanted?.[0] ?? 1) ?? '';
+  if (wanted?.length === 0 || (wanted === undefined && !config.clients.has(byDefault ?? 0))) return undefined;
+  const address = config.clients.get(wanted?.[0] ?? byDefault ?? 0) ?? '';
   const clientIds = wanted ?? [...config.clients].flatMap(([id, place]) => (place === address ? [id] : []));
   for (const id of clientIds) {
     if (config.clients.get(id) !== address) {

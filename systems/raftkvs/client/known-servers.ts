@@ -12,6 +12,7 @@ import { chooseCluster, clusterOf } from './cluster-choice.ts';
 import type { Contact } from './cluster-choice.ts';
 import { clusterStatus } from './cluster-status.ts';
 import type { ClusterStatus } from './cluster-status.ts';
+import { Standing } from './standing.ts';
 
 /** A running server shows its version and its cluster within this time. */
 const recognitionMilliseconds = 400;
@@ -25,6 +26,8 @@ type KnownServer = ServerAddresses & { readonly id: number };
 
 export interface ServerEvents {
   readonly onMoved: (server: number) => void;
+  /** The servers' verdict on the client's credentials has changed. */
+  readonly onStanding: () => void;
   /** The client cannot continue without mixing two clusters. */
   readonly onFailure: (error: RaftkvsError) => void;
 }
@@ -34,6 +37,7 @@ export interface ServerEvents {
  * Once it has chosen a cluster, it ignores the servers of all others.
  */
 export class KnownServers extends Gauge {
+  readonly standing = new Standing();
   private readonly hub: Hub;
   private readonly events: ServerEvents;
   private readonly inquirer: Inquirer;
@@ -103,10 +107,13 @@ export class KnownServers extends Gauge {
     const hasAnswered = this.inquirer.askNow();
     const isAnswering = ({ version = 3, mailboxAddr }: Contact): boolean =>
       version < 3 || hasAnswered(mailboxAddr);
+    const isSettled = (contact: Contact): boolean => isAnswering(contact) || contact.refusal !== undefined;
     const end = this.now() + surveyMilliseconds;
-    while (!this.contacts().every(isAnswering) && this.now() < end)
+    while (!this.contacts().every(isSettled) && this.now() < end)
       await pause(this.hub.environment.clock, 2, signal);
     const contacts = this.contacts();
+    const refusal = contacts.some(isAnswering) ? undefined : contacts.find((one) => one.refusal)?.refusal;
+    if (refusal !== undefined) throw new RaftkvsError('RAFTKVS_UNAUTHENTICATED', refusal);
     const name = this.cluster === '' ? chooseCluster(contacts, false).name : this.cluster;
     const own = contacts.filter((contact) => [name, ''].includes(clusterOf(contact)));
     return clusterStatus(own, own.filter(isAnswering));
@@ -125,10 +132,13 @@ export class KnownServers extends Gauge {
   /** Names the addresses that may explain an unanswered request. */
   troubles(): readonly string[] {
     const contacts = this.contacts();
-    const silent = contacts.filter(({ isCurrent }) => !isCurrent).map(({ mailboxAddr }) => mailboxAddr);
+    const silent = contacts
+      .filter(({ isCurrent, refusal }) => !isCurrent && refusal === undefined)
+      .map(({ mailboxAddr }) => mailboxAddr);
     const names = new Set([this.cluster, ...contacts.map(clusterOf)].filter((name) => name !== ''));
     return [
       ...(silent.length > 0 ? [`no server answers at ${silent.join(', ')}`] : []),
+      ...contacts.flatMap(({ refusal }) => refusal ?? []),
       ...(names.size > 1 ? [this.clustersInWords(contacts)] : []),
     ];
   }
@@ -154,6 +164,7 @@ export class KnownServers extends Gauge {
 
   private update(): void {
     const contacts = this.contacts();
+    if (this.standing.update(contacts, this.now())) this.events.onStanding();
     const name = this.cluster === '' ? this.choose(contacts) : this.cluster;
     const own = contacts.filter((contact) => [name, ''].includes(clusterOf(contact)));
     const foreign = contacts.filter((contact) => contact.isCurrent && !own.includes(contact));

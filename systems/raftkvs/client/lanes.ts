@@ -1,12 +1,22 @@
 import { asFunction, fieldOf, newRelaxedMailboxes, Scheduler, startHub } from 'mpcal-ts/runtime';
-import type { ChannelOptions, Environment, Hub, Mailboxes, Plain, Schema, Value } from 'mpcal-ts/runtime';
+import type {
+  ChannelOptions,
+  Environment,
+  Hub,
+  Mailboxes,
+  Plain,
+  Schema,
+  Transport,
+  Value,
+} from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
 import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { clusterConstants } from '../protocol/constants.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
-import { clientMessageSchema } from '../protocol/messages.ts';
+import { clientMessageSchema, senderOf } from '../protocol/messages.ts';
+import { lowestGuest } from '../protocol/node-ids.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { guestStart } from '../protocol/sessions.ts';
@@ -25,6 +35,7 @@ export interface OwnClients {
 
 export interface ClientLanesOptions {
   readonly environment: Environment;
+  readonly transport: Transport | undefined;
   readonly interpose?: Interpose | undefined;
   /** Called when a client hits a fatal error. */
   readonly onFailure: (error: RaftkvsError) => void;
@@ -53,8 +64,9 @@ export class ClientLanes {
       for (const net of this.nets) net.readdress(server);
       this.failureDetector.readdress(server);
     };
-    this.servers = new KnownServers(config, hub, node, { onMoved, onFailure });
-    this.failureDetector = new ServerDetectors(config, this.servers, environment);
+    const onStanding = (): void => this.lanes.forEach((lane) => lane.review());
+    this.servers = new KnownServers(config, hub, node, { onMoved, onStanding, onFailure });
+    this.failureDetector = new ServerDetectors(config, this.servers, hub);
   }
 
   /** Opens a port only if `listen` is set. Rejects with RAFTKVS_CANNOT_START if that address is unusable. */
@@ -67,6 +79,7 @@ export class ClientLanes {
     const hub = await startHub({
       ...place,
       environment: hubEnvironment(options.environment),
+      transport: options.transport,
       frameLimitBytes,
     }).catch((error: unknown) => {
       throw startFailure(error, `the address ${listen?.address} of ${listen?.owner}`);
@@ -149,6 +162,7 @@ export class ClientLanes {
       hub: this.hub,
       local,
       schema: this.schema,
+      senderOf,
       isAcceptable,
     });
     this.nets.push(net);
@@ -163,8 +177,6 @@ export class ClientLanes {
   }
 }
 
-/** Guests draw random node ids from a range far above configured ids, and large enough to make collisions negligible. */
-const lowestGuest = 2 ** 40;
 const guestCount = Number.MAX_SAFE_INTEGER - lowestGuest;
 
 function newGuest(environment: Environment): number {

@@ -5,6 +5,8 @@ import { canonicalAddress, parseAddress } from '../../shared/address.ts';
 import { parseDuration, showDuration } from '../../shared/duration.ts';
 import { messageOf, nearestWord } from '../../shared/text.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
+import { idInName } from '../protocol/roles.ts';
+import type { Role } from '../protocol/roles.ts';
 import { ConfigError, readConfigText } from './problems.ts';
 import type { ConfigProblem } from './problems.ts';
 import {
@@ -22,6 +24,13 @@ export type { ConfigProblem } from './problems.ts';
 export interface ServerAddresses {
   readonly mailboxAddr: string;
   readonly monitorAddr: string;
+}
+
+/** The roles of clients, by the common names of their certificates and by their tokens. */
+export interface AccessConfig {
+  readonly certificates: Readonly<Record<string, Role>>;
+  /** A token's name serves only in messages. The token itself is not stored. */
+  readonly tokens: Readonly<Record<string, { readonly role: Role; readonly sha256: string }>>;
 }
 
 /** The configuration of a cluster and its clients. Durations are in milliseconds. */
@@ -55,6 +64,17 @@ export interface RaftkvsConfig {
   readonly sharedResourceTimeout: number;
   /** Accepted for compatibility and ignored. A section parks until its input channel has a value. */
   readonly inputChanReadTimeout: number;
+  /** Paths of PEM files. `cert` and `key` are those of the servers, where `{id}` stands for the id. */
+  readonly tls?:
+    | {
+        readonly ca: string;
+        readonly cert?: string | undefined;
+        readonly key?: string | undefined;
+        readonly mode: 'allow' | 'prefer' | 'require';
+      }
+    | undefined;
+  /** Needs `tls`. Without it, every certificate of the authority has the role admin. */
+  readonly access?: AccessConfig | undefined;
   /** By server id: the founders, from 1 to numServers, and the file's `addedServers`. */
   readonly servers: ReadonlyMap<number, ServerAddresses>;
   /** Mailbox addresses by client id, from 1 to numClients. Clients in a range share an address. */
@@ -118,7 +138,12 @@ interface Finding {
 }
 
 function toProblem({ path, ...rest }: Finding, place: { line: number; column: number }): ConfigProblem {
-  return { key: path.map(String).join('.'), ...rest, ...place };
+  const key = path.map(String).join('.');
+  if (!/^(tls\.(?!mode$)|access\.(?!certificates)|(tls|access|tokens?)$)/u.test(key))
+    return { key, ...rest, ...place };
+  // Someone may have pasted a key in place of its path, or a token in place of its hash or its name.
+  const shown = key.replace(/^(access\.tokens\.).*?(\.role|\.sha256|)$/su, '$1NAME$2');
+  return { key: shown, ...rest, value: undefined, isHidden: rest.value !== undefined, ...place };
 }
 
 function shapeFindings(issue: z.core.$ZodIssue, content: unknown): Finding[] {
@@ -139,12 +164,14 @@ function unknownKey(path: readonly PropertyKey[], key: string, value: unknown): 
 function expectedGroup(path: readonly PropertyKey[]): string {
   if (path.length === 0) return 'a file of keys and values';
   const known = knownKeys[groupName(path)];
-  return known === undefined ? 'one entry per id' : `a group of the keys ${known.join(', ')}`;
+  return known === undefined
+    ? `one entry per ${path[0] === 'access' ? 'name' : 'id'}`
+    : `a group of the keys ${known.join(', ')}`;
 }
 
 /** Converts a path to a key of `knownKeys`, replacing ids with `N`. */
 function groupName(path: readonly PropertyKey[]): string {
-  return path.length === 2 ? `${String(path[0])}.N` : path.map(String).join('.');
+  return (path.length < 2 ? path : [...path.slice(0, -1), 'N']).map(String).join('.');
 }
 
 function valueAt(content: unknown, path: readonly PropertyKey[]): unknown {
@@ -166,6 +193,7 @@ function crossFindings(content: unknown): Finding[] {
     ...clientFindings(file['numClients'], file['clients']),
     ...addressFindings(file),
     ...heartbeatFindings(file),
+    ...accessFindings(file),
   ];
 }
 
@@ -278,6 +306,36 @@ function heartbeatFindings(file: Readonly<Record<string, unknown>>): Finding[] {
       hint: 'followers would stand for election between two heartbeats',
     },
   ];
+}
+
+function accessFindings({ tls, access }: Readonly<Record<string, unknown>>): Finding[] {
+  if (access === undefined) return [];
+  const hint = 'without it, anyone could claim any name, and tokens would travel in clear';
+  const findings: Finding[] =
+    tls === undefined
+      ? [{ path: ['access'], value: undefined, expected: 'a section tls beside it', hint }]
+      : [];
+  for (const [name, value] of Object.entries(groupAt(groupAt(access)['certificates']))) {
+    if (idInName('server', name) === undefined) continue;
+    findings.push({
+      path: ['access', 'certificates', name],
+      value,
+      expected: 'no entry: a server is always an admin',
+    });
+  }
+  const hashes = new Set<string>();
+  for (const [name, token] of Object.entries(groupAt(groupAt(access)['tokens']))) {
+    const value = groupAt(token)['sha256'];
+    if (typeof value !== 'string') continue;
+    if (hashes.has(value.toLowerCase()))
+      findings.push({
+        path: ['access', 'tokens', name, 'sha256'],
+        value,
+        expected: 'a token that no other name has',
+      });
+    hashes.add(value.toLowerCase());
+  }
+  return findings;
 }
 
 /** Reads an optional duration in milliseconds. Returns undefined if it is invalid. */

@@ -8,6 +8,8 @@ export interface ConfigProblem {
   readonly key: string;
   /** The value found, or undefined if the key is missing. */
   readonly value: unknown;
+  /** True if the value is left out, because it may be a secret in the wrong place. */
+  readonly isHidden?: boolean;
   /** Completes the phrase "expected ...". */
   readonly expected: string;
   /** A suggested fix. */
@@ -29,10 +31,11 @@ export class ConfigError extends Error {
   }
 }
 
-function describe(fileName: string, { key, value, expected, hint, line, column }: ConfigProblem): string {
+function describe(fileName: string, problem: ConfigProblem): string {
+  const { key, value, isHidden, expected, hint, line, column } = problem;
   const subject = key === '' ? '' : `${key}: `;
-  const found = value === undefined ? 'but it is missing' : `but found ${showValue(value)}`;
-  return `${fileName}:${line}:${column}: ${subject}expected ${expected}, ${found}${hint === undefined ? '' : ` (${hint})`}`;
+  const found = value === undefined ? ', but it is missing' : `, but found ${showValue(value)}`;
+  return `${fileName}:${line}:${column}: ${subject}expected ${expected}${isHidden === true ? '' : found}${hint === undefined ? '' : ` (${hint})`}`;
 }
 
 /** A parsed file with the positions of its keys. */
@@ -61,7 +64,10 @@ export function readConfigText(text: string): ConfigText {
   };
   const problemAt = (offset: number, reason: string): ConfigProblem => {
     const { line, column } = place(offset);
-    return { key: '', value: lineAt(text, line), expected: `well-formed YAML: ${reason}`, line, column };
+    const found = isInSecretSection(text, line)
+      ? { value: undefined, isHidden: true }
+      : { value: lineAt(text, line) };
+    return { key: '', ...found, expected: `well-formed YAML: ${reason}`, line, column };
   };
   // Warnings count as errors, because an unknown tag would silently change a value.
   const faults = [...document.errors, ...document.warnings].map(({ code, pos, message }) =>
@@ -105,6 +111,12 @@ function aliasesOf(document: Document): readonly AliasUse[] {
     },
   });
   return uses;
+}
+
+/** True if the last top-level key at or before this line is one that may hold a misplaced secret. */
+function isInSecretSection(text: string, line: number): boolean {
+  const lines = text.split('\n').slice(0, line);
+  return /^(tls|access|tokens?)\b/u.test(lines.findLast((row) => /^\w+ *:/u.test(row)) ?? '');
 }
 
 function lineAt(text: string, line: number): string {

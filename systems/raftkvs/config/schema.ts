@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { durationExpectation, parseDuration } from '../../shared/duration.ts';
 import { parseSize, sizeExpectation } from '../../shared/size.ts';
+import { roles } from '../protocol/roles.ts';
 
 /**
  * The schema of a configuration file, with one leaf per key. A leaf's error message describes the expected value.
@@ -42,6 +43,14 @@ const pathLeaf = leaf('the path of a directory', (raw) =>
   typeof raw === 'string' && raw.trim() !== '' ? raw : undefined,
 );
 
+const fileLeaf = leaf('the path of a file in PEM format', (raw) =>
+  typeof raw === 'string' && /^[^\n]*\S$/u.test(raw) ? raw : undefined,
+);
+
+function choiceLeaf<Word extends string>(words: readonly Word[]) {
+  return leaf(`one of ${words.join(', ')}`, (raw) => words.find((word) => word === raw));
+}
+
 /** An optional group of keys. */
 function group<Shape extends z.ZodRawShape>(shape: Shape) {
   return z.strictObject(shape).prefault({} as z.input<z.ZodObject<Shape, z.core.$strict>>);
@@ -65,6 +74,23 @@ const mailboxesShape = {
   writeTimeout: durationLeaf(50),
 };
 
+const tlsShape = {
+  ca: fileLeaf,
+  cert: fileLeaf.optional(),
+  key: fileLeaf.optional(),
+  mode: choiceLeaf(['allow', 'prefer', 'require']).default('require'),
+};
+const tokenShape = {
+  role: choiceLeaf(roles),
+  sha256: leaf("the token's SHA-256 hash, as 64 hexadecimal digits", (raw) =>
+    typeof raw === 'string' && /^[\da-f]{64}$/iu.test(raw) ? raw.toLowerCase() : undefined,
+  ),
+};
+const accessShape = {
+  certificates: z.record(z.string(), choiceLeaf(roles)).default({}),
+  tokens: z.record(z.string(), z.strictObject(tokenShape)).default({}),
+};
+
 /** Upper limits for numServers and numClients. */
 export const mostServers = 99;
 const mostClients = 100_000;
@@ -84,6 +110,8 @@ export const configSchema = z.strictObject({
   appendEntriesSendInterval: durationLeaf(defaultHeartbeatMilliseconds),
   sharedResourceTimeout: durationLeaf(2),
   inputChanReadTimeout: durationLeaf(20),
+  tls: z.strictObject(tlsShape).optional(),
+  access: z.strictObject(accessShape).optional(),
   servers: z.record(z.string(), z.strictObject(serverShape)),
   addedServers: z.record(z.string(), z.strictObject(serverShape)).default({}),
   clients: z.record(z.string(), z.strictObject(clientShape)).default({}),
@@ -97,6 +125,9 @@ export const knownKeys: Readonly<Record<string, readonly string[]>> = {
   fd: Object.keys(detectorShape),
   mailboxes: Object.keys(mailboxesShape),
   leaderElection: Object.keys(electionShape),
+  tls: Object.keys(tlsShape),
+  access: Object.keys(accessShape),
+  'access.tokens.N': Object.keys(tokenShape),
   'servers.N': Object.keys(serverShape),
   'addedServers.N': Object.keys(serverShape),
   'clients.N': Object.keys(clientShape),

@@ -1,7 +1,8 @@
 import { makeTuple } from 'mpcal-ts/runtime';
-import type { Hub, OutgoingChannel, Registration, Value } from 'mpcal-ts/runtime';
+import type { Hub, OutgoingChannel, PeerIdentity, Registration, Value } from 'mpcal-ts/runtime';
 import { z } from 'zod';
 import { parseAddress } from '../../shared/address.ts';
+import { roles } from './roles.ts';
 
 /**
  * The messages by which a process finds out which server listens at an address. The spec knows only ids, so these use
@@ -35,6 +36,8 @@ const descriptionSchema = z.object({
   /** Empty until the cluster has committed its name. */
   cluster: z.string(),
   hasLeader: z.boolean(),
+  /** The role that the server gives the inquirer. */
+  access: z.enum(roles).optional(),
   /** The log index of the membership. */
   index: z.int(),
   members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
@@ -65,16 +68,16 @@ export function receiveJson<Message>(
   hub: Hub,
   mailbox: Value,
   schema: z.ZodType<Message>,
-  receive: (message: Message) => void,
+  receive: (message: Message, peer: PeerIdentity | undefined) => void,
   longestMessageBytes = 1024 * 1024,
 ): Registration {
   return hub.register(mailbox, {
     capacityMessages: 1,
     capacityBytes: longestMessageBytes,
-    accept: (payload, origin) => {
+    accept: (payload, origin, peer) => {
       if (origin !== undefined || payload.length > longestMessageBytes) return 'invalid';
       const { success, data } = schema.safeParse(JSON.parse(new TextDecoder().decode(payload)));
-      if (success) receive(data);
+      if (success) receive(data, peer);
       return success ? 'taken' : 'invalid';
     },
   });

@@ -19,6 +19,8 @@ export interface Sighting {
   readonly description: Description | undefined;
   /** False if the server could describe itself, but has not done so lately. */
   readonly isCurrent: boolean;
+  /** Says why, if the last attempt to connect failed over either side's credentials. */
+  readonly refusal?: string | undefined;
 }
 
 interface Watch {
@@ -52,18 +54,23 @@ export class Inquirer {
     this.node = node;
     this.link = linkOptions(config);
     this.onNews = onNews;
-    this.registration = receiveJson(hub, replyMailbox(node), replySchema, ({ address, description }) => {
-      const watch = this.watches.get(address);
-      if (watch === undefined) return;
-      const answeredMilliseconds = hub.environment.clock.nowMilliseconds();
-      Object.assign(watch, {
-        description,
-        answeredMilliseconds,
-        waitingMilliseconds: undefined,
-        isSilent: false,
-      });
-      onNews();
-    });
+    this.registration = receiveJson(
+      hub,
+      replyMailbox(node),
+      replySchema,
+      ({ address, description }, peer) => {
+        const watch = this.watches.get(address);
+        if (watch === undefined || peer?.mayActAs(description.id) === false) return;
+        const answeredMilliseconds = hub.environment.clock.nowMilliseconds();
+        Object.assign(watch, {
+          description,
+          answeredMilliseconds,
+          waitingMilliseconds: undefined,
+          isSilent: false,
+        });
+        onNews();
+      },
+    );
   }
 
   /** Replaces the set of addresses. */
@@ -84,7 +91,9 @@ export class Inquirer {
     if (features?.includes(descriptionFeature) === false)
       return { version: features.includes(versionFeature) ? 2 : 1, description: undefined, isCurrent: true };
     const { description, isSilent = true } = this.watches.get(address) ?? {};
-    return { version: features === undefined ? undefined : 3, description, isCurrent: !isSilent };
+    const refusal = this.hub.refusalAt(address);
+    const isCurrent = !isSilent && refusal === undefined;
+    return { version: features === undefined ? undefined : 3, description, isCurrent, refusal };
   }
 
   /** Asks all addresses at once. Returns a test of whether one has answered since. */

@@ -15,6 +15,10 @@ export function clientMessageSchema(): Schema<MessageToClient> {
   return model({ NumServers: mostServers }).schemas.MessageToClient;
 }
 
+export function senderOf(message: Value): Value {
+  return fieldOf(message, 'msource');
+}
+
 /** Completes the schema with two things that a type cannot know: who received the message, and its size in bytes. */
 export function suitsServer(id: number, message: Value): boolean {
   const fields = asFunction(message);

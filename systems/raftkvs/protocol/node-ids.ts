@@ -1,3 +1,6 @@
+/** Guests draw random node ids from a range far above configured ids, and large enough to make collisions negligible. */
+export const lowestGuest = 2 ** 40;
+
 /**
  * The spec's process ids for a cluster of n servers. Server i has id i. The helpers follow in blocks of n, then the
  * crashers, then the clients.

@@ -52,6 +52,8 @@ export interface Failure {
   readonly failure: 'full' | 'reused' | 'outdated' | 'ended' | 'abandoned';
   /** True if an earlier transmission of the request may take effect. */
   readonly isInDoubt: boolean;
+  /** The host adds this if it has abandoned the request over the client's credentials. */
+  readonly denial?: RaftkvsError | undefined;
 }
 
 /** The maximum combined size of a key and its value, in UTF-8 bytes. */
@@ -62,6 +64,9 @@ export const requestLimitBytes = 1_572_864;
  * once.
  */
 export const frameLimitBytes = 256 * 1024 * 1024;
+
+/** Over TLS a server knows its clients from its peers. The largest request has a key and two values. */
+export const clientFrameLimitBytes = 4 * 1024 * 1024;
 
 export const longestIdempotencyKey = 255;
 
@@ -75,7 +80,11 @@ export function checkRequest(request: Request): void {
     checkText('expected value', request.expected);
     checkSize(request.key, request.expected);
   }
-  if (request.type === 'list') checkText('first key', request.from);
+  if (request.type === 'list') {
+    checkText('first key', request.from);
+    // A listing continues at the last key with one more character.
+    checkSize(request.from.slice(0, -1), '');
+  }
   if (isKeyed(request)) {
     checkText('idempotency key', request.idempotencyKey);
     const { length } = request.idempotencyKey;

@@ -1,5 +1,5 @@
 import { newDummy, newFailureDetector, Resource } from 'mpcal-ts/runtime';
-import type { Attempt, Environment, FailureDetectorOptions, Value } from 'mpcal-ts/runtime';
+import type { Attempt, FailureDetectorOptions, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 
 interface AddressBook {
@@ -13,11 +13,16 @@ export class ServerDetectors extends Resource {
   private readonly detectors = new Map<Value, Resource>();
   private readonly unwatched = newDummy(false);
 
-  constructor(config: RaftkvsConfig, addresses: AddressBook, environment: Environment) {
+  constructor(
+    config: RaftkvsConfig,
+    addresses: AddressBook,
+    { environment, transport }: Pick<FailureDetectorOptions, 'environment' | 'transport'>,
+  ) {
     super();
     this.addresses = addresses;
     this.options = {
       environment,
+      transport,
       pullIntervalMilliseconds: config.fd.pullInterval,
       // Suspecting a silent leader is pointless until another can be elected. A refused connection counts immediately.
       timeoutMilliseconds: Math.max(config.fd.timeout, config.leaderElection.timeout),

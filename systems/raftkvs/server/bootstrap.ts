@@ -1,10 +1,9 @@
 import { newMonitor, nodeEnvironment, Scheduler, startHub } from 'mpcal-ts/runtime';
-import type { Environment } from 'mpcal-ts/runtime';
+import type { Environment, Hub } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { serversInWords } from '../config/config.ts';
-import type { RaftkvsConfig } from '../config/config.ts';
+import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
-import { hubEnvironment } from '../protocol/hub-environment.ts';
 import type { Interpose } from '../protocol/bind-server.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
 import { currentFeature, versionFeature } from '../protocol/peer-versions.ts';
@@ -15,6 +14,7 @@ import { memoryBudget } from './memory.ts';
 import type { NoteFiles } from './note-files.ts';
 import { Server } from './running-server.ts';
 import type { RunningServer } from './running-server.ts';
+import { ServerSecurity } from './security.ts';
 import { openServerStorage } from './storage.ts';
 
 export type { RunningServer } from './running-server.ts';
@@ -23,6 +23,10 @@ export interface ServerOptions {
   readonly logger: Logger;
   /** The clock, randomness and event loop. Defaults to Node's. */
   readonly environment?: Environment;
+  /** The addresses to listen on, if they are not those at which the configuration says that others reach the server. */
+  readonly listen?: { readonly [Port in keyof ServerAddresses]?: string | undefined };
+  /** The file that the configuration came from. With `tls`, the server applies changes to its `access` section. */
+  readonly configPath?: string;
   /** Wraps each resource, for tests. */
   readonly interpose?: Interpose;
   /** Replaces the small files beside the data directory, for a simulation. */
@@ -54,6 +58,14 @@ export async function startServer(
     );
   }
   const { logger, environment = nodeEnvironment(), interpose, trustData } = options;
+  let hub: Hub | undefined;
+  const holderOf: Hub['holderOf'] = (guest) => hub?.holderOf(guest);
+  const security = new ServerSecurity(config, id, {
+    environment,
+    logger,
+    configPath: options.configPath,
+    holderOf,
+  });
   const scheduler = new Scheduler(environment, scheduling);
   const opened: (() => Promise<void>)[] = [];
   try {
@@ -65,21 +77,25 @@ export async function startServer(
       throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
     }
     const hubOptions = {
-      environment: hubEnvironment(environment),
+      ...security.network,
+      advertisedAddress: options.listen?.mailboxAddr && addresses.mailboxAddr,
       frameLimitBytes,
       connectionLimit,
       features: [versionFeature, descriptionFeature, currentFeature],
     };
-    const hub = await startHub({ listenAddress: addresses.mailboxAddr, ...hubOptions }).catch(
-      (error: unknown) => {
-        throw startFailure(error, `servers.${id}.mailboxAddr ${addresses.mailboxAddr}`);
-      },
-    );
-    opened.push(() => hub.close());
-    const monitor = await newMonitor(addresses.monitorAddr, { environment, connectionLimit }).catch(
-      (error: unknown) => {
-        throw startFailure(error, `servers.${id}.monitorAddr ${addresses.monitorAddr}`);
-      },
+    const listening = <T>(port: keyof ServerAddresses, open: (address: string) => Promise<T>): Promise<T> => {
+      const own = options.listen?.[port];
+      return open(own ?? addresses[port]).catch((error: unknown) => {
+        throw startFailure(
+          error,
+          own === undefined ? `servers.${id}.${port} ${addresses[port]}` : `the address ${own}`,
+        );
+      });
+    };
+    hub = await listening('mailboxAddr', (listenAddress) => startHub({ listenAddress, ...hubOptions }));
+    opened.push(hub.close.bind(hub));
+    const monitor = await listening('monitorAddr', (address) =>
+      newMonitor(address, { ...security.network, connectionLimit }),
     );
     return new Server(config, id, {
       environment,
@@ -87,6 +103,7 @@ export async function startServer(
       interpose,
       logger,
       storage,
+      security,
       hub,
       monitor,
       isVouchedFor,

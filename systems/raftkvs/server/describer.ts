@@ -1,4 +1,4 @@
-import type { ChannelOptions, DurableStore, Hub, Registration } from 'mpcal-ts/runtime';
+import type { ChannelOptions, DurableStore, Hub, PeerIdentity, Registration } from 'mpcal-ts/runtime';
 import {
   inquiryMailbox,
   inquirySchema,
@@ -7,6 +7,7 @@ import {
   sendJson,
 } from '../protocol/descriptions.ts';
 import type { Description, Inquiry } from '../protocol/descriptions.ts';
+import type { Role } from '../protocol/roles.ts';
 
 /** An inquirer hears of changes for this long after its last inquiry. */
 const leaseMilliseconds = 10_000;
@@ -18,21 +19,26 @@ export interface DescriberOptions {
   readonly store: DurableStore;
   readonly addressOf: (node: number) => string | undefined;
   readonly describe: () => Description;
+  readonly roleOf: (peer: PeerIdentity | undefined) => Role | undefined;
 }
+
+type Asked = Inquiry & { readonly peer: PeerIdentity | undefined };
 
 /** Answers the inquiries of clients and other servers, and tells them of changes. */
 export class Describer {
   private readonly options: DescriberOptions;
   private readonly registration: Registration;
   /** In the order in which their leases end. */
-  private readonly inquirers = new Map<string, Inquiry & { readonly endMilliseconds: number }>();
+  private readonly inquirers = new Map<string, Asked & { readonly endMilliseconds: number }>();
   /** The inquirers that await a reply. At most one batch waits for the disk, so a disk that hangs costs no memory. */
-  private readonly unanswered = new Map<string, Inquiry>();
+  private readonly unanswered = new Map<string, Asked>();
   private awaitsDisk = false;
 
   constructor(options: DescriberOptions) {
     this.options = options;
-    this.registration = receiveJson(options.hub, inquiryMailbox, inquirySchema, (inquiry) => {
+    this.registration = receiveJson(options.hub, inquiryMailbox, inquirySchema, (sent, peer) => {
+      if (peer?.mayActAs(sent.node) === false) return;
+      const inquiry = { ...sent, peer };
       const key = `${inquiry.node} ${inquiry.address}`;
       this.inquirers.delete(key);
       this.inquirers.set(key, { ...inquiry, endMilliseconds: this.now() + leaseMilliseconds });
@@ -42,7 +48,7 @@ export class Describer {
     });
   }
 
-  /** Call when the membership or the leader has changed. */
+  /** Call when the membership, the leader or the roles have changed. */
   announce(): void {
     this.endLeases();
     for (const [key, inquiry] of this.inquirers) this.unanswered.set(key, inquiry);
@@ -72,15 +78,16 @@ export class Describer {
     const inquirers = [...this.unanswered.values()];
     this.unanswered.clear();
     this.awaitsDisk = true;
-    const { hub, link, store, addressOf, describe } = this.options;
+    const { hub, store, addressOf, describe, roleOf } = this.options;
     const description = describe();
     // Clients keep the name of a cluster for good, so a crash must not undo it.
     store.release(() => {
-      for (const { node, address } of hub.isClosed ? [] : inquirers) {
+      for (const { node, address, peer } of hub.isClosed ? [] : inquirers) {
+        const link = { ...this.options.link, admits: (other: PeerIdentity) => other.mayActAs(node) };
         const [route, mailbox] = [addressOf(node), replyMailbox(node)];
         const channel =
           route === undefined ? hub.openRouted(mailbox, link) : hub.openRelaxed(route, mailbox, link);
-        sendJson(channel, { address, description });
+        sendJson(channel, { address, description: { ...description, access: roleOf(peer) } });
       }
       this.awaitsDisk = false;
       this.reply();

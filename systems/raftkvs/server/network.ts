@@ -1,9 +1,9 @@
-import { asFunction, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
+import { asFunction, fieldOf, mailboxLength, newRelaxedMailboxes } from 'mpcal-ts/runtime';
 import type { Environment, Hub, Mailboxes, Plain, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
-import { serverMessageSchema, suitsServer } from '../protocol/messages.ts';
+import { senderOf, serverMessageSchema, suitsServer } from '../protocol/messages.ts';
 import { PeerVersions } from '../protocol/peer-versions.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { AddressBook } from './address-book.ts';
@@ -11,11 +11,13 @@ import { Describer } from './describer.ts';
 import { hungDiskMilliseconds } from './health.ts';
 import type { MemoryBudget } from './memory.ts';
 import type { ServerResources } from './parameters.ts';
+import type { ServerSecurity } from './security.ts';
 import type { ServerStorage } from './storage.ts';
 
 interface NetworkParts {
   readonly hub: Hub;
   readonly environment: Environment;
+  readonly security: ServerSecurity;
   readonly storage: ServerStorage;
   readonly budget: MemoryBudget;
   /** Sees each valid message before the archetypes do. */
@@ -35,7 +37,7 @@ export class ServerNetwork {
   constructor(
     config: RaftkvsConfig,
     id: number,
-    { hub, environment, storage, budget, onMessage, onSent, describe }: NetworkParts,
+    { hub, environment, security, storage, budget, onMessage, onSent, describe }: NetworkParts,
   ) {
     const cluster = (): string => storage.cluster.value as string;
     this.addresses = new AddressBook(config, id, hub, cluster, (server) => {
@@ -49,6 +51,7 @@ export class ServerNetwork {
       store: storage.store,
       addressOf,
       describe,
+      roleOf: (peer) => security.roleOf(peer),
     });
     this.net = newRelaxedMailboxes<Plain>({
       ...mailboxesOptions(config),
@@ -57,8 +60,12 @@ export class ServerNetwork {
       hub,
       local: [id],
       schema: serverMessageSchema(config.numServers),
-      isAcceptable: (message) => {
+      senderOf,
+      isAcceptable: (message, peer) => {
         if (!suitsServer(id, message)) return false;
+        const command = peer && asFunction(message).get('mcmd');
+        const denial = command && security.denial(peer, fieldOf(command, 'type') as string);
+        if (denial) throw denial;
         onMessage(asFunction(message));
         return true;
       },
@@ -66,7 +73,7 @@ export class ServerNetwork {
       isUrgent: (message) => asFunction(message).get('mround') === 0,
       urgentSkipsDisk: () => storage.store.writingMilliseconds < hungDiskMilliseconds,
     });
-    this.fd = new ServerDetectors(config, this.addresses, environment);
+    this.fd = new ServerDetectors(config, this.addresses, security.network);
     this.versions = new PeerVersions(this.net, config.numServers, environment.clock);
   }
 

@@ -28,6 +28,7 @@ import { ServerNetwork } from './network.ts';
 import { serverParameters } from './parameters.ts';
 import { Quota } from './quota.ts';
 import { RequestTimes } from './request-times.ts';
+import type { ServerSecurity } from './security.ts';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 import type { ServerStorage } from './storage.ts';
 import { WaitReport } from './wait-report.ts';
@@ -35,6 +36,8 @@ import { WaitReport } from './wait-report.ts';
 /** A server that runs in this process. */
 export interface RunningServer extends Observable {
   readonly id: number;
+  /** For the HTTP API. It may change in any release. */
+  readonly security: ServerSecurity;
   /** Rejects with RAFTKVS_FAILED on a fatal error, after which the caller must still call `stop`. Never resolves. */
   readonly failed: Promise<never>;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
@@ -54,6 +57,7 @@ interface ServerParts {
   readonly interpose: Interpose | undefined;
   readonly logger: Logger;
   readonly storage: ServerStorage;
+  readonly security: ServerSecurity;
   readonly hub: Hub;
   readonly monitor: Monitor;
   readonly isVouchedFor: boolean;
@@ -62,6 +66,7 @@ interface ServerParts {
 
 export class Server implements RunningServer {
   readonly id: number;
+  readonly security: ServerSecurity;
   readonly failed: Promise<never>;
   private readonly config: RaftkvsConfig;
   private readonly parts: ServerParts;
@@ -83,6 +88,7 @@ export class Server implements RunningServer {
     this.id = id;
     this.config = config;
     this.parts = parts;
+    this.security = parts.security;
     this.serverMetrics = newServerMetrics(this, { scheduler, hub, store: storage.store });
     const requestTimes = new RequestTimes(this.serverMetrics, environment.clock);
     this.log = new ServerLog(logger, storage);
@@ -264,6 +270,7 @@ export class Server implements RunningServer {
       { event: 'start', id, ...addresses },
       `server ${id} of ${config.servers.size} at ${addresses?.mailboxAddr}`,
     );
+    this.security.reportCertificate();
     this.log.recovered();
     if (circumstances.isVouchedFor && storage.isLearner.value === true)
       this.log.vouchedFor(foundingMilliseconds(config.leaderElection, circumstances));
@@ -283,6 +290,7 @@ export class Server implements RunningServer {
     this.learn(members);
     this.log.standing();
     this.log.followers(this.checkup.followers());
+    if (this.security.review()) this.network.describer.announce();
     if (this.quota.wasFull) this.reportUsage();
     const others = this.located(everybody(members, this.contacts.ids).filter((id) => id !== this.id));
     for (const { id, mailboxAddr } of others)

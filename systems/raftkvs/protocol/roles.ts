@@ -1,0 +1,37 @@
+import { RaftkvsError } from '../errors.ts';
+
+/** Each role includes those before it. */
+export const roles = ['read', 'write', 'admin'] as const;
+
+export type Role = (typeof roles)[number];
+
+/** `open` opens the session that every client needs. */
+const rolesNeeded: ReadonlyMap<string, Role> = new Map([
+  ...['open', 'get', 'list', 'status'].map((operation) => [operation, 'read'] as const),
+  ...['put', 'delete', 'cas'].map((operation) => [operation, 'write'] as const),
+]);
+
+/** An operation is the `type` of a request, `status` or `backup`. Any that is not listed above needs `admin`. */
+function roleNeeded(operation: string): Role {
+  return rolesNeeded.get(operation) ?? 'admin';
+}
+
+export function permits(role: Role | undefined, operation: string): boolean {
+  return role !== undefined && roles.indexOf(role) >= roles.indexOf(roleNeeded(operation));
+}
+
+/** @param caller Such as `the token "backups"`. */
+export function forbidden(caller: string, role: Role | undefined, operation: string): RaftkvsError {
+  const what = operation === 'server' ? 'a change of membership' : operation;
+  const has = role === undefined ? 'has none' : `has the role ${role}`;
+  return new RaftkvsError(
+    'RAFTKVS_FORBIDDEN',
+    `${what} needs the role ${roleNeeded(operation)}, but ${caller} ${has}. The servers' access section sets it`,
+  );
+}
+
+/** The id in a certificate's name such as `server-2` or `client-1`. Undefined for any other name. */
+export function idInName(kind: 'server' | 'client', name: string): number | undefined {
+  const digits = name.startsWith(`${kind}-`) ? name.slice(kind.length + 1) : '';
+  return /^[1-9]\d{0,8}$/u.test(digits) ? Number(digits) : undefined;
+}

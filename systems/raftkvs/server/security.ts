@@ -1,0 +1,171 @@
+import { createServer } from 'node:http';
+import type { RequestListener, Server } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import { NetworkError } from 'mpcal-ts/runtime';
+import type { Environment, HubOptions, PeerIdentity, PeerName, Plain, TlsTransport } from 'mpcal-ts/runtime';
+import type { Logger } from '../../shared/log.ts';
+import type { ConnectOptions } from '../client/connect.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { RaftkvsError } from '../errors.ts';
+import { hubEnvironment } from '../protocol/hub-environment.ts';
+import { lowestGuest, NodeIds } from '../protocol/node-ids.ts';
+import { clientFrameLimitBytes } from '../protocol/requests.ts';
+import { forbidden, idInName, permits } from '../protocol/roles.ts';
+import type { Role } from '../protocol/roles.ts';
+import { openTls } from '../start-failure.ts';
+import { AccessFile } from './access-file.ts';
+import { Access, inWords, isServer } from './access.ts';
+
+interface SecurityParts {
+  readonly environment: Environment;
+  readonly logger: Logger;
+  readonly configPath: string | undefined;
+  /** The peer whose connection has announced a guest's mailbox. */
+  readonly holderOf: (guest: number) => PeerName | undefined;
+}
+
+/** Decides who may connect to a server, which ids they may use, and what they may ask for. */
+export class ServerSecurity {
+  /** For the hub, the monitor and the failure detectors. */
+  readonly network: Pick<HubOptions, 'environment' | 'transport' | 'frameLimitOf'>;
+  /** For a client inside the server. */
+  readonly clientOptions: Pick<ConnectOptions, 'tls'>;
+  private readonly config: RaftkvsConfig;
+  private readonly parts: SecurityParts;
+  private readonly ids: NodeIds;
+  private readonly transport: TlsTransport | undefined;
+  private readonly file: AccessFile | undefined;
+  private access: Access;
+  private reportedExpiry: number | undefined = undefined;
+
+  /** Throws RAFTKVS_CANNOT_START if the credentials are unusable, or not those of server `id`. */
+  constructor(config: RaftkvsConfig, id: number, parts: SecurityParts) {
+    const { logger, configPath } = parts;
+    const environment = hubEnvironment(parts.environment, (problem) => this.warn(problem));
+    const files = config.tls && filesOf(config.tls, id);
+    this.config = config;
+    this.parts = parts;
+    this.ids = new NodeIds(config.numServers);
+    this.access = new Access(config.access);
+    this.transport =
+      files &&
+      openTls(environment, {
+        ...files,
+        mode: config.tls?.mode,
+        mayActAs: (peer, node) => this.mayActAs(peer, node),
+        nameOfToken: (token) => this.access.nameOfToken(token),
+        refusalOf: (peer) =>
+          this.roleOf(peer) ? undefined : `${inWords(peer)} has no role. Add it to access.certificates`,
+      });
+    const name = this.transport?.identity?.name ?? `server-${id}`;
+    if (name !== `server-${id}`) {
+      const message = `the certificate ${files?.cert} is for "${name}", but this server needs one for "server-${id}"`;
+      throw new RaftkvsError('RAFTKVS_CANNOT_START', message);
+    }
+    const frameLimitOf = (peer: PeerName): number => (isServer(peer) ? Infinity : clientFrameLimitBytes);
+    this.network = { environment, transport: this.transport, frameLimitOf };
+    // In the mode allow, other servers may not have TLS yet.
+    this.clientOptions = files === undefined || config.tls?.mode === 'allow' ? {} : { tls: files };
+    this.file = files && configPath !== undefined ? new AccessFile(configPath, logger) : undefined;
+  }
+
+  /** A caller without an identity has come over plain TCP, which this server still accepts. */
+  roleOf(peer: PeerName | undefined): Role | undefined {
+    return peer === undefined ? 'admin' : this.access.roleOf(peer);
+  }
+
+  /** Returns RAFTKVS_FORBIDDEN if the peer's role is too low for an operation, such as `put` or `backup`. */
+  denial(peer: PeerName | undefined, operation: string): RaftkvsError | undefined {
+    const role = this.roleOf(peer);
+    return peer === undefined || permits(role, operation)
+      ? undefined
+      : forbidden(inWords(peer), role, operation);
+  }
+
+  /** An HTTPS server with this server's certificate and mode. Without `tls`, an HTTP server. */
+  createHttpServer(listener: RequestListener): Server {
+    const { transport } = this;
+    const server =
+      transport === undefined
+        ? createServer(listener)
+        : transport.secure(createHttpsServer(transport.serverOptions(), listener));
+    return server.on('listening', () => {
+      const { address, port } = server.address() as { address: string; port: number };
+      if (transport?.acceptsPlain === false || /^(127\.|::1$)/u.test(address)) return;
+      const message = `port ${port} accepts plain HTTP from other machines, so anyone who reaches it is an admin`;
+      this.warn(new NetworkError('PORT_UNPROTECTED', `${message}. Require TLS, or listen on loopback`));
+    });
+  }
+
+  /** The caller of a request to such a server. Undefined on plain HTTP. Throws RAFTKVS_UNAUTHENTICATED. */
+  identify(
+    socket: Parameters<TlsTransport['identify']>[0],
+    token: string | undefined,
+  ): PeerIdentity | undefined {
+    const identity = this.transport?.identify(socket, token);
+    const fault =
+      identity === undefined && token !== undefined
+        ? 'the token has travelled in clear. Replace it, and use https with a server that has tls'
+        : identity;
+    if (typeof fault === 'string') throw new RaftkvsError('RAFTKVS_UNAUTHENTICATED', fault);
+    return fault;
+  }
+
+  /** Call every second. Returns true if the roles have changed. */
+  review(): boolean {
+    this.reportCertificate();
+    const section = this.file?.poll(this.access.section);
+    if (section === undefined) return false;
+    this.access = new Access(section);
+    this.transport?.review();
+    return true;
+  }
+
+  /** Logs the certificate in use, if it is new. */
+  reportCertificate(): void {
+    const expiry = this.transport?.expiryUnixMilliseconds;
+    if (expiry === undefined || expiry === this.reportedExpiry) return;
+    this.reportedExpiry = expiry;
+    const [mode, validUntil] = [this.config.tls?.mode, new Date(expiry).toISOString()];
+    const roles = this.access.section === undefined ? '; without access, every certificate is an admin' : '';
+    this.parts.logger.info(
+      { event: 'certificate', mode, validUntil },
+      `uses TLS in the mode ${mode}, with a certificate that is valid until ${validUntil}${roles}`,
+    );
+  }
+
+  private mayActAs(peer: PeerName, node: Plain): boolean {
+    if (typeof node !== 'number') return false;
+    if (node >= lowestGuest) {
+      // Guests choose random ids, so an id belongs to whoever connected with it.
+      const { name, isToken } = this.parts.holderOf(node) ?? peer;
+      return name === peer.name && isToken === peer.isToken;
+    }
+    if (peer.isToken) return false;
+    if (node <= this.ids.lastServer) return idInName('server', peer.name) === node;
+    const [named, claimed] = [idInName('client', peer.name), this.ids.clientOf(node)];
+    const address = this.config.clients.get(claimed);
+    return named === claimed || (address !== undefined && address === this.config.clients.get(named ?? 0));
+  }
+
+  /** Security is the operator's business, so its warnings go to the log. */
+  private warn(problem: Error): void {
+    const code = problem instanceof NetworkError ? problem.code : undefined;
+    const isAboutSecurity =
+      this.config.tls !== undefined || code === 'PORT_UNPROTECTED' || code === 'PEER_REFUSED';
+    if (!isAboutSecurity) this.parts.environment.warn?.(problem);
+    else this.parts.logger.warn({ event: 'network', code }, problem.message);
+  }
+}
+
+function filesOf(
+  { ca, cert, key }: NonNullable<RaftkvsConfig['tls']>,
+  id: number,
+): NonNullable<ConnectOptions['tls']> & { readonly ca: string } {
+  if (cert === undefined || key === undefined)
+    throw new RaftkvsError(
+      'RAFTKVS_CANNOT_START',
+      'a server needs tls.cert and tls.key in the configuration',
+    );
+  return { ca, cert: cert.replaceAll('{id}', String(id)), key: key.replaceAll('{id}', String(id)) };
+}
