@@ -7,7 +7,7 @@ SHELL := /bin/bash
 
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
-SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts' 2>/dev/null)
+SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
 .PHONY: playground bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean

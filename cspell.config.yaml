@@ -3,7 +3,7 @@ language: en,en-GB
 files:
   - '**/*.md'
   - Makefile
-  - '{bench,bundling,catalogue,checker,cli,compiler,runtime,simulation,systems,template,web}/**/*.ts'
+  - '{bench,bundling,catalogue,checker,cli,compiler,runtime,simulation,systems,template,web}/**/*.{ts,tsx}'
   - test/**/*.ts
 useGitignore: true
 dictionaryDefinitions:

@@ -63,7 +63,16 @@ const arrows = {
     'compiler',
     'runtime',
   ],
-  'checker/diagram': ['checker/conformance', 'checker/trace', 'runtime'],
+  'checker/diagram': ['checker/conformance', 'checker/trace', 'compiler', 'runtime'],
+  'checker/session': [
+    'checker/diagram',
+    'checker/conformance',
+    'checker/trace',
+    'checker/search',
+    'checker/model',
+    'compiler',
+    'runtime',
+  ],
   'checker/parallel': [
     'checker/simulate',
     'checker/search',
@@ -103,6 +112,8 @@ const doors = {
   'pino-pretty': ['systems'],
   'prom-client': ['runtime/node', 'systems'],
   'hdr-histogram-js': ['bench'],
+  preact: ['web'],
+  '@dagrejs': ['checker/session'],
   esbuild: ['bundling', 'checker/diagram'],
 };
 
@@ -189,7 +200,7 @@ const allFolders = [
   'test',
 ];
 const doorConfigs = [...new Set(allFolders)].map((folder) => ({
-  files: folder.includes('/') ? [`${folder}/**/*.ts`] : [`${folder}/**/*.ts`],
+  files: [`${folder}/**/*.{ts,tsx}`],
   ignores: folder.includes('/') ? [] : innerFolders(folder).map((inner) => `${inner}/**`),
   rules: {
     'no-restricted-imports': [
@@ -206,13 +217,13 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
 export default tseslint.config(
   { ignores: ['dist/', 'site/', 'tmp/', 'generated/', 'node_modules/', 'test/golden/'] },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
-  ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.ts'] })),
+  ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.{ts,tsx}'] })),
   {
-    files: ['**/*.ts'],
+    files: ['**/*.{ts,tsx}'],
     plugins: { 'import-x': importX },
     settings: {
-      'import-x/extensions': ['.ts'],
-      'import-x/parsers': { '@typescript-eslint/parser': ['.ts'] },
+      'import-x/extensions': ['.ts', '.tsx'],
+      'import-x/parsers': { '@typescript-eslint/parser': ['.ts', '.tsx'] },
       'import-x/resolver': { node: { extensions: ['.ts', '.js'] } },
     },
     rules: {

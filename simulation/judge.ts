@@ -6,7 +6,7 @@ import {
   LogReader,
   validateRun,
 } from '../checker/index.ts';
-import type { ConformanceReport, Log } from '../checker/index.ts';
+import type { ConformanceReport, Log, TraceSpec } from '../checker/index.ts';
 import { loadValidation } from '../checker/internals.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
@@ -15,10 +15,12 @@ import type { SimulatedRun } from './run.ts';
 /** Validates and draws runs. This file alone needs the checker, so it loads on demand. */
 export class Judge {
   private readonly validate: ((logs: readonly Log[]) => ConformanceReport) | undefined;
+  private readonly spec: TraceSpec | undefined;
 
   constructor({ spec, ...options }: SimulationOptions) {
     if (spec === false) return;
     const { texts, options: loaded } = loadValidation({ ...options, spec, strict: true });
+    this.spec = texts;
     // Without rules, the validator takes a restart for two runs that were mixed up.
     this.validate = (logs) => validateRun(texts, logs, { restarts: {}, ...loaded });
   }
@@ -39,7 +41,7 @@ export class Judge {
 
   /** The page opens at the event that the spec rejects, if there is one. */
   pageOf(run: SimulatedRun, problem: Problem, rejection: Problem | undefined): string {
-    const diagram = diagramOfLogs(`Seed ${run.seed}`, logsOf(run), rejection?.report);
+    const diagram = diagramOfLogs(`Seed ${run.seed}`, logsOf(run), rejection?.report, this.spec);
     return diagramPage({
       ...diagram,
       verdict: rejection?.report?.message ?? problem.message.split('\n')[0] ?? '',

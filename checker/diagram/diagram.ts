@@ -1,4 +1,6 @@
-/** A run as the page draws it. Plain JSON. */
+import type { SourcePosition } from '../trace/index.ts';
+
+/** A run as the trace view draws it. Plain JSON. Values are texts in TLA+ notation, or in JSON for step logs. */
 export interface Diagram {
   readonly title: string;
   readonly verdict: string;
@@ -12,7 +14,21 @@ export interface Diagram {
   readonly arrows: readonly Arrow[];
   /** The box at which the page opens. */
   readonly focus: number | undefined;
+  /** The box `from` leads to the state of the earlier box `to`. */
+  readonly loop?: { readonly from: number; readonly to: number } | undefined;
+  /** The files that the boxes point to. */
+  readonly sources?: readonly SourceText[] | undefined;
 }
+
+export interface SourceText {
+  readonly name: string;
+  readonly text: string;
+}
+
+export type Detail = readonly [name: string, value: string];
+
+/** A part of a variable gets a new value (`=`), gains an element (`+`), loses one (`-`), or is described in words (`:`). */
+export type BoxChange = readonly [path: string, sign: '=' | '+' | '-' | ':', value: string, before?: string];
 
 /** One event or step. */
 export interface Box {
@@ -21,9 +37,18 @@ export interface Box {
   readonly kind: 'step' | 'aborted' | 'marker';
   /** The position in the log or in the spec. */
   readonly place: string;
-  readonly details: readonly (readonly [name: string, value: string])[];
+  /** Everything about the box as one list. For a box with a `state`, the view shows the fields below instead. */
+  readonly details: readonly Detail[];
   /** The explanation of a failure at this box. */
   readonly problem?: string | undefined;
+  /** The label or action in the spec. */
+  readonly source?: SourcePosition | undefined;
+  /** The arguments and choices of the step. A branch, and an argument given by position, have an empty name. */
+  readonly args?: readonly Detail[] | undefined;
+  readonly changes?: readonly BoxChange[] | undefined;
+  /** The variables after the step. */
+  readonly state?: readonly Detail[] | undefined;
+  readonly expressions?: readonly Detail[] | undefined;
 }
 
 /** Connects two boxes. A dependency that is not a message comes from a shared variable or from the clocks. */
@@ -31,4 +56,8 @@ export interface Arrow {
   readonly from: number;
   readonly to: number;
   readonly isMessage: boolean;
+  /** The type of the message, or else the variable that carried it. */
+  readonly name?: string;
+  /** The rest of the message, in one line. */
+  readonly args?: string;
 }

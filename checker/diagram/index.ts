@@ -1,10 +1,16 @@
 /**
- * Draws logs and counterexamples as one self-contained HTML page.
+ * Turns logs and counterexamples into a `Diagram`, which web/view draws.
  *
- * logs.ts and counterexample.ts each build a `Diagram`, and page.ts embeds it. A new kind of input only needs to build
- * a `Diagram`. A new filter needs a control in page.ts and a test in `filter` in web/diagram.ts.
+ * logs.ts and counterexample.ts each build one, and page.ts embeds it in a self-contained HTML page. A new kind of input
+ * only needs to build a `Diagram`.
  */
-export { diagramOfTrace } from './counterexample.ts';
-export type { Diagram } from './diagram.ts';
+export { boxChanges } from './changes.ts';
+export { argumentsOf, diagramOfTrace, drawTrace } from './counterexample.ts';
+export type { Arrow, Box, BoxChange, Detail, Diagram, SourceText } from './diagram.ts';
 export { diagramOfLogs } from './logs.ts';
-export { diagramPage, pageMark } from './page.ts';
+export { packDiagram } from './packing.ts';
+export type { PackedDiagram } from './packing.ts';
+export { explorerScript } from './page-script.ts';
+export { diagramPage, pageMark, pageOf } from './page.ts';
+export { SpecIndex } from './spec-index.ts';
+export type { SpecFiles } from './spec-index.ts';

@@ -3,27 +3,30 @@ import { TlaTuple, isFunctionLike, sameValue, toTlaString } from '../../runtime/
 import { isListable, stepName } from '../trace/index.ts';
 import type { TraceState } from '../trace/index.ts';
 import type { Arrow } from './diagram.ts';
+import { messageName } from './message-name.ts';
+import type { SpecIndex } from './spec-index.ts';
 
 /** Finds the messages of a behaviour: elements that one process adds to a sequence, set or bag, and that another removes. */
-export function inferredArrows(states: readonly TraceState[]): readonly Arrow[] {
+export function inferredArrows(states: readonly TraceState[], spec: SpecIndex): readonly Arrow[] {
   const arrows: Arrow[] = [];
   const senders = new Map<string, number[]>();
   const processes = states.map(({ step }) => step && stepName(step));
   // A crash neither sends what it restores, nor receives what it loses.
   const isFault = (index: number): boolean => states[index]?.step?.fault !== undefined;
   states.forEach(({ values }, to) => {
-    const balance = new Map<string, number>();
-    for (const [name, before] of states[to - 1]?.values ?? [])
-      countChanges(name, before, values.get(name) as Value, (key, change) =>
-        balance.set(key, (balance.get(key) ?? 0) + change),
-      );
-    for (const [key, change] of balance) {
+    const balance = new Map<string, { variable: string; element: Value; change: number }>();
+    for (const [variable, before] of states[to - 1]?.values ?? [])
+      countChanges(variable, before, values.get(variable) as Value, (path, element, change) => {
+        const key = `${path} ${toTlaString(element)}`;
+        balance.set(key, { variable, element, change: (balance.get(key)?.change ?? 0) + change });
+      });
+    for (const [key, { variable, element, change }] of balance) {
       const queue = senders.get(key) ?? [];
       senders.set(key, queue);
       if (change > 0) queue.push(...new Array<number>(Math.min(change, states.length)).fill(to));
       for (const from of new Set(queue.splice(0, -change)))
         if (processes[from] !== processes[to] && !isFault(from) && !isFault(to))
-          arrows.push({ from, to, isMessage: true });
+          arrows.push({ from, to, isMessage: true, ...messageName(element, variable, spec) });
     }
   });
   return arrows;
@@ -33,7 +36,7 @@ function countChanges(
   path: string,
   before: Value,
   after: Value,
-  count: (key: string, change: number) => void,
+  count: (path: string, element: Value, change: number) => void,
 ): void {
   if (sameValue(before, after)) return;
   if (
@@ -50,8 +53,8 @@ function countChanges(
       return;
     }
   }
-  for (const [element, copies] of contentsOf(before)) count(`${path} ${toTlaString(element)}`, -copies);
-  for (const [element, copies] of contentsOf(after)) count(`${path} ${toTlaString(element)}`, copies);
+  for (const [element, copies] of contentsOf(before)) count(path, element, -copies);
+  for (const [element, copies] of contentsOf(after)) count(path, element, copies);
 }
 
 function isFiniteFunction(value: Value): value is TlaFunctionLike {

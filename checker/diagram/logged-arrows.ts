@@ -1,23 +1,30 @@
+import { Digest } from '../conformance/logs/log.ts';
 import { loggedText, splitName } from '../conformance/index.ts';
 import type { LoggedAccess, TimelineEvent } from '../conformance/index.ts';
 import type { Arrow } from './diagram.ts';
+import { messageName } from './message-name.ts';
+import type { SpecIndex } from './spec-index.ts';
 
 /** A write that no other process has read yet. */
 interface Sent {
   readonly event: TimelineEvent;
-  readonly name: string;
+  readonly access: LoggedAccess;
 }
 
 /** Pairs each received value with the write that sent it. The other dependencies come from the clocks. */
-export function loggedArrows(timeline: readonly TimelineEvent[]): readonly Arrow[] {
+export function loggedArrows(
+  timeline: readonly TimelineEvent[],
+  spec: SpecIndex,
+): { readonly arrows: readonly Arrow[]; readonly delivered: ReadonlySet<LoggedAccess> } {
+  const delivered = new Set<LoggedAccess>();
   const numbers = new Map(timeline.map((event, number) => [event, number]));
   const unread = new Map<string, Sent[]>();
   const hasMailboxes = timeline.some(({ logged }) =>
     logged.accesses.some(({ isMessage }) => isMessage === true),
   );
   const keyOf = ({ indices, value }: LoggedAccess): string => [...indices, value].map(loggedText).join(' ');
-  return timeline.flatMap((event, to) => {
-    const senders = new Set<TimelineEvent>();
+  const arrows = timeline.flatMap((event, to) => {
+    const senders = new Map<TimelineEvent, LoggedAccess>();
     for (const access of event.logged.isAborted ? [] : event.logged.accesses) {
       // PGo logs an old value for variables, but not for mailboxes or channels.
       if (access.old !== undefined || (access.kind === 'read' && hasMailboxes && access.isMessage !== true))
@@ -26,19 +33,32 @@ export function loggedArrows(timeline: readonly TimelineEvent[]): readonly Arrow
       const writes = unread.get(key) ?? [];
       unread.set(key, writes);
       if (access.kind === 'write') {
-        writes.push({ event, name: splitName(access.variable)[1] });
+        writes.push({ event, access });
         continue;
       }
       const index = senderOf(event, access, writes);
-      if (index >= 0) senders.add((writes.splice(index, 1)[0] as Sent).event);
+      for (const sent of index < 0 ? [] : writes.splice(index, 1)) {
+        if (!senders.has(sent.event)) senders.set(sent.event, access);
+        delivered.add(sent.access);
+      }
     }
     const direct = event.causes.filter((cause) => !event.causes.some((other) => follows(other, cause)));
-    return [...new Set([...senders, ...direct])].map((cause) => ({
+    return [...new Set([...senders.keys(), ...direct])].map((cause) => ({
       from: numbers.get(cause) as number,
       to,
       isMessage: senders.has(cause),
+      ...nameOf(senders.get(cause), spec),
     }));
   });
+  return { arrows, delivered };
+}
+
+function nameOf(read: LoggedAccess | undefined, spec: SpecIndex): Pick<Arrow, 'name' | 'args'> {
+  if (read === undefined) return {};
+  const [, name] = splitName(read.variable);
+  return read.value instanceof Digest
+    ? { name, args: loggedText(read.value) }
+    : messageName(read.value, name, spec);
 }
 
 function follows({ needs }: TimelineEvent, { process, position }: TimelineEvent): boolean {
@@ -55,7 +75,8 @@ function senderOf(
   if (named >= 0) return named;
   const [, own] = splitName(variable);
   return writes.findIndex(
-    ({ event, name }) =>
-      name === own && (isMessage === true || (event.process !== reader.process && follows(reader, event))),
+    ({ event, access }) =>
+      splitName(access.variable)[1] === own &&
+      (isMessage === true || (event.process !== reader.process && follows(reader, event))),
   );
 }

@@ -11,10 +11,12 @@ import {
   stepsOf,
   timelineOf,
 } from '../conformance/index.ts';
-import type { ConformanceReport, Difference, Log, LoggedStep } from '../conformance/index.ts';
+import type { ConformanceReport, Difference, Log, LoggedAccess, LoggedStep } from '../conformance/index.ts';
 import { plainPainter } from '../trace/index.ts';
-import type { Box, Diagram } from './diagram.ts';
+import type { Box, BoxChange, Detail, Diagram } from './diagram.ts';
 import { loggedArrows } from './logged-arrows.ts';
+import { indexOfSpec } from './spec-index.ts';
+import type { SpecFiles, SpecIndex } from './spec-index.ts';
 
 type Drawing = Pick<Diagram, 'lanes' | 'nodes' | 'boxes' | 'arrows'>;
 
@@ -23,11 +25,20 @@ const mostBoxes = 100_000;
 const boxesAfterFailure = 1000;
 const mostReasons = 20;
 
-/** Draws logs. With the report of a failed validation, the page opens at the failure. Throws LogProblem. */
-export function diagramOfLogs(title: string, logs: readonly Log[], report?: ConformanceReport): Diagram {
+/**
+ * Draws logs. With the report of a failed validation, the page opens at the failure. With `spec`, it shows the source of
+ * each event, and names messages as the spec does. Throws LogProblem.
+ */
+export function diagramOfLogs(
+  title: string,
+  logs: readonly Log[],
+  report?: ConformanceReport,
+  spec?: SpecFiles,
+): Diagram {
+  const index = indexOfSpec(spec);
   const { boxes, arrows, ...processes } = isStepRun(logs)
-    ? drawSteps(logs, report?.differences[0])
-    : drawEvents(logs);
+    ? drawSteps(logs, report?.differences[0], index)
+    : drawEvents(logs, index);
   const problems = new Map(
     report?.differences.map((difference) => [
       placeText(difference),
@@ -59,6 +70,7 @@ export function diagramOfLogs(title: string, logs: readonly Log[], report?: Conf
       .filter(({ from, to }) => from >= start && to < end)
       .map((arrow) => ({ ...arrow, from: arrow.from - start, to: arrow.to - start })),
     focus: focus < 0 ? undefined : focus - start,
+    sources: index.sourcesOf(boxes),
   };
 }
 
@@ -66,25 +78,33 @@ function sortedNames(names: readonly string[]): readonly string[] {
   return [...new Set(names)].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
-function drawEvents(logs: readonly Log[]): Drawing {
+function nameOf({ variable, indices }: LoggedAccess): string {
+  return accessName({ variable: splitName(variable)[1], indices });
+}
+
+function changeOf(write: LoggedAccess): BoxChange {
+  const change = [nameOf(write), '=', loggedText(write.value)] as const;
+  return write.old === undefined ? change : [...change, loggedText(write.old)];
+}
+
+function drawEvents(logs: readonly Log[], spec: SpecIndex): Drawing {
   const histories = historiesOf(logs);
   const lanes = sortedNames(histories.map(({ context }) => context.name));
   const timeline = timelineOf(histories, lanes.length, ({ context }) => lanes.indexOf(context.name));
   const origin = timeline[0]?.logged.time ?? 0;
+  const { arrows, delivered } = loggedArrows(timeline, spec);
   const boxes = timeline.map(
     ({ process, restarted, logged: { label, next, isAborted, place, accesses, choices, time } }): Box => ({
       lane: process,
       label: splitName(label)[1],
       kind: restarted !== undefined ? 'marker' : isAborted ? 'aborted' : 'step',
       place: placeText(place),
+      source: spec.placeOf(label),
+      changes: isAborted
+        ? []
+        : accesses.filter((access) => access.kind === 'write' && !delivered.has(access)).map(changeOf),
       details: [
-        ...accesses.map(
-          ({ kind, variable, indices, value }) =>
-            [
-              `${kind} ${accessName({ variable: splitName(variable)[1], indices })}`,
-              loggedText(value),
-            ] as const,
-        ),
+        ...accesses.map((access): Detail => [`${access.kind} ${nameOf(access)}`, loggedText(access.value)]),
         ...(choices.length === 0 ? [] : [['choices', choices.join(', ')] as const]),
         ...(next === undefined ? [] : [['next label', splitName(next)[1]] as const]),
         ['time', `${(time - origin).toFixed(3)} ms`],
@@ -92,7 +112,7 @@ function drawEvents(logs: readonly Log[]): Drawing {
     }),
   );
   const lives = lanes.map((name) => histories.find(({ context }) => context.name === name)?.context.life);
-  return { lanes, nodes: lives.map((life) => lives.indexOf(life)), boxes, arrows: loggedArrows(timeline) };
+  return { lanes, nodes: lives.map((life) => lives.indexOf(life)), boxes, arrows };
 }
 
 /** The steps in memory, or those around a failure that lies beyond them. */
@@ -107,7 +127,7 @@ function shownSteps(log: Log, failure: Difference | undefined): readonly LoggedS
 }
 
 /** Step logs do not name their messages, so they have no arrows. */
-function drawSteps(logs: readonly Log[], failure: Difference | undefined): Drawing {
+function drawSteps(logs: readonly Log[], failure: Difference | undefined, spec: SpecIndex): Drawing {
   const lines = rotatedTogether(logs)
     .flatMap((parts) => {
       const steps = parts.flatMap((log) => shownSteps(log, failure));
@@ -129,6 +149,12 @@ function drawSteps(logs: readonly Log[], failure: Difference | undefined): Drawi
     label,
     kind: 'step',
     place: placeText(place),
+    source: spec.placeOf(label),
+    args: Object.entries(args ?? []).map(([key, value]) => [
+      Array.isArray(args) ? '' : key,
+      JSON.stringify(value),
+    ]),
+    changes: Object.entries(variables).map(([path, value]) => [path, '=', JSON.stringify(value)]),
     details: Object.entries({ ...(args && { arguments: args }), ...variables }).map(([variable, value]) => [
       variable,
       JSON.stringify(value),

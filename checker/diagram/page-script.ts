@@ -1,17 +1,25 @@
+/** The scripts in web/pages as JavaScript. Only the sources compile them here: the build replaces this file by its results. */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Esbuild from 'esbuild';
 
-/** web/diagram.ts as JavaScript. Only the sources compile it here: the build replaces this function by its result. */
-export function pageScript(): string {
+const scripts = new Map<string, string>();
+
+function compiled(name: string): string {
   const { buildSync } = createRequire(import.meta.url)('esbuild') as typeof Esbuild;
-  const entryPoints = [fileURLToPath(new URL('../../web/diagram.ts', import.meta.url))];
-  const { outputFiles } = buildSync({
-    entryPoints,
-    bundle: true,
-    format: 'esm',
-    minifyWhitespace: true,
-    write: false,
-  });
-  return outputFiles.map(({ text }) => text).join('');
+  const entryPoints = [fileURLToPath(new URL(`../../web/pages/${name}.ts`, import.meta.url))];
+  const licence = '/*! Contains Preact. MIT License, copyright (c) 2015-present Jason Miller. */';
+  const options = { entryPoints, bundle: true, minify: true, banner: { js: licence } };
+  const script =
+    scripts.get(name) ?? buildSync({ ...options, format: 'esm', write: false }).outputFiles[0]?.text ?? '';
+  scripts.set(name, script);
+  return script;
+}
+
+export function traceScript(): string {
+  return compiled('trace');
+}
+
+export function explorerScript(): string {
+  return compiled('explorer');
 }

@@ -1,4 +1,5 @@
-import type { FindModule, Source } from '../../compiler/internals.ts';
+import { Source } from '../../compiler/source/index.ts';
+import type { FindModule } from '../../compiler/internals.ts';
 import type { LoweredModel, ModelOverrides } from '../model/index.ts';
 
 /** Instructions for building a model in a worker. Equal recipes must give equal models. */
@@ -32,6 +33,21 @@ export interface SpecData {
   readonly config: Text | undefined;
   readonly checksDeadlock: boolean;
   readonly overrides: ModelOverrides;
+}
+
+/** The files of a spec again. No other module can be found. */
+export function filesOf({ source, modules, config }: Pick<SpecData, 'source' | 'modules' | 'config'>): {
+  readonly source: Source;
+  readonly findModule: FindModule;
+  readonly config: Source | undefined;
+} {
+  const sourceOf = ({ name, text }: Text): Source => new Source(name, text);
+  const byName = new Map(modules.map(([name, text]) => [name, sourceOf(text)]));
+  return {
+    source: sourceOf(source),
+    findModule: (name) => byName.get(name),
+    config: config && sourceOf(config),
+  };
 }
 
 /** Records the modules that were loaded. */

@@ -24,7 +24,11 @@ export class WorkerFailure extends CheckerError {
 export function newThread(name: 'worker' | 'simulation-worker', options: WorkerOptions): Worker {
   if (import.meta.url?.endsWith('.ts') !== true)
     return new Worker(builtEntry(name), { ...nodeOptions(), ...options });
-  const entry = new URL(`./${name}.ts`, import.meta.url);
+  return threadOnSources(new URL(`./${name}.ts`, import.meta.url), options);
+}
+
+/** Starts a thread on a TypeScript file. */
+export function threadOnSources(entry: URL, options: WorkerOptions): Worker {
   const loader = createRequire(import.meta.url)
     .resolve('tsx/esm/api')
     .replace(/cjs$/, 'mjs');

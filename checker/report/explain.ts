@@ -100,7 +100,7 @@ function partOf(part: DecisivePart | undefined): Explanation | undefined {
   return part && { waiting: [], falsePart: explainedPart(part) };
 }
 
-function explainedProcess(model: Model, { step, waits }: WaitingProcess): ExplainedProcess {
+export function explainedProcess(model: Model, { step, waits }: WaitingProcess): ExplainedProcess {
   const { process, label, owner, span } = model.steps[step] as ModelStep;
   const { name, self } = model.processes[process] ?? { name: owner, self: undefined };
   return {

@@ -17,15 +17,24 @@ const brackets: readonly (readonly [opening: string, closing: string])[] = [
  */
 export function folded(text: string, before: number): string {
   if (before + text.length <= columns) return text;
-  const bracket = brackets.find(([opening, closing]) => text.startsWith(opening) && text.endsWith(closing));
-  if (bracket === undefined) return text;
-  const [opening, closing] = bracket;
-  const elements = elementsOf(text.slice(opening.length, -closing.length));
+  const collection = collectionOf(text);
+  if (collection === undefined) return text;
+  const { opening, closing, elements } = collection;
   const first = before + opening.length + 1;
   const lines = elements.every(({ length }) => length <= shortElement)
     ? packed(elements, columns - first)
     : elements.map((element) => foldedElement(element, first));
   return `${opening} ${lines.join(`\n${' '.repeat(first)}`)} ${closing}`;
+}
+
+/** Splits the text of a set, sequence, record or function. Each element keeps its trailing separator. */
+export function collectionOf(
+  text: string,
+): { readonly opening: string; readonly closing: string; readonly elements: readonly string[] } | undefined {
+  const bracket = brackets.find(([opening, closing]) => text.startsWith(opening) && text.endsWith(closing));
+  if (bracket === undefined) return undefined;
+  const [opening, closing] = bracket;
+  return { opening, closing, elements: split(text.slice(opening.length, -closing.length), /^(?:,| @@)/) };
 }
 
 /** Elements up to this length share lines. */
@@ -62,15 +71,17 @@ function foldedElement(element: string, before: number): string {
   return key + folded(bare.slice(key.length), before + key.length) + separator;
 }
 
-/** Splits the text after each top-level comma or `@@`. */
-function elementsOf(text: string): readonly string[] {
+/** Splits the text of a value after each top-level separator that `isWanted` matches. JSON works too. */
+export function split(text: string, isWanted: RegExp): readonly string[] {
   const elements: string[] = [];
   let depth = 0;
   let start = 0;
-  for (const { 0: token, index } of text.matchAll(/"(?:[^"\\]|\\.)*"|<<|>>|[{}[\]()]|, | @@ /g)) {
+  for (const { 0: token, index } of text.matchAll(
+    /"(?:[^"\\]|\\.)*"|<<|>>|[{}[\]()]|, ?| @@ | \|-> | :> |:/g,
+  )) {
     if (/^(?:<<|[{[(])$/.test(token)) depth += 1;
     else if (/^(?:>>|[}\])])$/.test(token)) depth -= 1;
-    else if (depth === 0 && !token.startsWith('"')) {
+    else if (depth === 0 && isWanted.test(token)) {
       const end = index + token.length;
       elements.push(text.slice(start, end).trimEnd());
       start = end;

@@ -17,8 +17,10 @@ export type {
   ViolationKind,
   WritableTrace,
 } from './trace.ts';
-export { placeOf, placeText, traceOf } from './trace.ts';
-export { argument, isListable, differences } from './difference.ts';
+export { placeOf, placeText, stepOf, traceOf, variablesIn } from './trace.ts';
+export { callText, variableText } from './call-stack.ts';
+export type { Change } from './difference.ts';
+export { argument, isListable, differences, setChange } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
 export { faultDetails, renderTrace, stepName } from './text.ts';

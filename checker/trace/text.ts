@@ -1,5 +1,6 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
 import type { Value } from '../../runtime/tla/index.ts';
+import { callText, variableText } from './call-stack.ts';
 import type { Change } from './difference.ts';
 import { setChange } from './difference.ts';
 import { columns, folded, wrapped } from './fold.ts';
@@ -44,7 +45,7 @@ function shownLines(
   painter: Painter,
 ): readonly string[] {
   const inFull = (fields: ReadonlyMap<string, Value>): readonly string[] =>
-    [...fields].map(([name, value]) => `  ${name} = ${folded(toTlaString(value), name.length + 5)}`);
+    [...fields].map(([name, value]) => `  ${name} = ${folded(variableText(name, value), name.length + 5)}`);
   if (alias === undefined || 'error' in alias) {
     const reason =
       alias === undefined ? [] : [`  ${painter.bad(`the ALIAS has no value: ${oneLine(alias.error)}`)}`];
@@ -129,6 +130,8 @@ const smallSet = 3;
 
 function changeText(change: Change, painter: Painter): string {
   const { path, before, after } = change;
+  const call = callText(change);
+  if (call !== undefined) return `${path}: ${painter.after(call)}`;
   const old = (value: Value): string => painter.before(folded(toTlaString(value), path.length + 12));
   const current = (value: Value): string => painter.after(folded(toTlaString(value), path.length + 10));
   if (before === undefined) return `${path}: added ${after === undefined ? '' : current(after)}`;

@@ -192,7 +192,7 @@ export function traceOf<Result extends WritableTrace['result']>(
   };
 }
 
-function variablesIn(model: Model, state: State): ReadonlyMap<string, Value> {
+export function variablesIn(model: Model, state: State): ReadonlyMap<string, Value> {
   return new Map(model.variables.map((variable) => [variable, model.variableValue(state, variable)]));
 }
 
@@ -267,7 +267,8 @@ interface StatePair {
   readonly after: State;
 }
 
-function stepOf(model: Model, id: number, pair: StatePair | undefined): TraceStep {
+/** Describes a step. Its choices need the `pair` of states that it connects. */
+export function stepOf(model: Model, id: number, pair: StatePair | undefined): TraceStep {
   const { process, label, owner, span, fault } = model.steps[id] as ModelStep;
   const choices = pair === undefined ? [] : model.choicesOf(pair.before, id, pair.after);
   return {

@@ -11,8 +11,8 @@ import {
 } from '../options.ts';
 import type { ModulePathArgument, SpecArgument } from '../options.ts';
 
-/** The arguments shared by `check` and `simulate`. */
-export interface ModelArguments extends SpecArgument, ModulePathArgument {
+/** The arguments that choose a model and its claims. */
+export interface ClaimArguments extends SpecArgument, ModulePathArgument {
   readonly config: string | undefined;
   readonly inv: string[];
   readonly prop: string[];
@@ -23,6 +23,10 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly restarts: number | undefined;
   readonly durable: string[];
   readonly assumptions: string | undefined;
+}
+
+/** The arguments shared by `check` and `simulate`. */
+export interface ModelArguments extends ClaimArguments {
   readonly 'trace-expr': string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -35,9 +39,9 @@ export interface ModelArguments extends SpecArgument, ModulePathArgument {
   readonly html: string | undefined;
 }
 
-/** Declares the options shared by `check` and `simulate`. */
-export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
-  const checked = withSwitchOff(
+/** Declares the options shared by `check`, `simulate` and `explore`. */
+export function withClaimOptions<T>(yargs: Argv<T>): Argv<T & ClaimArguments> {
+  return withSwitchOff(
     withModulePath(withSpec(yargs))
       .option('config', configOption)
       .option('inv', {
@@ -67,7 +71,12 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
       describe: 'This variable survives a restart, or this archetype resumes at its label; can be repeated',
     })
     .option('assumptions', textOption('JSON file that describes restarts, as for trace validate'))
-    .group(['restarts', 'durable', 'assumptions'], 'Crashes:')
+    .group(['restarts', 'durable', 'assumptions'], 'Crashes:');
+}
+
+/** Declares the options shared by `check` and `simulate`. */
+export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
+  const checked = withClaimOptions(yargs)
     // Reserves this position in the help for each verb's own search options.
     .group([], 'How to search:')
     .option('trace-expr', {

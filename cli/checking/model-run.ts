@@ -23,11 +23,14 @@ import { refuseTraceFiles, writeTraceFiles } from './trace-files.ts';
 import type { TraceFiles } from './trace-files.ts';
 import { printWarnings } from './warnings.ts';
 
-/** The part of a request shared by `check` and `simulate`. */
-export interface ModelRequest extends SpecArguments, TraceFiles {
+export interface RestartArguments {
   readonly restarts: number | undefined;
   readonly durable: readonly string[];
   readonly assumptions: string | undefined;
+}
+
+/** The part of a request shared by `check` and `simulate`. */
+export interface ModelRequest extends SpecArguments, RestartArguments, TraceFiles {
   readonly traceExpr: readonly string[];
   readonly minimize: boolean;
   readonly coverage: boolean;
@@ -59,8 +62,8 @@ export function textsOf(request: ModelRequest, terminal: Terminal): SpecTexts {
 }
 
 /** Throws UsageError and InputProblem. */
-function restartsOf(
-  { restarts, durable, assumptions: file }: ModelRequest,
+export function restartsOf(
+  { restarts, durable, assumptions: file }: RestartArguments,
   terminal: Terminal,
 ): Pick<SpecTexts, 'restarts' | 'durable' | 'assumptions'> {
   if (restarts === undefined) {
@@ -81,7 +84,7 @@ function restartsOf(
 /** Compiles the spec. Prints its errors and returns undefined if it is invalid. */
 export function prepareTexts(
   texts: SpecTexts,
-  request: ModelRequest,
+  request: Pick<ModelRequest, 'json' | 'warnings'>,
   terminal: Terminal,
 ): PreparedModel | undefined {
   const { value, diagnostics } = prepareModel(texts);
@@ -147,6 +150,7 @@ export async function whileInterruptible<T>(
 /** Prints the report before writing trace files, so that a failed write does not hide the result. */
 export function printReport(
   report: CheckReport,
+  prepared: PreparedModel,
   request: Pick<ModelRequest, 'json' | 'coverage' | 'statistics' | keyof TraceFiles>,
   terminal: Terminal,
   trace: WritableTrace | undefined = report.trace,
@@ -156,5 +160,5 @@ export function printReport(
     const { coverage, statistics } = request;
     terminal.out(reportText(report, { color: terminal.outColor ?? false, coverage, statistics }));
   }
-  writeTraceFiles({ trace, message: report.message }, request, terminal);
+  writeTraceFiles(trace, report, prepared, request, terminal);
 }

@@ -1,9 +1,9 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
 import { counted, nothingClaimed } from '../../checker/internals.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
+import { explanationLines, isAction } from '../../checker/report/explanation-text.ts';
 import { columns, wrapped } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
-import { explanationLines, isAction } from './explanation-text.ts';
 import { painterFor } from './painter.ts';
 
 export interface ReportTextOptions {

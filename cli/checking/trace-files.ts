@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { diagramOfTrace, traceToItf, traceToModule } from '../../checker/index.ts';
-import { writtenBy } from '../../checker/internals.ts';
+import { explainedVerdict, filesOf, writtenBy } from '../../checker/internals.ts';
 import type { WritableTrace } from '../../checker/internals.ts';
+import type { CheckReport, PreparedModel } from '../../checker/index.ts';
 import { InputProblem, UsageError } from '../failures.ts';
 import { probeOutput, readText, refuseOutput, writeAtomically, writing } from '../files.ts';
 import { shownPath } from '../inputs.ts';
@@ -35,7 +36,9 @@ export function refuseTraceFiles({ itf, traceTla, html }: TraceFiles, terminal: 
 
 /** Writes the trace of a report, if it has one. Throws InputProblem. */
 export function writeTraceFiles(
-  { trace, message }: { readonly trace: WritableTrace | undefined; readonly message: string },
+  trace: WritableTrace | undefined,
+  { message, explanation, notes }: CheckReport,
+  { recipe }: PreparedModel,
   { itf, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): void {
@@ -46,7 +49,8 @@ export function writeTraceFiles(
     return;
   }
   if (html !== undefined) {
-    writePage(html, diagramOfTrace(trace, message), terminal);
+    const diagram = diagramOfTrace(trace, explainedVerdict(message, explanation), filesOf(recipe.spec));
+    writePage(html, { ...diagram, notes }, terminal);
   }
   if (itf !== undefined) {
     const path = resolve(terminal.workingDirectory, itf);

@@ -4,6 +4,7 @@ import { checkCommand } from './check/index.ts';
 import { compileCommand } from './compile.ts';
 import { evalCommand } from './eval.ts';
 import { explainCommand } from './explain.ts';
+import { exploreCommand } from './explore/index.ts';
 import { formatCommand } from './format.ts';
 import { initCommand } from './init/index.ts';
 import { lspCommand } from './lsp/index.ts';
@@ -19,6 +20,7 @@ export const verbs: readonly Verb[] = [
   verb(compileCommand),
   verb(checkCommand),
   verb(simulateCommand),
+  verb(exploreCommand),
   verb(traceCommand),
   verb(pluscalCommand),
   verb(formatCommand),

@@ -100,7 +100,7 @@ async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Te
   if (request.replay !== undefined) return followTrace(prepared, request, request.replay, terminal);
   if (request.engine === 'tlc') {
     const { report, wasInterrupted } = await checkByTlc(prepared, request, terminal);
-    printReport(report, request, terminal);
+    printReport(report, prepared, request, terminal);
     return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
   }
   // The figures are printed even if the search cannot be saved.
@@ -111,7 +111,7 @@ async function checkTexts(texts: SpecTexts, request: PooledRequest, terminal: Te
     terminal,
     (failure) => (saveFailure = failure),
   );
-  printReport(checked.report, request, terminal);
+  printReport(checked.report, prepared, request, terminal);
   if (request.dump !== undefined) dumpGraph(prepared, checked, request, terminal);
   if (saveFailure !== undefined) throw saveFailure;
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(checked.report);
@@ -243,11 +243,12 @@ function writeConfig(request: CheckRequest, terminal: Terminal): ExitCode {
 }
 
 function followTrace(
-  { model, config }: PreparedModel,
+  prepared: PreparedModel,
   request: CheckRequest,
   file: string,
   terminal: Terminal,
 ): ExitCode {
+  const { model, config } = prepared;
   terminal.noteInput?.(pathOf(file, terminal));
   const text = readText(pathOf(file, terminal));
   try {
@@ -261,7 +262,7 @@ function followTrace(
     const outcome = renamed.kind === 'notABehaviour' ? strict : renamed;
     const report = replayReport(model, recorded, outcome, expressions);
     if (report.kind === 'reproduced') {
-      printReport(report.report, request, terminal);
+      printReport(report.report, prepared, request, terminal);
       return exitCodeOf(report.report);
     }
     const refuted = { result: 'incomplete', reproduced: false, message: report.message };

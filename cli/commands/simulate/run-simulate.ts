@@ -48,6 +48,6 @@ async function simulateAsAsked(request: SimulateRequest, terminal: Terminal): Pr
   const { depth, traceExpr: traceExpressions, itf, traceTla, html } = request;
   const wantsWalk = exitCodeOf(report) === exitCode.ok && (itf ?? traceTla ?? html) !== undefined;
   const trace = wantsWalk ? await firstWalk(prepared, { depth, seed, traceExpressions }) : report.trace;
-  printReport(report, request, terminal, trace);
+  printReport(report, prepared, request, terminal, trace);
   return wasInterrupted ? exitCode.interrupted : exitCodeOf(report);
 }

@@ -55,13 +55,24 @@ function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
 }
 
-function show({ files: logs, output, html, maxMegabytes }: Arguments, terminal: Terminal): Promise<ExitCode> {
+function show(
+  { files, output, html, maxMegabytes, modulePath }: Arguments,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const spec = files[0]?.endsWith('.tla') === true ? files[0] : undefined;
+  const logs = files.slice(spec === undefined ? 0 : 1);
   if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
-    throw new UsageError('show needs logs and no spec: mpcal-ts trace show logs/');
+    throw new UsageError('show needs logs, after the spec if you name one: mpcal-ts trace show logs/');
   if (output !== undefined && html !== undefined)
     throw new UsageError('-o and --html both name the page. Give one of them.');
   return runShow(
-    { logs, output: output ?? html ?? 'trace.html', maxMegabytes: countOf('--max-megabytes', maxMegabytes) },
+    {
+      spec,
+      modulePath,
+      logs,
+      output: output ?? html ?? 'trace.html',
+      maxMegabytes: countOf('--max-megabytes', maxMegabytes),
+    },
     terminal,
   );
 }

@@ -83,7 +83,7 @@ const allOptions = {
 
 export const optionsOfAction = {
   validate: [...Object.keys({ ...specOptions, ...validateOptions, ...readingOptions }), 'module-path'],
-  show: Object.keys({ ...readingOptions, ...writingOptions }),
+  show: [...Object.keys({ ...readingOptions, ...writingOptions }), 'module-path'],
   harvest: Object.keys({ ...writingOptions, ...seedOptions, ...harvestOptions }),
   generate: [
     ...Object.keys({ ...specOptions, ...writingOptions, ...seedOptions, ...generateOptions }),
@@ -101,7 +101,7 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
     withModulePath(yargs)
       .positional('action', {
         type: 'string',
-        describe: 'validate SPEC LOGS..., show LOGS..., harvest -- COMMAND, or generate SPEC',
+        describe: 'validate SPEC LOGS..., show [SPEC] LOGS..., harvest -- COMMAND, or generate SPEC',
       })
       .positional('files', {
         type: 'string',
@@ -110,7 +110,8 @@ export function withTraceOptions(yargs: Argv): Argv<TraceArguments> {
         describe: 'LOGS are the files of one run, their folders, or - for standard input',
       })
       .options(allOptions)
-      .group([...Object.keys(specOptions), 'module-path'], 'For validate and generate:')
+      .group(['module-path'], 'For validate, show and generate:')
+      .group(Object.keys(specOptions), 'For validate and generate:')
       .group(Object.keys(validateOptions), 'For validate:')
       .group(Object.keys(readingOptions), 'For validate and show:')
       .group(Object.keys(writingOptions), 'For show, harvest and generate:')

@@ -42,7 +42,7 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   const report = validateRun(texts, logs, withAssumptions(request, listed));
   const painter = painterFor(terminal.outColor === true);
   terminal.out(json ? jsonText(report) : conformanceText(report, { coverage, painter }));
-  if (html !== undefined) writePage(html, diagramOfLogs(report.spec, logs, report), terminal);
+  if (html !== undefined) writePage(html, diagramOfLogs(report.spec, logs, report, texts), terminal);
   if (report.result === 'conforms') return exitCode.ok;
   return report.result === 'differs' ? exitCode.safety : exitCode.inputProblem;
 }

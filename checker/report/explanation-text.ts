@@ -1,7 +1,7 @@
-import { placeText } from '../../checker/index.ts';
-import type { ExplainedPart, ExplainedProcess, Explanation } from '../../checker/report/explain.ts';
-import type { Painter } from '../../checker/index.ts';
-import { columns, folded } from '../../checker/trace/fold.ts';
+import { columns, folded } from '../trace/fold.ts';
+import { placeText, plainPainter } from '../trace/index.ts';
+import type { Painter } from '../trace/index.ts';
+import type { ExplainedPart, ExplainedProcess, Explanation } from './explain.ts';
 
 /** Longer values are truncated. The last state shows them in full. */
 const longest = 400;
@@ -22,6 +22,13 @@ export function explanationLines({ waiting, falsePart }: Explanation, painter: P
         ...lines,
         `  and ${others} other ${waiting.every(isAction) ? 'actions are not enabled' : 'processes wait'}`,
       ];
+}
+
+/** A verdict with its explanation below it. */
+export function explainedVerdict(verdict: string, explanation: Explanation | undefined): string {
+  return [verdict, ...(explanation === undefined ? [] : explanationLines(explanation, plainPainter))].join(
+    '\n',
+  );
 }
 
 /** True for a step that is a TLA+ action, and not a label of a process. */

@@ -1,0 +1,115 @@
+/**
+ * The server of `explore`. It has two routes, the page and its session, and maps no address to a file. Other users of the
+ * machine lack the token. Other sites fail the test of Origin, or that of Host if they rebind their name to 127.0.0.1.
+ */
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text as textOf } from 'node:stream/consumers';
+import { explorerScript, pageOf } from '../../../checker/diagram/index.ts';
+import type { ExplorerPage } from '../../../checker/session/protocol.ts';
+import { InputProblem } from '../../failures.ts';
+import { SessionThreads } from './threads.ts';
+import type { ThreadData } from './threads.ts';
+
+export interface ExplorerServer {
+  readonly address: string;
+  /** Redirects to `address` once. Other users can read the arguments of a browser, so it gets this one. */
+  readonly oneTimeAddress: string;
+  close(): Promise<void>;
+}
+
+/** The largest request holds a trace file. */
+const mostRequestBytes = 256 * 2 ** 20;
+
+const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+const isSame = (given: string, secret: string): boolean => timingSafeEqual(digestOf(given), digestOf(secret));
+const newSecret = (): string => randomBytes(16).toString('hex');
+
+/** `read` is called for each load of the page. Throws InputProblem if the port cannot be used. */
+export async function serveExplorer(
+  port: number,
+  page: Omit<ExplorerPage, 'version'>,
+  read: () => ThreadData,
+): Promise<ExplorerServer> {
+  const [token, invitation] = [newSecret(), newSecret()];
+  let isInvited = true;
+  let version = 0;
+  let threads = new SessionThreads(read());
+
+  const sendPage = (response: ServerResponse): void => {
+    const data = read();
+    if (JSON.stringify(data) !== JSON.stringify(threads.data)) {
+      void threads.close();
+      threads = new SessionThreads(data);
+      version += 1;
+    }
+    const script = explorerScript();
+    const sources = `script-src 'sha256-${digestOf(script).toString('base64')}'; connect-src 'self'; img-src data:`;
+    response.setHeader('content-security-policy', `default-src 'none'; ${sources}; frame-ancestors 'none'`);
+    response.setHeader('content-type', 'text/html; charset=utf-8');
+    response.end(pageOf({ ...page, version } satisfies ExplorerPage, script));
+  };
+
+  const route = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { method, url = '', headers, socket } = request;
+    const refuse = (status: number, text: string): void => void response.writeHead(status).end(`${text}\n`);
+    response
+      .setHeader('content-type', 'text/plain; charset=utf-8')
+      .setHeader('x-content-type-options', 'nosniff');
+    response.setHeader('cache-control', 'no-store').setHeader('referrer-policy', 'same-origin');
+    const hosts = ['127.0.0.1', 'localhost'].map(
+      (name) => new URL(`http://${name}:${socket.localPort}`).host,
+    );
+    if (!hosts.includes(headers.host ?? '')) return refuse(403, `The explorer answers only at ${hosts[0]}.`);
+    if (headers.origin !== `http://${headers.host}` && (headers.origin !== undefined || method !== 'GET'))
+      return refuse(403, 'The explorer answers only its own page.');
+    const [, secret = '', rest = ''] = /^\/([^/]*)(.*)$/s.exec(url) ?? [];
+    if (isInvited && isSame(secret, invitation)) {
+      isInvited = false;
+      return void response.writeHead(303, { location: `/${token}/` }).end();
+    }
+    if (!isSame(secret, token)) return refuse(403, 'Open the address that mpcal-ts explore printed.');
+    if (method === 'GET' && rest === '')
+      return void response.writeHead(303, { location: `/${token}/` }).end();
+    if (method === 'GET' && rest === '/') return sendPage(response);
+    if (method !== 'POST' || !rest.startsWith('/session/')) return refuse(404, 'There is no such page.');
+    if (!(Number(headers['content-length']) <= mostRequestBytes))
+      return refuse(413, 'The request is too large.');
+    const message: unknown = JSON.parse(await textOf(request));
+    if (rest !== `/session/${version}`) return refuse(409, 'The spec has changed. Reload the page.');
+    const abandon = threads.ask(message, (reply) => {
+      response.write(`${JSON.stringify(reply)}\n`);
+      if (reply.kind !== 'progress') response.end();
+    });
+    if (socket.destroyed) abandon();
+    response.on('close', abandon);
+  };
+
+  const server = createServer((request, response) => {
+    route(request, response).catch((error: Error) => {
+      response.statusCode = error instanceof SyntaxError ? 400 : 500;
+      response.end(`${error.message}\n`);
+    });
+  });
+  try {
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+  } catch (cause) {
+    const reason =
+      (cause as NodeJS.ErrnoException).code === 'EADDRINUSE' ? 'it is in use' : (cause as Error).message;
+    throw new InputProblem(`cannot listen on port ${port}: ${reason}. Choose another, or leave out --port.`, {
+      cause,
+    });
+  }
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return {
+    address: `${origin}/${token}/`,
+    oneTimeAddress: `${origin}/${invitation}`,
+    close: async () => {
+      server.close().closeAllConnections();
+      await threads.close();
+    },
+  };
+}

@@ -1,0 +1,290 @@
+/** The state of the explorer, and its conversation with a session. Nothing here touches the page. */
+import type { Diagram, SourceText } from '../../checker/diagram/diagram.ts';
+import { unpackDiagram } from '../../checker/diagram/packing.ts';
+import type {
+  Answers,
+  Finding,
+  Graph,
+  Route,
+  SessionReply,
+  SessionRequest,
+  Steps,
+} from '../../checker/session/protocol.ts';
+
+interface Connection {
+  send(request: SessionRequest): void;
+  /** Ends the session, even in the middle of an evaluation. */
+  close(): void;
+}
+
+/** Starts a session. If it dies, pass a reply of the kind `failed` to `receive`. */
+export type Connect = (receive: (reply: SessionReply) => void) => Connection;
+
+export interface ExplorerOptions {
+  readonly connect: Connect;
+  /** The behaviour to show first. */
+  readonly path?: Route | undefined;
+  /** Starts with a check of the whole model. */
+  readonly check?: boolean | undefined;
+  /** Starts with the counterexample in this text of a trace file. */
+  readonly replay?: string | undefined;
+  /** Receives each new behaviour. */
+  readonly onPath?: ((path: Route) => void) | undefined;
+}
+
+export interface ExplorerState {
+  readonly spec?: { readonly name: string; readonly sources: readonly SourceText[] };
+  readonly path: Route;
+  readonly diagram: Diagram;
+  readonly ids: readonly string[];
+  /** A box of the diagram. -1 lies before the initial states. */
+  readonly selected: number;
+  readonly expressions: readonly string[];
+  /** The result of the latest check. It stays while the user branches off. */
+  readonly finding?: Finding | undefined;
+  readonly showsFinding: boolean;
+  /** The steps after `path`, which lags behind the selection while they load. */
+  readonly steps?: (Steps & { readonly path: Route }) | undefined;
+  readonly mostMoves: number;
+  readonly showsGraph: boolean;
+  readonly graph?: Graph | undefined;
+  /** The work that the session is doing. */
+  readonly activity?: string | undefined;
+  readonly notice?: string | undefined;
+}
+
+const movesAtFirst = 12;
+const activities: Readonly<Record<SessionRequest['kind'], string>> = {
+  open: 'Compiling',
+  trace: 'Evaluating',
+  steps: 'Listing the steps',
+  check: 'Checking',
+  replay: 'Replaying',
+  graph: 'Drawing the graph',
+};
+
+export function startsWith(path: Route, prefix: Route): boolean {
+  return prefix.every((index, at) => path[at] === index);
+}
+
+export class Exploration {
+  state: ExplorerState = {
+    path: [],
+    diagram: { title: '', verdict: '', notes: [], lanes: [], boxes: [], arrows: [], focus: undefined },
+    ids: [],
+    selected: -1,
+    expressions: [],
+    showsFinding: false,
+    mostMoves: movesAtFirst,
+    showsGraph: false,
+  };
+  private readonly options: ExplorerOptions;
+  private readonly onChange: () => void;
+  private connection: Connection | undefined;
+  private receive: ((reply: SessionReply) => void) | undefined;
+  private tasks: (() => Promise<void>)[] = [];
+  private isWorking = false;
+  private isClosed = false;
+  /** The latest requests for steps and for a graph. One that fails or is stopped is not repeated unasked. */
+  private asked: { steps?: string; graph?: string } = {};
+
+  constructor(options: ExplorerOptions, onChange: () => void) {
+    this.options = options;
+    this.onChange = onChange;
+  }
+
+  start(): void {
+    const { path = [], check, replay } = this.options;
+    if (replay !== undefined) this.enqueue(() => this.find({ kind: 'replay', trace: replay }));
+    else if (check === true) this.check([]);
+    else this.open(path);
+  }
+
+  /** The route to the selected state. The box that ends a lasso stands for the start of the loop. */
+  get here(): Route {
+    const { path, selected, diagram } = this.state;
+    return path.slice(0, 1 + (selected < path.length ? selected : (diagram.loop?.to ?? selected)));
+  }
+
+  /** Shows another behaviour. The empty one leads to the initial state if there is only one. */
+  open(path: Route): void {
+    this.enqueue(async () => {
+      this.asked = {};
+      await this.show(path.length > 0 ? path : await this.beginning());
+    });
+  }
+
+  /** Goes to the end of a route. The later states stay if it is part of the shown behaviour. */
+  goTo(path: Route): void {
+    if (startsWith(this.state.path, path)) this.select(path.length - 1);
+    else this.enqueue(() => this.show(path));
+  }
+
+  select(selected: number): void {
+    this.update({ selected, mostMoves: movesAtFirst });
+    void this.work();
+  }
+
+  check(path: Route): void {
+    this.enqueue(() => this.find({ kind: 'check', path }));
+  }
+
+  returnToFinding(): void {
+    const { finding } = this.state;
+    this.enqueue(() => this.show(finding?.path ?? [], finding));
+  }
+
+  /** The expressions stay as they are if a new one is invalid, or is stopped. */
+  evaluate(expressions: readonly string[], onDone?: () => void): void {
+    this.enqueue(async () => {
+      const { path, showsFinding, finding } = this.state;
+      const { diagram } = await this.traced(path, expressions, showsFinding ? finding : undefined);
+      this.update({ diagram: unpackDiagram(diagram), expressions });
+      onDone?.();
+    });
+  }
+
+  /** Changes what is loaded for the selected state, and tries again what has failed. */
+  load(changes: Partial<Pick<ExplorerState, 'mostMoves' | 'showsGraph'>>): void {
+    this.enqueue(async () => {
+      this.asked = {};
+      this.update(changes);
+    });
+  }
+
+  stop(): void {
+    const { activity } = this.state;
+    if (activity === undefined) return;
+    this.disconnect();
+    this.receive?.({ kind: 'failed', message: `Stopped before the end. ${activity}.` });
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.stop();
+    this.disconnect();
+  }
+
+  private disconnect(): void {
+    this.connection?.close();
+    this.connection = undefined;
+  }
+
+  private update(changes: Partial<ExplorerState>): void {
+    this.state = { ...this.state, ...changes };
+    if (!this.isClosed) this.onChange();
+  }
+
+  private enqueue(task: () => Promise<void>): void {
+    this.tasks.push(task);
+    this.update({ notice: undefined });
+    void this.work();
+  }
+
+  /** Does one thing at a time: what the user asked for, and then whatever the selected state lacks. */
+  private async work(): Promise<void> {
+    if (this.isWorking) return;
+    this.isWorking = true;
+    for (let task; !this.isClosed && (task = this.tasks.shift() ?? this.missing()) !== undefined;) {
+      try {
+        if (this.state.spec === undefined) this.update({ spec: await this.ask({ kind: 'open' }) });
+        await task();
+      } catch (error) {
+        this.tasks = [];
+        // The cause of the first failure matters most.
+        this.update({ notice: this.state.notice ?? (error as Error).message });
+      }
+    }
+    this.isWorking = false;
+    this.update({ activity: undefined });
+  }
+
+  private missing(): (() => Promise<void>) | undefined {
+    const { spec, mostMoves: most, showsGraph, graph, ids } = this.state;
+    const { here: path, asked } = this;
+    if (spec === undefined) return undefined;
+    if (asked.steps !== `${path} ${most}`) {
+      asked.steps = `${path} ${most}`;
+      return async () => {
+        let steps: ExplorerState['steps'];
+        try {
+          steps = { ...(await this.ask({ kind: 'steps', path, most })), path };
+        } finally {
+          this.update({ steps });
+        }
+      };
+    }
+    const isDrawn =
+      graph?.isWhole || graph?.nodes.some(({ id, isCut }) => id === ids[path.length - 1] && !isCut);
+    if (!showsGraph || isDrawn || asked.graph === `${path}`) return undefined;
+    asked.graph = `${path}`;
+    return async () => this.update({ graph: (await this.ask({ kind: 'graph', path })).graph });
+  }
+
+  private ask<Request extends SessionRequest>(request: Request): Promise<Answers[Request['kind']]> {
+    const activity = activities[request.kind];
+    this.update({ activity });
+    return new Promise((resolve, reject) => {
+      if (this.isClosed) throw new Error('The view is closed.');
+      this.receive = (reply) => {
+        if (reply.kind === 'progress') {
+          const states = reply.distinct.toLocaleString('en');
+          return this.update({ activity: `${activity}: ${states} distinct states, depth ${reply.depth}` });
+        }
+        this.receive = undefined;
+        if (reply.kind === 'failed') reject(new Error(reply.message));
+        else resolve(reply as Answers[Request['kind']]);
+      };
+      const connection: Connection = (this.connection ??= this.options.connect((reply) => {
+        // A session that was stopped may still have a reply on its way.
+        if (this.connection !== connection) return;
+        if (reply.kind === 'failed' && this.receive === undefined) this.disconnect();
+        this.receive?.(reply);
+      }));
+      connection.send(request);
+    });
+  }
+
+  private async beginning(): Promise<Route> {
+    const { enabled } = await this.ask({ kind: 'steps', path: [], most: 0 });
+    return enabled[0]?.count === 1 ? [0] : [];
+  }
+
+  private traced(
+    path: Route,
+    expressions: readonly string[],
+    finding: Finding | undefined,
+  ): Promise<Answers['trace']> {
+    return this.ask({ kind: 'trace', path, expressions, finding: finding?.path && finding });
+  }
+
+  private async show(wanted: Route, finding?: Finding): Promise<void> {
+    const { path, ids, diagram: packed } = await this.traced(wanted, this.state.expressions, finding);
+    const diagram = unpackDiagram(packed);
+    const misfit = `The path does not fit this spec. It is shown up to state ${path.length} of ${wanted.length}.`;
+    this.update({
+      ...{ path, ids, diagram, selected: diagram.boxes.length - 1, mostMoves: movesAtFirst },
+      showsFinding: finding !== undefined,
+      ...(path.length < wanted.length && { notice: misfit }),
+    });
+    this.options.onPath?.(finding?.closedPath ?? path);
+  }
+
+  private async find(request: SessionRequest & { kind: 'check' | 'replay' }): Promise<void> {
+    // An earlier verdict must not pass for that of a check that is running, or was stopped.
+    if (this.state.finding?.path === undefined) this.update({ finding: undefined, showsFinding: false });
+    const { finding } = await this.ask(request);
+    if (finding.path !== undefined) {
+      this.update({ finding, showsFinding: false });
+      return this.show(finding.path, finding);
+    }
+    const { path, selected } = this.state;
+    if (finding.result === 'ok' || path.length > 0)
+      await this.show(path.length > 0 ? path : await this.beginning());
+    this.update({
+      finding,
+      showsFinding: true,
+      ...(selected >= 0 && { selected: Math.min(selected, path.length - 1) }),
+    });
+  }
+}

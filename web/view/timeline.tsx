@@ -1,0 +1,215 @@
+import type { JSX } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Box, Diagram } from '../../checker/diagram/diagram.ts';
+import { Lanes, rowHeight } from './lanes.tsx';
+import { Minimap } from './overview.tsx';
+import { processOf, variableOf } from './rows.ts';
+import type { Filters, Row, Rows, Survey } from './rows.ts';
+import { argumentsText, changesText, clipped, counted } from './words.tsx';
+
+/** In pixels. Lanes narrower than `named` have their headings upright. */
+const laneWidths = { least: 18, named: 64, most: 150 };
+/** The share of the width that the lanes may take. */
+const lanesShare = 0.5;
+
+interface TimelineProps {
+  readonly diagram: Diagram;
+  readonly survey: Survey;
+  readonly filters: Filters;
+  readonly rows: Rows;
+  readonly selected: number;
+  readonly select: (box: number) => void;
+  readonly setFilters: (changes: Partial<Filters>) => void;
+}
+
+/** One row for each step. It draws only the visible rows, so scrolling costs the same for a run of any length. */
+export function Timeline(props: TimelineProps): JSX.Element {
+  const { diagram, survey, filters, rows, selected, select, setFilters } = props;
+  const [scroller, sheet] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const [{ top, width, height }, setViewport] = useState({ top: 0, width: 0, height: 0 });
+  const id = useId();
+  const count = rows.rows.length;
+  const selectedRow = rows.rowOf[selected] ?? -1;
+  const isAtEnd = useRef(true);
+
+  const measure = (): void => {
+    if (scroller.current === null) return;
+    const { scrollTop, scrollHeight, clientWidth, clientHeight } = scroller.current;
+    isAtEnd.current = scrollTop + clientHeight > scrollHeight - rowHeight;
+    setViewport({
+      top: scrollTop,
+      width: clientWidth,
+      height: clientHeight - (sheet.current?.offsetTop ?? 0),
+    });
+  };
+  const scrollTo = (y: number): void => {
+    scroller.current?.scrollTo({ top: y });
+    measure();
+  };
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(measure);
+    observer.observe(scroller.current as Element);
+    return () => observer.disconnect();
+  }, []);
+  // The view follows the end of a live run.
+  const length = useRef(diagram.boxes.length);
+  useLayoutEffect(() => {
+    if (diagram.boxes.length > length.current && isAtEnd.current) scrollTo(count * rowHeight);
+    length.current = diagram.boxes.length;
+  }, [diagram]);
+  useLayoutEffect(() => {
+    const [y, now] = [selectedRow * rowHeight, scroller.current?.scrollTop ?? 0];
+    if (selectedRow < 0 || (y >= now && y + rowHeight <= now + height)) return measure();
+    const isNear = y > now - 2 * rowHeight && y < now + height + rowHeight;
+    scrollTo(isNear ? (y < now ? y : y + rowHeight - height) : y - height / 2);
+  }, [selected, selectedRow, height]);
+
+  const unfold = ({ box, run, isFolded }: Row, wantsOpen: boolean): void => {
+    if (run === undefined || wantsOpen !== (isFolded === true)) return;
+    const others = [...filters.unfolded].filter((other) => !run.includes(other));
+    setFilters({ unfolded: new Set(wantsOpen ? [...others, box] : others) });
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const page = Math.max(1, Math.floor(height / rowHeight) - 1);
+    const distance = { ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, End: count, Home: -count }[
+      event.key
+    ];
+    const row = rows.rows[Math.max(0, Math.min(count - 1, selectedRow + (distance ?? 0)))];
+    const wantsOpen = { ArrowRight: true, ArrowLeft: false, Enter: row?.isFolded === true }[event.key];
+    if (row === undefined || (distance === undefined && (wantsOpen === undefined || !row.run))) return;
+    event.preventDefault();
+    if (wantsOpen === undefined) select(row.box);
+    else unfold(row, wantsOpen);
+  };
+
+  const first = Math.max(0, Math.min(count, Math.floor(top / rowHeight)) - 2);
+  const end = Math.min(count, first + Math.ceil(height / rowHeight) + 5);
+  const gutter = 26 + 7 * String(diagram.boxes.length).length;
+  const hasArrows = survey.hasMessages || (survey.hasDependencies && filters.showsDependencies);
+  const fitting = hasArrows ? Math.floor((width * lanesShare) / rows.columns.length) : 0;
+  const laneWidth = Math.max(laneWidths.least, Math.min(laneWidths.most, fitting));
+  const sizes = {
+    '--gutter': `${gutter}px`,
+    '--lane': `${laneWidth}px`,
+    '--lanes': `${rows.columns.length * laneWidth}px`,
+  };
+  const { loop } = diagram;
+  return (
+    <div class="timeline">
+      <div
+        class="scroller"
+        ref={scroller}
+        style={sizes}
+        tabIndex={0}
+        role="listbox"
+        aria-label="Steps of the run"
+        aria-activedescendant={selectedRow >= first && selectedRow < end ? `${id}-${selectedRow}` : undefined}
+        onScroll={measure}
+        onKeyDown={onKeyDown}
+      >
+        {hasArrows && (
+          <div class={`headings ${laneWidth < laneWidths.named ? 'upright' : ''}`} aria-hidden>
+            {rows.columns.map((lane, column) => (
+              <div class={`hue${column % 6}`}>{heading(diagram, lane, filters.isGrouped)}</div>
+            ))}
+          </div>
+        )}
+        {count === 0 && diagram.boxes.length > 0 && <p class="empty">No event matches the filters.</p>}
+        <div class="sheet" ref={sheet} style={{ height: `${count * rowHeight}px` }}>
+          {rows.rows.slice(first, end).map((row, offset) => (
+            <div
+              key={row.box}
+              id={`${id}-${first + offset}`}
+              class={`row ${loop && row.box >= loop.to && row.box <= loop.from ? 'looping' : ''}`}
+              style={{ top: `${(first + offset) * rowHeight}px` }}
+              role="option"
+              aria-selected={first + offset === selectedRow}
+              aria-posinset={first + offset + 1}
+              aria-setsize={count}
+              onClick={() => {
+                unfold(row, true);
+                select(row.box);
+              }}
+            >
+              <span class="number">{row.box + 1}</span>
+              {row.isFolded ? (
+                <FoldedText diagram={diagram} run={row.run ?? []} />
+              ) : (
+                <StepText {...props} number={row.box} />
+              )}
+            </div>
+          ))}
+          <Lanes {...{ diagram, rows, selected, first, end, gutter, laneWidth }} />
+        </div>
+      </div>
+      {height > 0 && count * rowHeight > 2 * height && (
+        <Minimap
+          {...{ diagram, rows }}
+          from={top / (count * rowHeight)}
+          to={(top + height) / (count * rowHeight)}
+          goTo={(fraction) => scrollTo(fraction * count * rowHeight - height / 2)}
+        />
+      )}
+    </div>
+  );
+}
+
+function heading({ lanes, nodes = [] }: Diagram, lane: number, isGrouped: boolean): string {
+  const others = isGrouped ? nodes.filter((node) => node === lane).length - 1 : 0;
+  return `${lanes[lane]}${others > 0 ? ` +${others}` : ''}`;
+}
+
+function FoldedText({
+  diagram,
+  run,
+}: {
+  readonly diagram: Diagram;
+  readonly run: readonly number[];
+}): JSX.Element {
+  const labels = new Set(run.map((box) => diagram.boxes[box]?.label));
+  return (
+    <span class="text faint">
+      ▸ {counted(run.length, 'local step')}: {clipped([...labels].join(', '))}
+    </span>
+  );
+}
+
+function StepText({
+  diagram,
+  survey,
+  filters,
+  rows,
+  number,
+}: TimelineProps & { readonly number: number }): JSX.Element {
+  const box = diagram.boxes[number] as Box;
+  const { label, kind, problem, args, changes, lane } = box;
+  const messages = (survey.arrowsAt[number] ?? []).filter(({ isMessage }) => isMessage);
+  const received = messages.filter(({ to }) => to === number);
+  const sent = new Set(messages.filter(({ from }) => from === number).map(({ name = 'a message' }) => name));
+  const shown = changes?.filter(([path]) => !filters.hiddenVariables.has(variableOf(path)));
+  const process = processOf(diagram.lanes, box);
+  // The lane already names a process that has one to itself.
+  const isNamedAbove = survey.hasMessages && rows.columns.length <= 6 && rows.columns.includes(lane);
+  return (
+    <span class={`text ${kind}`} title={process}>
+      {!isNamedAbove && <span class={`hue${(rows.columnOf[lane] ?? 0) % 6}`}>{process} </span>}
+      <b class={problem === undefined ? '' : 'failed'}>{label}</b>
+      {received.length === 0 && kind !== 'marker' && argumentsText(args)}
+      {kind === 'aborted' && ' (aborted)'}
+      {diagram.loop?.from === number && <span class="badge">back to state {diagram.loop.to + 1}</span>}
+      {problem !== undefined && <span class="badge failed">{clipped(problem.split('\n')[0] ?? '')}</span>}
+      {received.map(({ name = 'a message', args = '' }) => (
+        <span class="part">
+          gets <i>{name}</i>
+          {args !== '' && `(${args})`}
+        </span>
+      ))}
+      {sent.size > 0 && (
+        <span class="part">
+          sends <i>{[...sent].join(', ')}</i>
+        </span>
+      )}
+      <span class="part faint">{changesText(shown)}</span>
+    </span>
+  );
+}

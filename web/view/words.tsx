@@ -1,0 +1,47 @@
+/** Small pieces of text that several parts of the view show. */
+import type { JSX } from 'preact';
+import type { BoxChange, Detail } from '../../checker/diagram/diagram.ts';
+import type { SourcePosition } from '../../checker/trace/index.ts';
+
+export type OpenSource = (position: SourcePosition) => void;
+
+/** One line never shows more, and long texts make the layout slow. */
+const longestLine = 300;
+
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function clipped(text: string): string {
+  return text.length <= longestLine ? text : `${text.slice(0, longestLine)}…`;
+}
+
+/** `(m = 1, branch 2)`, or nothing. */
+export function argumentsText(args: readonly Detail[] = []): string {
+  const texts = args.map(([name, value]) => (name === '' ? value : `${name} = ${value}`));
+  return texts.length === 0 ? '' : clipped(`(${texts.join(', ')})`);
+}
+
+export const signs = { '=': ' = ', '+': ' gains ', '-': ' loses ', ':': ' ' } as const;
+
+/** The changes in one line. The program counter comes last, because nearly every step changes it. */
+export function changesText(changes: readonly BoxChange[] = []): string {
+  const rank = ([path]: BoxChange): number => Number(/^\.?pc\b/.test(path));
+  const sorted = changes.toSorted((a, b) => rank(a) - rank(b));
+  return clipped(sorted.map(([path, sign, value]) => path + signs[sign] + value).join('; '));
+}
+
+export function SourceLink({
+  position,
+  open,
+}: {
+  readonly position: SourcePosition;
+  readonly open: OpenSource;
+}): JSX.Element {
+  const { file, line } = position;
+  return (
+    <button class="link" title={`Show line ${line} of ${file}`} onClick={() => open(position)}>
+      {file.split(/[\\/]/).at(-1)}:{line}
+    </button>
+  );
+}
