@@ -70,6 +70,7 @@ interface Move {
  */
 export class Simulation {
   readonly #model: Model;
+  readonly #stepper: Pick<Model, 'successorsOf'>;
   readonly #options: SimulationOptions;
   readonly #checks: SafetyChecks;
   readonly #collecting: StateCollector;
@@ -102,8 +103,10 @@ export class Simulation {
   /** Evaluates the assumptions. */
   readonly #statistic = (name: string): Value | undefined => statisticOf(this.#model, this.#figures(), name);
 
-  constructor(model: Model, options: SimulationOptions) {
+  /** `stepper` may take the steps in the model's place. */
+  constructor(model: Model, options: SimulationOptions, stepper: Pick<Model, 'successorsOf'> = model) {
     this.#model = model;
+    this.#stepper = stepper;
     this.#options = options;
     this.#checks = safetyChecksOf(model);
     // No state outlives its walk, unless the walk ends the simulation.
@@ -346,7 +349,7 @@ export class Simulation {
     let violation: Violation | undefined;
     let isEnabled = false;
     let count = 0;
-    this.#model.successorsOf(before, step, (next) => {
+    this.#stepper.successorsOf(before, step, (next) => {
       isEnabled = true;
       if (violation !== undefined) return;
       violation = this.#violationOutside(next, { before, step });
