@@ -10,7 +10,7 @@ DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
 SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
 
-.PHONY: playground bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -99,8 +99,11 @@ bench-checker: $(DIST) ## Measure the checker beside the TLC in TLA2TOOLS_JAR, a
 bench-tla: $(DIST) ## Measure a trace specification on Raft logs
 	npx tsx bench/tla.ts
 
-playground: $(MODULES) ## Build site/, a static page that checks specs in the browser
+playground: $(MODULES) ## Build site/, a static page that edits, checks and runs specs in the browser
 	npx tsx bundling/playground.ts site
+
+picture: $(MODULES) ## Take the README's picture of the playground (needs Chromium)
+	npx tsx test/web/picture.ts docs/playground.png
 
 bench-compiler: $(DIST) ## Measure how the compiler scales, and time it on raftkvs (ARGS='--only labels --size 300')
 	npx tsx bench/compiler.ts $(ARGS)

@@ -7,7 +7,7 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 const groups = {
   compiler: ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'],
   checker: ['test/{language,checker,specs,simulation}/**/*.test.ts'],
-  cli: ['test/{cli,editor,systems}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
+  cli: ['test/{cli,editor,systems,web}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
   resources: ['test/runtime/{net,resources,testing}/**/*.test.ts'],
 };
 

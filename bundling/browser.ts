@@ -16,8 +16,15 @@ const forBrowsers: Plugin = {
   },
 };
 
-/** Writes an entry with all its libraries as one ES module for browsers. Throws if it needs a module of Node. */
-export async function bundleForBrowsers(entry: string, outfile: string): Promise<void> {
+/**
+ * Writes an entry with all its libraries as one ES module for browsers, and returns its input files. Throws if it needs a
+ * module of Node.
+ */
+export async function bundleForBrowsers(
+  entry: string,
+  outfile: string,
+  { isCompact = false } = {},
+): Promise<readonly string[]> {
   const { metafile } = await build({
     entryPoints: [entry],
     outfile,
@@ -26,10 +33,12 @@ export async function bundleForBrowsers(entry: string, outfile: string): Promise
     target: 'es2023',
     mainFields: ['browser', 'module', 'main'],
     plugins: [forBrowsers, inlinePageScript],
+    minifyWhitespace: isCompact,
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
   });
   const needed = Object.values(metafile.outputs).flatMap(({ imports }) => imports.map(({ path }) => path));
   if (needed.length > 0) throw new Error(`${entry} needs ${needed.join(', ')}, which browsers do not have`);
+  return Object.keys(metafile.inputs);
 }

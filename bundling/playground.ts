@@ -1,11 +1,44 @@
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { configGrammar, specGrammar } from '../editor/grammar/index.ts';
+import type { Assets } from '../web/playground/assets.ts';
 import { bundleForBrowsers } from './browser.ts';
+import { licencesOf } from './program.ts';
+
+/** The files in web/playground/examples, with their titles. The page opens with the first. */
+const titles = {
+  StaleRead: 'Stale read: a bug to find',
+  Starvation: 'Lock server: a client starves',
+  TwoPhaseCommit: 'Two-phase commit',
+  Election: 'Leader election in a ring',
+  LostUpdate: 'Lost update, in PlusCal',
+  Tickets: 'Last ticket, in plain TLA+',
+  MySpec: 'A new spec',
+};
 
 const [folder = 'site'] = process.argv.slice(2);
-for (const name of ['page', 'worker'])
-  await bundleForBrowsers(`web/playground/${name}.ts`, join(folder, `${name}.js`));
-copyFileSync('web/playground/index.html', join(folder, 'index.html'));
+const example = (file: string): string => readFileSync(`web/playground/examples/${file}`, 'utf8');
+const assets: Assets = {
+  examples: Object.entries(titles).map(([name, title]) => ({
+    title,
+    project: { spec: example(`${name}.tla`), config: example(`${name}.cfg`), files: [] },
+  })),
+  grammars: { spec: specGrammar, config: configGrammar },
+};
+
+const inputs = await Promise.all(
+  ['page', 'worker'].map((name) =>
+    bundleForBrowsers(`web/playground/${name}.ts`, join(folder, `${name}.js`), { isCompact: true }),
+  ),
+);
+writeFileSync(join(folder, 'LICENSES.txt'), licencesOf(inputs.flat()));
+for (const name of ['index.html', 'style.css']) copyFileSync(`web/playground/${name}`, join(folder, name));
+copyFileSync(
+  createRequire(import.meta.url).resolve('vscode-oniguruma/release/onig.wasm'),
+  join(folder, 'onig.wasm'),
+);
+writeFileSync(join(folder, 'assets.json'), JSON.stringify(assets));
 console.log(
   `Wrote ${folder}. Serve it with any web server:\n  python3 -m http.server -b 127.0.0.1 -d ${folder}`,
 );

@@ -1,59 +1,168 @@
-import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { deflateSync } from 'node:zlib';
+import type { Browser, BrowserContext, Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { launchBrowser } from '../browser.ts';
+import { servePlayground } from './site.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'playground-'));
-const server = createServer(({ url = '' }, response) => {
-  response.setHeader('content-type', url.endsWith('.js') ? 'text/javascript' : 'text/html');
-  response.end(readFileSync(join(folder, basename(url))));
-});
+vi.setConfig({ testTimeout: 120_000 });
+
+let site: Awaited<ReturnType<typeof servePlayground>> | undefined;
 let browser: Browser | undefined;
+let context: BrowserContext;
 let page: Page;
+let errors: Error[];
 
 beforeAll(async () => {
-  execFileSync(process.execPath, ['--import', 'tsx', 'bundling/playground.ts', folder]);
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  site = await servePlayground();
   browser = await launchBrowser();
-  page = await browser.newPage();
 }, 120_000);
 
 beforeEach(async () => {
-  await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/index.html`);
+  context = await (browser as Browser).newContext({ viewport: { width: 1280, height: 900 } });
+  errors = [];
+  context.on('weberror', (error) => errors.push(error.error()));
+  page = await context.newPage();
+});
+
+afterEach(async () => {
+  await context.close();
+  expect(errors).toEqual([]);
 });
 
 afterAll(async () => {
   await browser?.close();
-  server.close();
-  rmSync(folder, { recursive: true });
+  site?.close();
 });
 
-async function enterCounter(modules: string, next: string): Promise<void> {
-  await page.fill(
-    '#spec',
-    `---- MODULE M ----\nEXTENDS ${modules}\nVARIABLE x\nInit == x = 0\nNext == x' = ${next}\n====`,
-  );
-  await page.fill('#config', '');
+const counter = (next: string, modules = 'Naturals'): string =>
+  `---- MODULE M ----\nEXTENDS ${modules}\nVARIABLE x\nInit == x = 0\nNext == x' = ${next}\n====`;
+
+/** A link in the stored format, which later versions must still open. */
+function linkTo(contents: object): string {
+  const json = JSON.stringify({ config: '', files: [], ...contents });
+  return `${site?.url}#${deflateSync(json).toString('base64url')}z`;
 }
 
-async function check(): Promise<string> {
-  await page.click('#check');
-  return `${await page.innerText('#verdict:not(.running)')}\n${await page.innerText('#details')}`;
+async function open(url = site?.url ?? ''): Promise<void> {
+  await page.goto(url);
+  await page.waitForSelector('#editor .cm-content');
 }
 
-test('the playground shows the trace of its example', async () => {
-  expect(await check()).toContain('Invariant NotOversold is violated\nbecause left >= 0 is FALSE');
-  expect(await page.innerText('#trace li:last-child')).toMatch(/State 5: Buy.*b = bob.*left: 0 -> -1/s);
+async function shows(text: string | RegExp, within = '#pane'): Promise<void> {
+  await page.locator(within).getByText(text).first().waitFor();
+}
+
+async function replaceText(text: string): Promise<void> {
+  await page.focus('#editor .cm-content');
+  await page.keyboard.press('ControlOrMeta+a');
+  await page.keyboard.insertText(text);
+}
+
+const editorText = (): Promise<string> => page.innerText('#editor .cm-content');
+
+test('the first example shows its bug, an edit clears the verdict, and the fix passes', async () => {
+  await open();
+  await shows('Invariant ReadsOwnWrite is violated');
+  expect(await page.locator('#editor .tok-labelName').first().innerText()).toBe('put');
+  await page.getByRole('button', { name: 'StaleRead.tla:12' }).click();
+  await shows('read: got', '#editor .cm-activeLine');
+  await page.click('#editor .tok-labelName:text-is("reply")');
+  await page.keyboard.press('Alt+ArrowDown');
+  expect(await page.innerText('#pane')).not.toContain('violated');
+  await page.keyboard.press('ControlOrMeta+Enter');
+  await shows('Nothing wrong was found');
+});
+
+test('the keyboard alone reaches the TypeScript and a run', async () => {
+  await open();
+  await page.focus('#projects');
+  await page.keyboard.type('Two');
+  await shows('TwoPhaseCommit.tla', '#tabs');
+  const tabTo = async (id: string): Promise<void> => {
+    for (let presses = 0; presses < 12 && (await page.locator(`#${id}:focus`).count()) === 0; presses++)
+      await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+  };
+  await tabTo('typescript');
+  await shows('ACoordinator_prepare');
+  await tabTo('run');
+  await shows('Every process is done');
+  await page.keyboard.press('Shift+Tab');
+  await page.keyboard.press('Shift+Tab');
+  await page.keyboard.press('Enter');
+  await shows(/Steps from state 1\d/);
+});
+
+test('a reload keeps the text, and two tabs keep both their versions', async () => {
+  await open();
+  await replaceText(counter('1'));
+  const first = page;
+  await page.reload();
+  await shows("x' = 1", '#editor');
+  page = await context.newPage();
+  await open();
+  await replaceText(counter('2'));
+  page = first;
+  await replaceText(counter('3'));
+  await page.reload();
+  await shows("x' = 3", '#editor');
+  await page.selectOption('#projects', { index: 8 });
+  await shows("x' = 2", '#editor');
+});
+
+test('a link holds the spec and the loop of its lasso, and leaves earlier text in the list', async () => {
+  await open();
+  await page.selectOption('#projects', 'Lock server: a client starves');
+  await shows('Property EveryoneWorks is violated');
+  await page.click('#share');
+  const link = await page.inputValue('#message input');
+  await replaceText(counter('41'));
+  await page.goto(link);
+  await shows('back to state 1');
+  await page.goto(linkTo({ spec: counter('x + 1'), path: [0, 0, 7] }));
+  await shows('The path does not fit this spec');
+  await page.selectOption('#projects', { index: 8 });
+  await shows("x' = 41", '#editor');
+});
+
+test('a damaged link changes nothing', async () => {
+  await open();
+  await replaceText(counter('41'));
+  const good = linkTo({ spec: counter('1') });
+  for (const link of [
+    good.slice(0, -3),
+    `${site?.url}#%`,
+    linkTo({ spec: 1 }),
+    linkTo({ spec: '', path: ['a'] }),
+    linkTo({ spec: '', files: [['*/a/*.tla', '']] }),
+    linkTo({ spec: ' '.repeat(3_000_000) }),
+  ]) {
+    await page.goto(link);
+    await shows('This link is damaged', '#notice');
+    await page.click('#dismiss');
+    expect(await editorText()).toContain("x' = 41");
+  }
+  page = await context.newPage();
+  await open(good.slice(0, -3));
+  await shows('This link is damaged', '#notice');
+  expect(await editorText()).toContain("x' = 41");
+});
+
+test('markup in a link stays text in hovers, problems and traces', async () => {
+  const markup = '<img src=x onerror=alert(1)><a href=x>link</a>';
+  const spec = `---- MODULE M ----\nVARIABLE x\n\\* ${markup} [link](x) ![image](x)\nText == "${markup}"\nInit == x = Text\nNext == x' = x\n====`;
+  await open(linkTo({ spec, path: [0] }));
+  await shows(markup);
+  await page.hover('#editor .tok-definition:text-is("Text")');
+  await shows(markup, '.cm-lsp-hover-tooltip');
+  expect(await page.locator('body :is(a, img[src])').count()).toBe(0);
+  await replaceText(spec.replace('VARIABLE x', `VARIABLE "${markup}"`));
+  await shows('<img', '#problem');
 });
 
 test('the playground reads modules and logs, and can grow its visited set', async () => {
-  await enterCounter('Base, Json', '(x + 1) % JsonDeserialize("size.json")');
+  await open(linkTo({ spec: counter('(x + 1) % JsonDeserialize("size.json")', 'Base, Json') }));
+  await shows('There is no module Base', '#problem');
   const files = { 'Base.tla': '---- MODULE Base ----\nEXTENDS Naturals\n====', 'size.json': '30000' };
   await page.setInputFiles(
     '#files',
@@ -63,14 +172,29 @@ test('the playground reads modules and logs, and can grow its visited set', asyn
       buffer: Buffer.from(text),
     })),
   );
-  expect(await check()).toContain('Nothing wrong was found\n30,000 distinct states');
+  await page.waitForSelector('#problem', { state: 'hidden' });
+  await shows('size.json', '#tabs');
+  await page.click('#check');
+  await shows('30,000 distinct states');
 });
 
-test('the playground stops an endless search, then reports an error with its position', async () => {
-  await enterCounter('Naturals', 'x + 1');
+test('an evaluation that never ends can be stopped, and the editor goes on reporting errors', async () => {
+  await open(linkTo({ spec: counter('CHOOSE n \\in 1..99999 : \\A a, b \\in 1..99999 : a # b + 99999') }));
   await page.click('#check');
-  await page.click('#stop');
-  expect(await page.innerText('#verdict')).toBe('Stopped before the end');
-  await enterCounter('Naturals', 'y');
-  expect(await check()).toContain('M.tla:5:14: error MP201');
+  await shows('Checking');
+  await page.getByRole('button', { name: 'Stop' }).click();
+  await shows('Stopped before the end');
+  await replaceText(counter('y').replace('MODULE M', 'MODULE Renamed'));
+  await page.waitForSelector('.cm-lintRange-error');
+  await shows(/^Renamed.tla:5: .*\by\b/, 'main');
+});
+
+test('the page warns if it cannot save', async () => {
+  await page.addInitScript('Storage.prototype.setItem = () => { throw new Error("full"); }');
+  await open();
+  await replaceText(counter('1'));
+  await shows('a reload would lose this text', '#notice');
+  page.once('dialog', (dialog) => void dialog.dismiss());
+  await page.selectOption('#projects', 'Two-phase commit');
+  expect(await editorText()).toContain("x' = 1");
 });

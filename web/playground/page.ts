@@ -1,47 +1,245 @@
+import type { SourcePosition } from '../../checker/trace/index.ts';
 import { byId, element } from '../dom.ts';
-import type { CheckRequest, CheckStatus } from './messages.ts';
+import type { Assets } from './assets.ts';
+import { deleteDraft, saveDraft, storedDrafts } from './drafts.ts';
+import type { Draft } from './drafts.ts';
+import { Editors } from './editors.ts';
+import { showSession } from './explorer-pane.ts';
+import { loadLanguages } from './highlight.ts';
+import { connectLanguageServer } from './language-client.ts';
+import { fromFragment, toFragment } from './link.ts';
+import type { Pane } from './pane.ts';
+import { isFileName, isSameProject, moduleName } from './project.ts';
+import type { Project } from './project.ts';
+import { showRun } from './run-pane.ts';
+import { showTypeScript } from './typescript-pane.ts';
 
-/** Each check has a worker of its own, so that Stop also ends an evaluation that never returns. */
-let worker: Worker | undefined;
+const modes = ['check', 'explore', 'typescript', 'run'] as const;
+type Mode = (typeof modes)[number];
+const typingPauseMilliseconds = 600;
 
-function stateItem(text: string): HTMLElement {
-  const [heading = '', ...lines] = text.split('\n');
-  return element('li', {}, element('strong', {}, heading), element('pre', {}, lines.join('\n')));
+const { examples, grammars } = (await (await fetch('assets.json')).json()) as Assets;
+const chooser = byId<HTMLSelectElement>('projects');
+
+/** The stored form of the texts. An example has none until it is edited. */
+let draft: Draft | undefined;
+let isUnsaved = false;
+let mode: Mode | undefined;
+let pane: Pane | undefined;
+/** The explorer's path, kept while the pane is closed for an edit. */
+let path: readonly number[] = [];
+let cursor: readonly [file: string, line: number] | undefined;
+let refresh: number | undefined;
+
+const editors = new Editors(
+  connectLanguageServer((message) => notify(`The editor cannot check while you type: ${message}`)),
+  await loadLanguages(grammars),
+  {
+    onEdit() {
+      save();
+      // These two are quick and give no verdict, so they follow the text by themselves.
+      const follower = mode === 'explore' || mode === 'typescript' ? mode : undefined;
+      closePane(follower === undefined ? 'start' : 'waiting');
+      mode = follower;
+      if (follower === undefined) showMode();
+      else refresh = window.setTimeout(() => show(follower), typingPauseMilliseconds);
+    },
+    onCursor(...place) {
+      cursor = place;
+      pane?.onCursor?.(...place);
+    },
+  },
+);
+
+// --- the pane ---
+
+function closePane(template: 'start' | 'waiting'): void {
+  clearTimeout(refresh);
+  path = pane?.path?.() ?? path;
+  pane?.close();
+  pane = undefined;
+  byId('pane').replaceChildren(byId<HTMLTemplateElement>(template).content.cloneNode(true));
 }
 
-function show({ kind, verdict, details, states }: CheckStatus): void {
-  if (kind !== 'running') worker?.terminate();
-  byId<HTMLButtonElement>('check').disabled = kind === 'running';
-  byId<HTMLButtonElement>('stop').disabled = kind !== 'running';
-  byId('verdict').className = kind;
-  byId('verdict').textContent = verdict;
-  byId('details').textContent = details.join('\n');
-  byId('trace').replaceChildren(...states.map(stateItem));
+function showMode(): void {
+  for (const one of modes) byId(one).ariaCurrent = String(one === mode);
 }
 
-function showFailure(cause: unknown): void {
-  show({ kind: 'failed', verdict: 'The checker could not run', details: [String(cause)], states: [] });
+function show(next: Mode): void {
+  closePane('waiting');
+  mode = next;
+  showMode();
+  const host = element('div', { id: 'host' });
+  byId('pane').replaceChildren(host);
+  const setting = { host, project: editors.project, onSource: reveal, notify };
+  if (mode === 'typescript') pane = showTypeScript(setting, cursor);
+  else if (mode === 'run') pane = showRun(setting);
+  else pane = showSession(setting, mode === 'check' ? mode : path);
 }
 
-async function check(): Promise<void> {
-  show({ kind: 'running', verdict: 'Checking…', details: [], states: [] });
-  const own = new Worker('worker.js', { type: 'module' });
-  worker = own;
-  own.addEventListener('message', ({ data }: MessageEvent<CheckStatus>) => show(data));
-  own.addEventListener('error', ({ message }) => showFailure(message ?? 'worker.js did not load.'));
-  const files = new Map<string, string>();
-  for (const file of byId<HTMLInputElement>('files').files ?? []) files.set(file.name, await file.text());
-  const textOf = (id: string): string => byId<HTMLTextAreaElement>(id).value;
-  own.postMessage({ spec: textOf('spec'), config: textOf('config'), files } satisfies CheckRequest);
+/** On a narrow screen, the pane is below the editor. */
+function act(next: Mode): void {
+  show(next);
+  byId('pane').parentElement?.scrollIntoView({ block: 'nearest' });
 }
 
-byId('check').addEventListener('click', () => void check().catch(showFailure));
-byId('stop').addEventListener('click', () => {
-  show({
-    kind: 'incomplete',
-    verdict: 'Stopped before the end',
-    details: [byId('details').innerText],
-    states: [],
+function reveal(position: SourcePosition): void {
+  if (!editors.reveal(position))
+    notify(`${position.file} is built into mpcal-ts, so the playground has no tab for it.`);
+}
+
+function notify(...content: readonly (string | Node)[]): void {
+  byId('notice').hidden = content.length === 0;
+  byId('message').replaceChildren(...content);
+}
+
+// --- projects ---
+
+/** Writes at once, so that not even a crash of the tab loses text. */
+function save(): void {
+  try {
+    draft = saveDraft(editors.project, draft);
+    if (isUnsaved) notify();
+    isUnsaved = false;
+  } catch {
+    isUnsaved = true;
+    notify(
+      'The browser’s storage is full or turned off, so a reload would lose this text. Copy a link to keep it.',
+    );
+  }
+  showChoice(draft?.key ?? '');
+}
+
+/** Lists the projects, and notes the current one in the tab's history, where a reload finds it. */
+function showChoice(choice: string): void {
+  const option = (value: string, text: string): HTMLElement => element('option', { value }, text);
+  const time = new Intl.DateTimeFormat(undefined, {
+    month: 'short',
+    day: 'numeric',
+    hour: 'numeric',
+    minute: 'numeric',
   });
-});
-show({ kind: 'incomplete', verdict: 'Press Check to explore the spec.', details: [], states: [] });
+  const drafts = storedDrafts().map(({ key, project, savedUnixMilliseconds }) =>
+    option(key, `${moduleName(project)} (${time.format(savedUnixMilliseconds || 0)})`),
+  );
+  chooser.replaceChildren(
+    ...(choice === '' ? [option('', 'Unsaved text')] : []),
+    element('optgroup', { label: 'Examples' }, ...examples.map(({ title }) => option(title, title))),
+    ...(drafts.length === 0 ? [] : [element('optgroup', { label: 'Your specs' }, ...drafts)]),
+  );
+  chooser.value = choice;
+  byId('delete').hidden = draft === undefined;
+  if (history.state !== choice || location.hash !== '')
+    history.replaceState(choice, '', location.pathname + location.search);
+}
+
+/** Returns false if the user prefers to keep text that could not be saved. */
+function open(project: Project, stored: Draft | undefined): boolean {
+  if (isUnsaved && !confirm('The current text could not be saved. Discard it?')) {
+    showChoice(draft?.key ?? '');
+    return false;
+  }
+  closePane('start');
+  [draft, isUnsaved, mode, path, cursor] = [stored, false, undefined, [], undefined];
+  editors.open(project);
+  showMode();
+  notify();
+  return true;
+}
+
+/** Opens a draft or an example. For an unknown choice, it opens the latest draft or else the first example. */
+function choose(choice: unknown): void {
+  const drafts = storedDrafts();
+  const example = examples.find(({ title }) => title === choice);
+  const stored = example === undefined ? (drafts.find(({ key }) => key === choice) ?? drafts[0]) : undefined;
+  const { title, project } = example ?? (examples[0] as (typeof examples)[number]);
+  if (!open(stored?.project ?? project, stored)) return;
+  showChoice(stored?.key ?? title);
+  // A draft may be the reason why the tab crashed, so only an example starts by itself.
+  if (stored === undefined) show('check');
+}
+
+/** Opens the link in the address as a draft of its own. */
+async function followLink(): Promise<void> {
+  const shared = await fromFragment(location.hash.slice(1));
+  if (shared === undefined) {
+    if (chooser.length === 0) choose(history.state);
+    else showChoice(chooser.value);
+    notify('This link is damaged, perhaps cut off. Ask for a new one. Your own text has not changed.');
+    return;
+  }
+  const { project } = shared;
+  const example = examples.find((one) => isSameProject(one.project, project));
+  const drafts = storedDrafts();
+  const stored =
+    example === undefined ? drafts.find((one) => isSameProject(one.project, project)) : undefined;
+  if (!open(project, stored)) return;
+  if (drafts.some((other) => other !== stored))
+    notify('This spec came from a link. Your earlier texts are in the list above, under “Your specs”.');
+  if (example === undefined) save();
+  else showChoice(example.title);
+  if (shared.path === undefined) return;
+  path = shared.path;
+  show('explore');
+}
+
+async function share(): Promise<void> {
+  const fragment = await toFragment({ project: editors.project, path: pane?.path?.() });
+  if (fragment === undefined) return notify('These files are too large for a link. Remove the largest one.');
+  const field = element('input', {
+    readOnly: true,
+    ariaLabel: 'Link',
+    value: new URL(`#${fragment}`, location.href).href,
+  });
+  // Only secure pages have a clipboard.
+  const isCopied = await navigator.clipboard?.writeText(field.value).then(
+    () => true,
+    () => false,
+  );
+  notify(
+    isCopied ? 'Copied. The link holds the text itself:' : 'Copy this link. It holds the text itself:',
+    field,
+  );
+  field.focus();
+  field.select();
+}
+
+async function addFiles(input: HTMLInputElement): Promise<void> {
+  for (const file of [...(input.files ?? [])]) {
+    if (isFileName(file.name)) editors.add(file.name, await file.text());
+    else
+      notify(`Rename ${file.name}. A file name may have only letters, digits, dots, dashes and underscores.`);
+  }
+  input.value = '';
+}
+
+// --- controls ---
+
+for (const one of modes) byId(one).onclick = () => act(one);
+chooser.onchange = () => choose(chooser.value);
+byId('share').onclick = () => void share();
+byId('dismiss').onclick = () => notify();
+byId('add').onclick = () => byId('files').click();
+byId('files').onchange = () => void addFiles(byId('files'));
+byId('delete').onclick = () => {
+  if (draft === undefined || !confirm(`Delete ${moduleName(draft.project)} from this browser?`)) return;
+  deleteDraft(draft);
+  isUnsaved = false;
+  choose(undefined);
+  chooser.focus();
+};
+addEventListener('hashchange', () => location.hash !== '' && void followLink());
+addEventListener('beforeunload', (event) => isUnsaved && event.preventDefault());
+addEventListener(
+  'keydown',
+  (event) => {
+    if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+    event.preventDefault();
+    event.stopPropagation();
+    act('check');
+  },
+  { capture: true },
+);
+
+if (location.hash === '') choose(history.state);
+else await followLink();
