@@ -82,6 +82,10 @@ function sharedVariables({ nodes }: Crashes): readonly string[] {
       (names) => `Mapping macros define what a crash does to ${names}.`,
     ),
     ...sentence(
+      namesOf(nodes.flatMap(({ replicated }) => replicated.map(({ variable }) => variable))),
+      (names) => `A step that a crash interrupts may change ${names}, and nothing else.`,
+    ),
+    ...sentence(
       namesOf(shared.map(({ variable }) => variable).filter((variable) => !mapped.includes(variable))),
       (names) => `A crash does not reset what other nodes or the environment may use too: ${names}.`,
     ),

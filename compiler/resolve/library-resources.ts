@@ -196,6 +196,7 @@ LOCAL SingleOutputChannel_Restart(outputs, crash) == Becomes(outputs, <<>>, cras
 LOCAL Persistent_Restart(value, crash) == {value}
 LOCAL PersistentLog_Restart(log, crash) == {log}
 LOCAL FileSystem_Restart(file, crash) == {file}
+LOCAL Replicated_Restart(value, crash) == {value}
 
 ${nestedModel.operators}
 
@@ -323,6 +324,7 @@ ${nestedModel.operators}
   mapping macro Dummy { read { yield $variable; } write { yield $variable; } }
   mapping macro Placeholder { ${unreadable} ${unwritable} }
 
+  mapping macro Replicated { ${plain} }
   mapping macro Persistent { ${plain} }
   mapping macro PersistentLog {
     read { yield $variable.entries; }

@@ -7,7 +7,8 @@
  * every earlier one.
  *
  * A crash keeps every durable write. A real disk may lose the latest ones, but only if nobody has observed them. That
- * gives the same state as a crash before those writes, which the search also tries.
+ * gives the same state as a crash before those writes, which the search also tries. A replicated variable
+ * is the exception, because other nodes decide on its writes.
  */
 import type { ModelDeclaration } from '../../../compiler/internals.ts';
 import type { TlaFunctionLike, TlaTuple, Value } from '../../../runtime/tla/index.ts';
@@ -16,6 +17,7 @@ import {
   makeFunctionFromEntries,
   makeSet,
   makeTupleFrom,
+  sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
 import type { Fault, ModelStep, SlotValues } from '../model.ts';
@@ -150,9 +152,24 @@ export class CrashSteps {
   private crashed(node: Node, state: SlotValues, history: History): readonly SlotValues[] {
     const reset = withSnapshot(state, node.volatile, history.initial);
     const next = this.withHistory(reset, { ...history, restarts: history.restarts + 1 });
-    return afterModelledCrashes(this.tools.machine, next, node.modelled).flatMap((each) =>
-      this.restarted(node, this.recovered(each, node.volatile)),
-    );
+    return [next, ...this.interruptedWrites(node, state).map(([slot, value]) => next.with(slot, value))]
+      .flatMap((each) => afterModelledCrashes(this.tools.machine, each, node.modelled))
+      .flatMap((each) => this.restarted(node, this.recovered(each, node.volatile)));
+  }
+
+  /** The values that the next steps of a node would give to its replicated variables. */
+  private interruptedWrites(node: Node, state: SlotValues): readonly (readonly [slot: number, Value])[] {
+    const { runner } = this.tools;
+    const writes: (readonly [number, Value])[] = [];
+    for (const process of node.replicated.length === 0 ? [] : node.processes) {
+      const step = runner.stepAt(process, state[runner.pcSlots[process] as number] as string);
+      if (step === undefined) continue;
+      runner.successorsOf(state, step, (next) => {
+        for (const { slot } of node.replicated)
+          if (!sameValue(next[slot] as Value, state[slot] as Value)) writes.push([slot, next[slot] as Value]);
+      });
+    }
+    return writes;
   }
 
   /** The states after the processes have started afresh. Initial values may choose, or block. */

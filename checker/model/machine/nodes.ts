@@ -38,6 +38,8 @@ export interface Node {
   /** The parts that a backup holds. */
   readonly durable: readonly OwnedPart[];
   readonly modelled: readonly ModelledCrash[];
+  /** The variables that are mapped via Replicated. A step that the crash interrupts may still change one of them. */
+  readonly replicated: readonly ModelledCrash[];
   /** The variables that survive a crash unchanged, because they are on a disk. */
   readonly stored: readonly ModelVariable[];
   /** The accesses to parts that others can touch too. A crash leaves those alone. */
@@ -216,6 +218,7 @@ class NodeFinder {
         ...resuming.flatMap((process) => this.frameOf(process)),
       ],
       modelled,
+      replicated: modelled.filter(({ macro }) => macro === 'Replicated'),
       stored,
       shared: shared.filter(({ use, slot }) => isVolatile({ ...use, slot })).map(({ use }) => use),
     };
