@@ -47,8 +47,8 @@ export class Recordings {
       },
       mark: (line) => void (isOpen && write(line)),
       close: (trailer) => {
+        if (isOpen) write(`${JSON.stringify(trailer)}\n`);
         isOpen = false;
-        write(`${JSON.stringify(trailer)}\n`);
       },
     };
   }
