@@ -8,9 +8,13 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
-SPECS := $(foreach system,$(notdir $(wildcard specs/*)),$(system)/$(system)) raftkvs/v1/raftkvs1
+SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
+# This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
+PROTOCOL := runtime/protocols/replication.ts
 
 .PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+
+.PHONY: run-counter run-pbstore replication-faults bench-replicated
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -32,6 +36,12 @@ build: $(DIST) ## Compile everything to dist/
 run: $(DIST) ## Compile the raftkvs spec, start three servers, put, get, kill the leader, recover; then a prompt
 	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts
 	@node dist/systems/raftkvs/demo.js
+
+run-counter: $(MODULES) ## Let three nodes add to a shared counter
+	@npx tsx systems/counter/demo.ts
+
+run-pbstore: $(MODULES) ## Start a primary-backup store, put, stop the primary, and get from its successor
+	@npx tsx systems/pbstore/demo.ts
 
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
@@ -71,14 +81,19 @@ racetest: $(DIST) ## Run raftkvs and the job queue under seeded delays, kills, p
 raftkvs-faults: $(MODULES) ## Simulate the real servers and clients of raftkvs under 500 seeds of faults (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts raftkvs/simulation.long.ts
 
-generate: $(DIST) ## Regenerate generated/ from specs/
+replication-faults: $(MODULES) ## Simulate replicated variables, the counter and the primary-backup store under 500 seeds of faults (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts replicated/faults.long.ts counter.long.ts pbstore.long.ts
+
+generate: $(DIST) ## Regenerate generated/ and runtime/protocols/ from specs/
 	@for spec in $(SPECS); do \
 	  mkdir -p generated/$${spec%/*}; \
 	  node dist/cli/main.js compile specs/$$spec.tla -o generated/$$spec.ts; \
 	done
+	@node dist/cli/main.js compile specs/replication/replication.tla -o $(PROTOCOL)
+	@sed "s|'mpcal-ts/runtime/generated'|'../generated.ts'|" $(PROTOCOL) > $(PROTOCOL).new && mv $(PROTOCOL).new $(PROTOCOL)
 
-check-generated: generate ## Fail if generated/ is out of date
-	git diff --exit-code -- generated
+check-generated: generate ## Fail if the compiled specs are out of date
+	git diff --exit-code -- generated runtime/protocols
 
 bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 100 clients
 	npx tsx bench/raftkvs.ts
@@ -89,6 +104,9 @@ bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the through
 
 bench-calls: $(DIST) ## Measure typed calls beside channels, and a durable archetype beside a loop on LevelDB
 	npx tsx bench/calls.ts
+
+bench-replicated: $(DIST) ## Measure a replicated variable with one writer, and with five that contend
+	npx tsx bench/replicated.ts
 
 bench-ycsb: $(DIST) ## Measure raftkvs under the workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100

@@ -5,6 +5,7 @@ files:
   - Makefile
   - '{bench,bundling,catalogue,checker,cli,compiler,runtime,simulation,systems,template,web}/**/*.{ts,tsx}'
   - test/**/*.ts
+ignorePaths: [runtime/protocols]
 useGitignore: true
 dictionaryDefinitions:
   - name: project

@@ -87,7 +87,15 @@ const arrows = {
   'runtime/schema': ['runtime/tla'],
   'runtime/kernel': ['runtime/schema', 'runtime/tracing', 'runtime/tla'],
   'runtime/net': ['runtime/tracing', 'runtime/tla'],
-  'runtime/resources': ['runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tracing', 'runtime/tla'],
+  'runtime/protocols': [],
+  'runtime/resources': [
+    'runtime/protocols',
+    'runtime/kernel',
+    'runtime/net',
+    'runtime/schema',
+    'runtime/tracing',
+    'runtime/tla',
+  ],
   'runtime/node': ['runtime/resources', 'runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tla'],
   'runtime/testing': ['runtime/kernel', 'runtime/tla'],
 };
@@ -223,7 +231,9 @@ const doorConfigs = [...new Set(allFolders)].map((folder) => ({
 }));
 
 export default tseslint.config(
-  { ignores: ['dist/', 'site/', 'tmp/', 'generated/', 'node_modules/', 'test/golden/'] },
+  {
+    ignores: ['dist/', 'site/', 'tmp/', 'generated/', 'runtime/protocols/', 'node_modules/', 'test/golden/'],
+  },
   { linterOptions: { reportUnusedDisableDirectives: 'error' } },
   ...tseslint.configs.strict.map((config) => ({ ...config, files: ['**/*.{ts,tsx}'] })),
   {

@@ -99,8 +99,6 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private refusal: ArchetypeError | undefined = undefined;
   private lastWarning = '';
   private stopRequested = false;
-  /** Tells a Decider of a stop. */
-  private stopping: AbortController | undefined = undefined;
   private readonly refParams: ReadonlyMap<string, Resource>;
   private readonly owned: OwnedResources;
   protected readonly pending = new PendingEffects((error) => this.failOutside(error));
@@ -159,7 +157,6 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
    */
   async stop(): Promise<void> {
     this.stopRequested = true;
-    this.stopping?.abort();
     if (this.phase === 'committing') for (const resource of this.touched) resource.onStopping();
     else if (this.phase !== 'running') this.end(undefined);
     await this.underWay?.left;
@@ -187,12 +184,22 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     // A section that was woken, for example by the clock, waits until it has committed.
     const isWaiting =
       phase === 'parked' || (phase === 'ready' && !Number.isNaN(this.blockedSinceMilliseconds));
+    const deciders = [...this.refParams].filter(
+      ([, bound]) => bound instanceof Decider && bound.owner === this,
+    );
     const now = this.scheduler.environment.clock.nowMilliseconds();
     return {
       self: fromValue(this.self),
-      status: isWaiting ? 'waiting' : phase === 'new' || phase === 'ended' ? phase : 'running',
+      status:
+        isWaiting || deciders.length > 0
+          ? 'waiting'
+          : phase === 'new' || phase === 'ended'
+            ? phase
+            : 'running',
       ...inspectFrame(top, sections),
-      waitsFor: isWaiting ? awaitedBy(this, sections[this.label] as MPCalCriticalSection, top) : [],
+      waitsFor: isWaiting
+        ? awaitedBy(this, sections[this.label] as MPCalCriticalSection, top)
+        : deciders.map(([name]) => name),
       waitingMilliseconds: phase === 'ended' ? 0 : Math.round(now - this.blockedSinceMilliseconds) || 0,
       callers: callers.map((caller) => inspectFrame(caller, sections)),
     };
@@ -447,7 +454,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   protected decide(decider: Decider): Promise<boolean> {
-    return decider.decide((this.stopping ??= new AbortController()).signal);
+    return decider.decide();
   }
 
   private conclude(next: number | ArchetypeError): void {

@@ -15,9 +15,8 @@ export abstract class Decider extends VariableResource {
    * Decides the section. It runs after every `preCommit` has agreed, and after earlier durable changes are synced.
    *
    * A section that throws may have read a stale value. It is aborted and then decided, and fails only on approval.
-   * @param stop Aborts when the context is told to stop.
    */
-  abstract decide(stop: AbortSignal): Promise<boolean>;
+  abstract decide(): Promise<boolean>;
 }
 
 /** Throws if there are two, because the second could refuse what the first has made final. */

@@ -172,6 +172,20 @@ export class SystemNode<Self = Plain> {
     return this.own(await this.opened(PersistentVariable.open(name, store, initial, options)));
   }
 
+  /** A variable that this node shares with other nodes. It is on disk if the node has storage. */
+  async replicated<T = Plain>(
+    name: string,
+    initial: NoInfer<T>,
+    options: resources.ReplicationOptions<T>,
+  ): Promise<resources.ReplicatedVariable<T>> {
+    this.requireOpen();
+    const all = { ...options, ...this.parts, name, initial, self: this.self as Plain };
+    const opening = resources.newReplicatedVariable(all);
+    // Even a node that has begun to close must own it, so that the replica stops before the hub and the store.
+    await this.opened(opening.then((variable) => this.owned.add(variable)));
+    return opening;
+  }
+
   /**
    * Runs an archetype until it finishes or the node closes. If it fails, the whole node closes, as in a crash, and every
    * `run` that is under way rejects with that failure.

@@ -18,6 +18,14 @@ export type ResourceErrorCode =
   | 'RESOURCE_CONSUMER_FAILED'
   /** An archetype inside a resource has ended or failed. */
   | 'RESOURCE_NESTED_FAILED'
+  /** A process stopped while other replicas were deciding on its write. */
+  | 'RESOURCE_IN_DOUBT'
+  /** A warning: a section waits for a majority of the replicas. */
+  | 'MAJORITY_MISSING'
+  /** A warning: a replica has closed while others may need it. */
+  | 'REPLICAS_LEFT_BEHIND'
+  /** A warning: a replica has another history of the variable. */
+  | 'REPLICA_FOREIGN'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */

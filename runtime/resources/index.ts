@@ -50,6 +50,14 @@ export type { LevelStorage, LevelStorageOptions } from './durable/level-storage.
 export type { IdentifiedStorage } from './durable/identified-storage.ts';
 export { MemoryStorage, newMemoryStorage } from './durable/memory-storage.ts';
 
+// ---- a variable that several processes share
+export { newReplicatedVariable } from './replicated/replicated-variable.ts';
+export type {
+  ReplicatedVariable,
+  ReplicatedVariableOptions,
+  ReplicationOptions,
+} from './replicated/replicated-variable.ts';
+
 // ---- files
 export { FileSystem, newFileSystem } from './files/file-system.ts';
 export { nodeFileAccess } from './files/file-access.ts';

@@ -94,7 +94,7 @@ export class TestAttempt implements Attempt {
     const decider = deciderAmong(this.touched);
     if (decider === undefined || !granted) return granted;
     this.lock();
-    return decider.decide(new AbortController().signal);
+    return decider.decide();
   }
 }
 

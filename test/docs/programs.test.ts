@@ -70,6 +70,7 @@ describe.each([
   'durability.md',
   'contexts.md',
   'nested-archetypes.md',
+  'replicated-variables.md',
   'values.md',
 ])('docs/%s', (page) => {
   compileSpecs(page);

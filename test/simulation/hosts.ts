@@ -1,7 +1,9 @@
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { openNode } from 'mpcal-ts/runtime';
 import { simulate, SimulationFailure } from 'mpcal-ts/testing';
 import type { SimulatedNode, SimulationOptions, World } from 'mpcal-ts/testing';
@@ -57,6 +59,24 @@ export async function twoJobs(world: World, worker = () => runWorker('w1'), dura
   world.start('w1', worker);
   for (const id of ['a', 'b']) await broker.retry(({ submit }) => submit(id));
   for (const id of ['a', 'b']) await world.until(isDone(broker, id));
+}
+
+/** The seeds that COUNT and SEED ask for, and a test's time limit for them. */
+export function campaign(defaultCount: number): { seeds: number[]; limit: { timeout: number } } {
+  const [first, length] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? defaultCount)];
+  return {
+    seeds: Array.from({ length }, (_, index) => first + index),
+    limit: { timeout: 60_000 + 5000 * length },
+  };
+}
+
+/** The lines that the demo of a system prints. It must not warn. */
+export async function runDemo(system: string): Promise<string[]> {
+  const cwd = fileURLToPath(new URL('../..', import.meta.url));
+  const args = ['--import', 'tsx', `systems/${system}/demo.ts`];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd });
+  expect(stderr).toBe('');
+  return stdout.trimEnd().split('\n');
 }
 
 /** Runs a simulation that must fail. Its files are removed after the test. */

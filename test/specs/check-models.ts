@@ -38,13 +38,17 @@ function walkOptions(walks: {
   return ['--num', String(walks.num), '--depth', String(walks.depth), '--seed', String(walks.seed)];
 }
 
+function restartOptions(mayRestart = false): string[] {
+  return mayRestart ? ['--restarts', '1'] : [];
+}
+
 function isDocumented(system: string, config: string, distinct: number): boolean {
   const rows = specText(`${system}/README.md`).split('\n');
   return rows.some((row) => row.startsWith(`| \`${config}\` |`) && row.includes(`| ${distinct} |`));
 }
 
 function modelRows(models: typeof checkedModels): readonly Row[] {
-  return models.map(({ system, config, result, violated, walks, durable }) => ({
+  return models.map(({ system, config, result, violated, walks, durable, mayRestart }) => ({
     what: `${system} ${config}`,
     args: [
       walks === undefined ? 'check' : 'simulate',
@@ -53,6 +57,7 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
       `specs/${system}/models/${config}`,
       ...(walks === undefined ? [] : walkOptions(walks)),
       ...(durable === undefined ? [] : ['--restarts', '1', '--durable', durable]),
+      ...restartOptions(mayRestart),
     ],
     isExpected: (report) =>
       report.result === result &&
@@ -65,13 +70,13 @@ function mutantRows(): readonly Row[] {
   return Object.entries(systems).flatMap(([system, mutants]) =>
     mutants
       .filter(({ isCaughtElsewhere }) => isCaughtElsewhere !== true)
-      .map(({ name, caughtBy }) => ({
+      .map(({ name, caughtBy, mayRestart }) => ({
         what: `${system} ${name}`,
-        args: ['check', `specs/${system}/mutants/${name}.tla`],
+        args: ['check', `specs/${system}/mutants/${name}.tla`, ...restartOptions(mayRestart)],
         isExpected: ({ result, violated }: Report) => caughtBy.includes(violated ?? result),
         withoutDefect: (traceLength: number) => [
           ...['check', `specs/${system}/${system}.tla`, '-c', `specs/${system}/mutants/${name}.cfg`],
-          ...['--depth', String(traceLength)],
+          ...['--depth', String(traceLength), ...restartOptions(mayRestart)],
         ],
       })),
   );

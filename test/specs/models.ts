@@ -6,6 +6,8 @@ export interface CheckedModel {
   readonly violated?: string;
   /** Allow one restart, which this archetype survives. */
   readonly durable?: string;
+  /** Allow one restart, which no archetype survives. */
+  readonly mayRestart?: boolean;
   /** Simulate instead of searching exhaustively. */
   readonly walks?: { readonly num: number; readonly depth: number; readonly seed: number };
   /** Finishes within seconds, so the test suite runs it. */
@@ -15,6 +17,15 @@ export interface CheckedModel {
 export const checkedModels: readonly CheckedModel[] = [
   { system: 'jobqueue', config: 'MC.cfg', result: 'ok', durable: 'ABroker', isQuick: false },
   { system: 'jobqueue', config: 'LIVE.cfg', result: 'ok', durable: 'ABroker', isQuick: true },
+  { system: 'counter', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: true },
+  { system: 'pbstore', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: false },
+  { system: 'replication', config: 'MC.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'MC_withdrawal.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'LIVE.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'LIVE_death.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'LIVE_restart.cfg', result: 'ok', mayRestart: true, isQuick: false },
+  { system: 'replication', config: 'LIVE_founding.cfg', result: 'ok', isQuick: false },
+  { system: 'replication', config: 'LIVE_closing.cfg', result: 'ok', isQuick: false },
   { system: 'locksvc', config: 'MC.cfg', result: 'ok', isQuick: true },
   { system: 'locksvc', config: 'MC_safety.cfg', result: 'ok', isQuick: true },
   { system: 'locksvc', config: 'MC_zero.cfg', result: 'ok', isQuick: true },
@@ -55,6 +66,14 @@ export const checkedModels: readonly CheckedModel[] = [
 ];
 
 export const walkedModels: readonly CheckedModel[] = [
+  {
+    system: 'replication',
+    config: 'SIM.cfg',
+    result: 'incomplete',
+    mayRestart: true,
+    walks: { num: 200, depth: 400, seed: 1 },
+    isQuick: false,
+  },
   {
     system: 'raftkvs',
     config: 'SIM.cfg',

@@ -160,6 +160,15 @@ const cases: Readonly<Record<string, Case>> = {
     make: () => rt.newLocalSharedVariable(0),
     fault: repeating,
   },
+  Replicated: {
+    body: variable,
+    initial: '0',
+    make: async () => {
+      const hub = await rt.startHub({ environment: rt.nodeEnvironment() });
+      return rt.newReplicatedVariable({ hub, self: 1, replicas: [1], addressOf: String, initial: 0 });
+    },
+    fault: repeating,
+  },
   Immutable: { body: 'a: x := r;', initial: '3', make: () => rt.newImmutableResource(3), fault: always('4') },
   Dummy: { body: 'a: r := 5; b: x := r;', initial: '3', make: () => rt.newDummy(3), fault: always('5') },
 };

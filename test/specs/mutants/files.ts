@@ -1,15 +1,21 @@
 import { edited, specText, wholeSpec } from '../compiled-spec.ts';
+import { counterMutants } from './counter.ts';
 import { dqueueMutants } from './dqueue.ts';
 import { jobqueueMutants } from './jobqueue.ts';
 import { locksvcMutants } from './locksvc.ts';
 import type { SpecMutant } from './mutant.ts';
+import { pbstoreMutants } from './pbstore.ts';
 import { raftkvsMutants } from './raftkvs.ts';
+import { replicationMutants } from './replication.ts';
 
 export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
+  counter: counterMutants,
   dqueue: dqueueMutants,
   jobqueue: jobqueueMutants,
   locksvc: locksvcMutants,
+  pbstore: pbstoreMutants,
   raftkvs: raftkvsMutants,
+  replication: replicationMutants,
 };
 
 export interface MutantFile {

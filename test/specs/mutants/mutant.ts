@@ -11,6 +11,10 @@ export interface SpecMutant {
   readonly constants?: Readonly<Record<string, string>>;
   /** Invariants and properties to check instead of the model's. */
   readonly properties?: string;
+  /** Check it with one restart. */
+  readonly mayRestart?: boolean;
+  /** Its check takes more than a second or two, so only `make check-mutants` runs it. */
+  readonly isSlow?: boolean;
   /** Caught by simulating the compiled archetypes (test/specs/raftkvs/mutants.long.ts) rather than by model checking. */
   readonly isCaughtElsewhere?: boolean;
   /** The accepted results, each with the violated property unless it is an assertion or a deadlock. */

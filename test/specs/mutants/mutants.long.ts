@@ -25,14 +25,18 @@ describe('a mutant is caught:', () => {
   afterAll(() => rmSync(folder, { recursive: true }));
   for (const [system, mutants] of Object.entries(systems)) {
     if (system === 'raftkvs') continue;
-    it.each(mutants)(`${system} $name, where $defect`, async (mutant) => {
-      const { name, caughtBy } = mutant;
-      for (const written of mutantFiles(system, [mutant]))
-        writeFileSync(join(folder, written.name), written.text);
-      const file = join(folder, name);
-      const { result, violated } = await check({ spec: `${file}.tla`, config: `${file}.cfg` });
-      expect(caughtBy).toContain(violated ?? result);
-    });
+    it.each(mutants.filter(({ isSlow }) => isSlow !== true))(
+      `${system} $name, where $defect`,
+      async (mutant) => {
+        const { name, caughtBy, mayRestart } = mutant;
+        const restarts = mayRestart === true && { restarts: 1 };
+        for (const written of mutantFiles(system, [mutant]))
+          writeFileSync(join(folder, written.name), written.text);
+        const file = join(folder, name);
+        const { result, violated } = await check({ spec: `${file}.tla`, config: `${file}.cfg`, ...restarts });
+        expect(caughtBy).toContain(violated ?? result);
+      },
+    );
   }
 });
 
@@ -40,8 +44,9 @@ describe('a model has its expected result:', () => {
   it.each(checkedModels.filter(({ isQuick }) => isQuick))(
     '$system $config',
     async (model) => {
-      const { system, config, result, violated, durable } = model;
-      const restarts = durable === undefined ? {} : { restarts: 1, durable: [durable] };
+      const { system, config, result, violated, durable, mayRestart } = model;
+      const restarts =
+        durable === undefined ? mayRestart === true && { restarts: 1 } : { restarts: 1, durable: [durable] };
       const folder = `${specs}${system}/`;
       const report = await check({
         spec: `${folder}${system}.tla`,

@@ -1,0 +1,335 @@
+import { Decider } from '../../kernel/decider.ts';
+import type { Supplies, Takes } from '../../kernel/directions.ts';
+import { errorOf } from '../../kernel/errors.ts';
+import { nodeEnvironment, Scheduler } from '../../kernel/index.ts';
+import type { Attempt, Carrier, DurableStore, Timer } from '../../kernel/index.ts';
+import type { Hub } from '../../net/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { elements, encodeValue, fieldOf, makeSet, sameValue, toTlaString, toValue } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import { setLongTimer } from '../../timers.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
+import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { openDisk, Replica, valueIn } from './replica.ts';
+import type { ReplicaSettings } from './replica.ts';
+
+/** The options of `node.replicated`. */
+export interface ReplicationOptions<T = Plain> {
+  /** The ids of all replicas, this one included. They must be the same everywhere, and cannot change. */
+  readonly replicas: Iterable<Plain>;
+  /** The type of the value. A section that breaks it fails, and a message that breaks it is dropped. */
+  readonly schema?: Schema<T>;
+  /** The silence after which a replica repeats itself or takes over. Set it above a round trip with a sync. Default: 100. */
+  readonly timeoutMilliseconds?: number;
+  /** The longest time that `close` stays for replicas that still need this one. Default: 5,000. */
+  readonly lingerMilliseconds?: number;
+}
+
+export interface ReplicatedVariableOptions<T = Plain> extends ReplicationOptions<T> {
+  /** Carries the messages. Closing the variable leaves it open. */
+  readonly hub: Hub;
+  /** The id of this replica. */
+  readonly self: Plain;
+  /** Returns the `host:port` of the hub of another replica. */
+  readonly addressOf: (id: Value) => string | undefined;
+  readonly initial: NoInfer<T>;
+  /** Tells apart several variables on one hub. Default: `variable`. */
+  readonly name?: string;
+  /** Keeps the replica's state across restarts. Default: it is only in memory. */
+  readonly store?: DurableStore | undefined;
+  /** Runs the protocol, and supplies its time and random numbers. Default: a new one on Node's environment. */
+  readonly scheduler?: Scheduler;
+}
+
+/** A section that is about to be decided. */
+interface Request {
+  readonly read: Value;
+  readonly value: Value;
+  /** The reason why its write is refused. The section fails with it, unless its read was stale. */
+  readonly problem: Error | undefined;
+}
+
+const warningMilliseconds = 5_000;
+/** A context that is told to stop waits this many timeouts for its decision. */
+const timeoutsBeforeWithdrawal = 10;
+
+/**
+ * A variable that several processes share. A section runs on the local copy, and commits only if a majority agrees that
+ * this copy is current. docs/replicated-variables.md has the guarantees, and specs/replication the protocol.
+ */
+export class ReplicatedVariable<T = Plain> extends Decider {
+  declare readonly '~read'?: Supplies<T>;
+  declare readonly '~write'?: Takes<T>;
+  private readonly settings: ReplicaSettings;
+  private readonly lingerMilliseconds: number;
+  private readonly replica: Replica;
+  private learned: Value;
+  private request: Request | undefined = undefined;
+  /** Takes the outcome of the request that the replica has. */
+  private answer: ((outcome: Value) => void) | undefined = undefined;
+  /** Those that run until the answer. */
+  private readonly timers: Timer[] = [];
+  private isApproved = false;
+  /** The replica keeps its turn for a vetoed section. */
+  private holdsTurn = false;
+  /** The contexts that have used the variable. */
+  private readonly users = new Set<Attempt>();
+  private readonly warnings = new Set<string>();
+  private failure: Error | undefined = undefined;
+  private closing: Promise<void> | undefined = undefined;
+
+  constructor(settings: ReplicaSettings, disk: LocalSharedVariable, lingerMilliseconds: number) {
+    super();
+    this.settings = settings;
+    this.lingerMilliseconds = lingerMilliseconds;
+    this.learned = valueIn(disk.value);
+    this.replica = new Replica(settings, disk, {
+      isBusy: () => this.users.size === 0 || [...this.users].some((user) => user.currentLabel !== undefined),
+      notice: (notice) => this.take(notice),
+    });
+    this.replica.ended.catch((error: unknown) => {
+      this.failure = errorOf(error);
+      if (this.users.size === 0) settings.scheduler.environment.warn?.(this.failure);
+      this.answer?.('unknown');
+      this.wake();
+    });
+  }
+
+  /** The latest value that this replica has learned. Other replicas may be ahead. It stays readable after `close`. */
+  get value(): Value {
+    return this.learned;
+  }
+
+  /** The same as plain data. */
+  get data(): T {
+    return this.settings.schema.fromValue(this.learned) as T;
+  }
+
+  override sharedCarriers(): readonly Carrier[] {
+    const { hub, store } = this.settings;
+    return store === undefined ? [hub] : [store, hub];
+  }
+
+  override read(attempt: Attempt): Value | undefined {
+    this.noteUser(attempt);
+    return super.read(attempt);
+  }
+
+  override write(attempt: Attempt, value: Value): boolean {
+    this.noteUser(attempt);
+    return super.write(attempt, value);
+  }
+
+  override preCommit(): boolean {
+    const [read, value] = [this.load(), this.readValue()];
+    const problem = value === read ? undefined : this.problemWith(value);
+    this.request = { read, value: problem === undefined ? value : read, problem };
+    return true;
+  }
+
+  override async decide(): Promise<boolean> {
+    const { read, value, problem } = this.request as Request;
+    this.requireOpen();
+    this.timers.push(this.after(warningMilliseconds, () => this.warnOfWait()));
+    this.replica.command({ type: 'commit', read, value });
+    const outcome = await new Promise<Value>((resolve) => (this.answer = resolve));
+    this.answer = undefined;
+    for (const timer of this.timers.splice(0)) timer.cancel();
+    this.holdsTurn = outcome === 'vetoed';
+    if (outcome === 'committed' && problem !== undefined) throw problem;
+    if (outcome !== 'unknown') return (this.isApproved = outcome === 'committed');
+    if (this.failure !== undefined) throw this.failure;
+    if (value === read) return false;
+    throw new ResourceError(
+      'RESOURCE_IN_DOUBT',
+      `the process stopped before a majority had answered, so its write to ${this.settings.name} may still take effect. Read the variable before you repeat the write.`,
+    );
+  }
+
+  override onStopping(): void {
+    if (this.answer === undefined) return;
+    const patience = timeoutsBeforeWithdrawal * this.settings.timeoutMilliseconds;
+    this.timers.push(this.after(patience, () => this.replica.command({ type: 'withdraw' })));
+  }
+
+  override commit(): void {
+    // A map that hides `mayVeto` keeps the kernel from asking.
+    if (!this.isApproved)
+      throw new ResourceError(
+        'RESOURCE_BAD_OPTION',
+        'a map of replicated variables needs the option mayVeto',
+      );
+    this.abort();
+  }
+
+  override abort(): void {
+    this.isApproved = false;
+    super.abort();
+  }
+
+  /** Stays as long as running archetypes of other nodes need this replica for a majority, up to `lingerMilliseconds`. */
+  override close(): Promise<void> {
+    this.closing ??= this.leave();
+    this.wake();
+    return this.closing;
+  }
+
+  protected override load(): Value {
+    this.requireOpen();
+    return this.learned;
+  }
+
+  protected override writeValue(value: Value): boolean {
+    this.requireOpen();
+    return super.writeValue(value);
+  }
+
+  /** The replica has learned the value before the section commits. */
+  protected override store(): void {}
+
+  protected override onParked(): void {
+    if (!this.holdsTurn || this.owner !== undefined) return;
+    // The vetoed section has run again and blocked, so other replicas can have the turn.
+    this.holdsTurn = false;
+    this.replica.command({ type: 'withdraw' });
+  }
+
+  private async leave(): Promise<void> {
+    const { name } = this.settings;
+    this.replica.command({ type: 'close' });
+    let timer: Timer | undefined;
+    const hasLeft = await new Promise<boolean>((resolve) => {
+      timer = this.after(this.lingerMilliseconds, () => resolve(false));
+      void this.replica.ended.catch(() => undefined).then(() => resolve(true));
+    });
+    timer?.cancel();
+    await this.replica.close();
+    this.answer?.('unknown');
+    if (!hasLeft)
+      this.warn(
+        'REPLICAS_LEFT_BEHIND',
+        `${name} has closed after ${this.lingerMilliseconds} ms, although other replicas are silent or still at work. They may now lack a majority. To wait longer, raise lingerMilliseconds.`,
+      );
+  }
+
+  private take(notice: Value): void {
+    const type = fieldOf(notice, 'type');
+    if (type === 'learned') {
+      const value = fieldOf(notice, 'value');
+      if (sameValue(value, this.learned)) return;
+      this.learned = value;
+      this.wake();
+    } else if (type === 'foreign') {
+      this.warn(
+        'REPLICA_FOREIGN',
+        `replica ${toTlaString(fieldOf(notice, 'from'))} has another history of ${this.settings.name}, so its messages are dropped. Either it belongs to another system, or a majority has started afresh. Restart the replicas of the wrong history without their data.`,
+      );
+    } else this.answer?.(type);
+  }
+
+  private problemWith(value: Value): Error | undefined {
+    const { name, schema, hub } = this.settings;
+    const refusal = (message: string, cause?: unknown): Error =>
+      new ResourceError('RESOURCE_BAD_VALUE', message, { cause });
+    const problem = schema.problemWith(value, `a write to ${name}`);
+    if (problem !== undefined) return refusal(problem.message, problem);
+    // A message has two values, and a little more.
+    const limit = Math.floor(hub.messageLimitBytes / 3);
+    try {
+      const { length } = encodeValue(value);
+      return length > limit
+        ? refusal(`a write to ${name} has ${length} bytes, but the limit is ${limit}`)
+        : undefined;
+    } catch (cause) {
+      return refusal(`a write to ${name} cannot be sent: ${errorOf(cause).message}`, cause);
+    }
+  }
+
+  private noteUser(attempt: Attempt): void {
+    if (this.users.has(attempt)) return;
+    for (const user of this.users) if (user.currentLabel === undefined) this.users.delete(user);
+    this.users.add(attempt);
+  }
+
+  private requireOpen(): void {
+    if (this.failure !== undefined) throw this.failure;
+    if (this.closing !== undefined) throw closedError('replicated variable');
+  }
+
+  private warnOfWait(): void {
+    const { name, replicas } = this.settings;
+    this.warn(
+      'MAJORITY_MISSING',
+      `a section has waited ${warningMilliseconds / 1000} s to commit to ${name}. It needs a majority of the replicas ${toTlaString(replicas)} that can reach each other and have not lost their data together.`,
+    );
+  }
+
+  /** Warns only once of the same thing. */
+  private warn(code: ResourceError['code'], message: string): void {
+    if (this.warnings.has(message)) return;
+    this.warnings.add(message);
+    this.settings.scheduler.environment.warn?.(new ResourceError(code, message));
+  }
+
+  private after(milliseconds: number, action: () => void): Timer {
+    return setLongTimer(this.settings.scheduler.environment.clock, milliseconds, action);
+  }
+}
+
+/**
+ * Opens one replica of a variable. It answers the other replicas until it is closed. Rejects with RESOURCE_BAD_OPTION, or
+ * with a StoredStateError if the stored state has other replicas or another type.
+ */
+export async function newReplicatedVariable<T = Plain>(
+  options: ReplicatedVariableOptions<T>,
+): Promise<ReplicatedVariable<T>> {
+  const { hub, addressOf, store, name = 'variable', schema = anyValue as Schema<T> } = options;
+  const { timeoutMilliseconds = 100, lingerMilliseconds = 5_000 } = options;
+  requireNumber('timeoutMilliseconds', timeoutMilliseconds, 1, true);
+  requireNumber('lingerMilliseconds', lingerMilliseconds, 0, false);
+  const self = toValue(options.self, 'self');
+  const ids = Array.from(options.replicas ?? [], (id) => toValue(id, 'the id of a replica'));
+  const fault = faultOf(self, ids, options);
+  if (fault !== undefined)
+    throw new ResourceError('RESOURCE_BAD_OPTION', `the replicated variable ${name} ${fault}`);
+  const initial = schema.toValue(options.initial, `the initial value of ${name}`);
+  const scheduler = options.scheduler ?? new Scheduler(nodeEnvironment());
+  const replicas = makeSet(ids);
+  const settings = {
+    name,
+    self,
+    replicas,
+    initial,
+    schema,
+    hub,
+    addressOf,
+    store,
+    scheduler,
+    timeoutMilliseconds,
+  };
+  const disk = await openDisk(settings);
+  try {
+    return new ReplicatedVariable(settings, disk, lingerMilliseconds);
+  } catch (error) {
+    await disk.close();
+    throw error;
+  }
+}
+
+function faultOf(
+  self: Value,
+  ids: readonly Value[],
+  { hub, addressOf }: Pick<ReplicatedVariableOptions, 'hub' | 'addressOf'>,
+): string | undefined {
+  const others = ids.filter((id) => !sameValue(id, self));
+  if (others.length === ids.length)
+    return `needs its own id ${toTlaString(self)} among the replicas, which are [${ids.map((id) => toTlaString(id)).join(', ')}]`;
+  if (elements(makeSet(ids)).length < ids.length) return 'has a replica twice. List each id once.';
+  if (others.length > 0 && hub.address === undefined)
+    return 'needs an address at which the other replicas reach it. Make it listen.';
+  const unknown = others.find((id) => addressOf(id) === undefined);
+  return unknown === undefined
+    ? undefined
+    : `has no address for the replica ${toTlaString(unknown)}. Add it to the peers.`;
+}
