@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { Authority } from '../test/certificates.ts';
 import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import { publish } from './page.ts';
@@ -10,7 +11,7 @@ import { Load, fill } from './raftkvs/load.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
-import { comparisonLines, ratiosOf, ratioTable, rowTable, table } from './raftkvs/report.ts';
+import { comparisonLines, ratiosOf, ratioTable, rowTable, table, tlsLines } from './raftkvs/report.ts';
 import type { Row } from './raftkvs/report.ts';
 import { workloadNamed } from './raftkvs/workloads.ts';
 import type { Workload } from './raftkvs/workloads.ts';
@@ -26,13 +27,14 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
   --keys 10000         different keys
   --value-bytes 100    bytes per value
   --no-etcd            raftkvs only
+  --tls                instead: raftkvs with mutual TLS against plain TCP
   --idle               instead: CPU of idle servers over 10 s
   --endurance 200000   instead: memory and disk over so many puts, then a restart
   --profile            also where the servers' CPU time goes
   --help               prints this
 
 Results go to standard output and, as JSON, to bench/results/.
-A run with etcd and without options also updates docs/performance.md.`;
+A run with etcd and without options, or with only --tls, also updates docs/performance.md.`;
 
 interface Options {
   readonly workloads: readonly Workload[];
@@ -107,6 +109,22 @@ async function compare(options: Options, withEtcd: boolean): Promise<void> {
   }
 }
 
+async function compareTls(options: Options): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'bench-'));
+  const clusters: Cluster[] = [];
+  try {
+    for (const authority of [undefined, new Authority(directory)])
+      clusters.push(await startRaftkvs(Math.max(...options.clients), [], authority));
+    const rows = await measure(clusters, options);
+    process.stdout.write(`\n${rowTable(rows)}\n\n${tlsLines(rows).join('\n')}\n`);
+    if (process.argv.length === 3) publish('tls', tlsLines(rows));
+    save('raftkvs-tls', { options, rows });
+  } finally {
+    await Promise.all(clusters.map((cluster) => cluster.stop()));
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
 const idleSeconds = 10;
 
 async function idle(): Promise<void> {
@@ -157,6 +175,7 @@ async function main(): Promise<void> {
       keys: { type: 'string', default: '10000' },
       'value-bytes': { type: 'string', default: '100' },
       'no-etcd': { type: 'boolean', default: false },
+      tls: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
       endurance: { type: 'string' },
       profile: { type: 'boolean', default: false },
@@ -173,6 +192,7 @@ async function main(): Promise<void> {
     profile: values.profile,
   };
   if (values.help) process.stdout.write(`${usage}\n`);
+  else if (values.tls) await compareTls(options);
   else if (values.idle) await idle();
   else if (values.endurance !== undefined) await endure(positive('endurance', values.endurance), options);
   else await compare(options, !values['no-etcd']);

@@ -3,16 +3,22 @@ import { pathToFileURL } from 'node:url';
 import { builtProgram } from '../built-program.ts';
 import type * as Raftkvs from '../../systems/raftkvs/index.ts';
 import { LocalCluster } from '../../systems/raftkvs/local-cluster.ts';
+import type { Authority } from '../../test/certificates.ts';
+import { tlsSection } from '../../test/systems/raftkvs/secure-cluster.ts';
 import type { Cluster } from './cluster.ts';
 
 export interface OurCluster extends Cluster {
   readonly servers: LocalCluster;
 }
 
-/** Three raftkvs servers on loopback with the shipped settings, data synced to disk, and one connection for all clients. */
+/**
+ * Three raftkvs servers on loopback with the shipped settings, data synced to disk, and one connection for all clients.
+ * With an authority, they use TLS and check the clients' role.
+ */
 export async function startRaftkvs(
   numClients: number,
   nodeArguments: readonly string[] = [],
+  authority?: Authority,
 ): Promise<OurCluster> {
   const serverProgram = builtProgram('server');
   if (serverProgram === undefined)
@@ -20,12 +26,14 @@ export async function startRaftkvs(
   // Load the built client, as users do. tsx would rewrite the sources.
   const library = pathToFileURL(join(dirname(serverProgram[0] ?? ''), 'index.js')).href;
   const { connect } = (await import(library)) as typeof Raftkvs;
-  const servers = await LocalCluster.start({ numServers: 3, numClients, nodeArguments, serverProgram });
+  const access = { certificates: { 'client-1': 'write' } };
+  const settings = authority === undefined ? {} : { tls: tlsSection(authority, 3), access };
+  const servers = await LocalCluster.start({ numServers: 3, numClients, settings, nodeArguments, serverProgram });
   try {
     await servers.leader();
-    const store = await connect(servers.config);
+    const store = await connect(servers.config, { tls: authority?.issue('client-1') });
     return {
-      name: 'raftkvs',
+      name: authority === undefined ? 'raftkvs' : 'TLS',
       servers,
       pids: servers.running.map((id) => servers.pid(id)),
       client: {

@@ -86,6 +86,17 @@ export function comparisonLines(rows: readonly Row[], etcdVersion: string): read
   return [...tableHead(heads), ...lines, '', `The peer is ${etcdVersion.replace(' Version:', '')}.`];
 }
 
+/** The table for the manual that compares TLS with plain TCP. */
+export function tlsLines(rows: readonly Row[]): readonly string[] {
+  const lines = pairsOf(rows, 'TLS', 'raftkvs').map(([tls, plain]) => {
+    const ratios = (['perSecond', 'cpuMicrosecondsPerOperation'] as const).map((name) =>
+      (tls[name] / plain[name]).toFixed(2),
+    );
+    return tableRow([tls.workload, String(tls.clients), ...ratios]);
+  });
+  return [...tableHead(['load', 'clients', 'throughput, TLS to plain', 'CPU, TLS to plain']), ...lines];
+}
+
 /** Lays out columns of text, with numbers aligned right. */
 export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const widths = heads.map((head, column) =>
