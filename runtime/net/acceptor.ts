@@ -1,5 +1,6 @@
 import { hasHost } from './address.ts';
 import { ByteReader } from './wire/bytes.ts';
+import { Claims } from './claims.ts';
 import type { DropCause } from './counters.ts';
 import { Duplex } from './wire/duplex.ts';
 import type { HubContext } from './hub-context.ts';
@@ -21,8 +22,8 @@ export interface AcceptorOptions {
 export interface CallerListener {
   callerCame(duplex: Duplex): void;
   callerLeft(duplex: Duplex): void;
-  /** The process at this address seems to have connected, though that connection may not carry our messages. */
-  senderCame(address: string): void;
+  /** A reliable sender has connected, though it may not accept messages on that connection. */
+  senderCame(name: string): void;
 }
 
 /**
@@ -33,6 +34,7 @@ const sessionLimit = 65_536;
 
 /** The incoming side of a hub. It accepts connections, identifies peers and keeps the sessions of reliable senders. */
 export class Acceptor {
+  readonly claims = new Claims((duplex, introduction) => this.noteCaller(duplex, introduction));
   private readonly context: HubContext;
   private readonly options: AcceptorOptions;
   private readonly listener: CallerListener;
@@ -87,26 +89,15 @@ export class Acceptor {
 
   /** Records a peer's introduction. Undefined means an older version that sends none. */
   introduced(duplex: Duplex, introduction: Introduction | undefined): void {
-    const { peers } = this.context;
     duplex.features = introduction?.features ?? [];
     if (duplex.isDialled) {
-      peers.note(duplex.address ?? '', introduction);
+      this.context.peers.note(duplex.address ?? '', introduction);
       return;
     }
     if (introduction === undefined) return;
-    // A certificate proves a name, but not a port. A caller that claimed another's address would get its messages.
-    if (duplex.wire.peer !== undefined) {
-      this.listener.senderCame(introduction.address);
-      return;
-    }
+    if (duplex.wire.peer !== undefined) this.claims.add(duplex, introduction);
     // A process on another machine may report the same address as a local one, such as 127.0.0.1:8001.
-    if (!hasHost(introduction.address, duplex.wire.remoteHost)) return;
-    const { address } = introduction;
-    duplex.address = address;
-    this.callers.set(callerKey(duplex.protocol, address, duplex.isUrgent), duplex);
-    peers.hold(address);
-    peers.note(address, introduction);
-    this.listener.callerCame(duplex);
+    else if (hasHost(introduction.address, duplex.wire.remoteHost)) this.noteCaller(duplex, introduction);
   }
 
   /** The latest connection from `address` that can carry our messages. */
@@ -128,6 +119,17 @@ export class Acceptor {
       duplex.onFlush();
       duplex.wire.end();
     }
+  }
+
+  /** Our messages to the caller's address may now use its connection. */
+  private noteCaller(duplex: Duplex, introduction: Introduction): void {
+    const { peers } = this.context;
+    const { address } = introduction;
+    duplex.address = address;
+    this.callers.set(callerKey(duplex.protocol, address, duplex.isUrgent), duplex);
+    peers.hold(address);
+    peers.note(address, introduction);
+    this.listener.callerCame(duplex);
   }
 
   /** The first frame of a reliable sender. */
@@ -181,6 +183,7 @@ export class Acceptor {
 
   private release(duplex: Duplex): void {
     this.accepted.delete(duplex);
+    this.claims.remove(duplex);
     const { address } = duplex;
     if (address === undefined) return;
     const key = callerKey(duplex.protocol, address, duplex.isUrgent);

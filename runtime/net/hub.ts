@@ -72,7 +72,10 @@ export interface HubOptions extends TransportOptions {
 export interface ChannelOptions extends LinkLimits {
   /** Relaxed channels to an address: have no room while the mailbox is unreachable. */
   readonly blockWhenUnreachable?: boolean;
-  /** With TLS: the peers that may receive this channel's messages. Default: any authenticated peer. */
+  /**
+   * With TLS: the peers that may receive this channel's messages. Such a peer is believed if it claims the channel's
+   * address. Default: any peer that we reach by dialling the address.
+   */
   readonly admits?: Admits;
 }
 
@@ -144,10 +147,7 @@ export class Hub {
       {
         callerCame: (duplex) => this.linkOf(duplex)?.offer(duplex),
         callerLeft: (duplex) => this.linkOf(duplex)?.withdraw(duplex),
-        senderCame: (address) => {
-          this.reliableLinks.get(address)?.noteAlive();
-          this.relaxedLinks.hurry(address);
-        },
+        senderCame: (name) => this.reliableLinks.get(name)?.noteAlive(),
       },
     );
     this.relaxedLinks = new RelaxedLinks(this.context);
@@ -240,7 +240,7 @@ export class Hub {
 
   /** An exactly-once, in-order channel to mailbox `id` of the process at `address`; see ReliableLink. */
   openReliable(address: string, id: Value, options: ChannelOptions): OutgoingChannel {
-    const target = this.targetOf(address);
+    const target = this.targetOf(address, options);
     const key = formatAddress(target);
     if (this.isHere(key, id)) {
       return this.localChannels.get(id) ?? this.openLocal(id, options);
@@ -258,7 +258,7 @@ export class Hub {
 
   /** An at-most-once channel to mailbox `id` of the process at `address`; see RelaxedLink. */
   openRelaxed(address: string, id: Value, options: ChannelOptions): OutgoingChannel {
-    const target = this.targetOf(address);
+    const target = this.targetOf(address, options);
     const key = formatAddress(target);
     const channel = this.isHere(key, id)
       ? new RelaxedLocalChannel(this.directory, id)
@@ -320,9 +320,11 @@ export class Hub {
     return this.closing;
   }
 
-  private targetOf(address: string): Address {
+  private targetOf(address: string, { admits }: ChannelOptions): Address {
     if (this.isClosed) throw new NetworkError('CLOSED', 'this hub has been closed');
-    return parseAddress(address);
+    const target = parseAddress(address);
+    if (admits !== undefined) this.acceptor.claims.expect(formatAddress(target), admits);
+    return target;
   }
 
   /** True if the mailbox is on this hub. The id alone is not enough, because another process may use it too. */

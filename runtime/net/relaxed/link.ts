@@ -105,11 +105,6 @@ export class RelaxedLink {
     this.dialer.withdraw(duplex);
   }
 
-  /** Skips the backoff, because the peer has shown that it is alive. */
-  hurry(): void {
-    this.dialer.hurry();
-  }
-
   /** Flushes the queue to the connection, if there is one, and closes it. */
   close(): void {
     const { wire } = this.dialer;

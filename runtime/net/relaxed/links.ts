@@ -47,11 +47,6 @@ export class RelaxedLinks {
     return this.byAddress.get(linkKey(address, isUrgent));
   }
 
-  /** Lets the links to `address` dial without a pause. */
-  hurry(address: string): void {
-    for (const isUrgent of [false, true]) this.byAddress.get(linkKey(address, isUrgent))?.hurry();
-  }
-
   close(): void {
     for (const link of this.byAddress.values()) link.close();
   }

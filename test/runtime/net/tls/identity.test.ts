@@ -86,6 +86,10 @@ describe('with TLS', () => {
       await eventually(() => server.inbox.texts.includes(from.address));
     }
     await deliver(caller, server, 'relaxed');
+    const admits = ({ name }: rt.PeerName): boolean => name === 'b';
+    sendText(server.hub.openReliable(owner.address, 1, { ...channelOptions, admits }), 'on its own connection');
+    await eventually(() => owner.inbox.texts.length === 1);
+    expect(server.hub.counters.connectionsOpened).toBe(0);
     await deliver(server, owner, 'private');
     expect(caller.inbox.texts).toEqual([]);
     expect(await eventually(() => server.hub.featuresOf(owner.address))).toEqual([]);
