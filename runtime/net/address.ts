@@ -9,15 +9,21 @@ export interface Address {
 
 /** Reads `host:port`, `[::1]:port` or `:port`. Throws NetworkError `ADDRESS_INVALID`. */
 export function parseAddress(text: string): Address {
-  const match = /^(?:\[([0-9a-fA-F:.%\w]+)\]|([^:[\]\s/]*)):(\d{1,5})$/.exec(text);
-  const port = Number(match?.[3]);
-  if (match === null || port > 65535) {
+  const address = readAddress(text);
+  if (address === undefined) {
     throw new NetworkError(
       'ADDRESS_INVALID',
       `"${text}" is no network address: expected host:port, such as 127.0.0.1:8001 or [::1]:8001`,
     );
   }
-  return { host: match[1] ?? match[2] ?? '', port };
+  return address;
+}
+
+/** Like `parseAddress`, for a peer's text. Returns undefined if it is no address. */
+export function readAddress(text: string): Address | undefined {
+  const match = /^(?:\[([0-9a-fA-F:.%\w]+)\]|([^:[\]\s/]*)):(\d{1,5})$/.exec(text);
+  const port = Number(match?.[3]);
+  return match === null || port > 65535 ? undefined : { host: match[1] ?? match[2] ?? '', port };
 }
 
 export function formatAddress(address: Address): string {

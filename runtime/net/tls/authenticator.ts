@@ -1,7 +1,7 @@
 import type { TLSSocket } from 'node:tls';
 import { fromValue, toTlaString } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { parseAddress } from '../address.ts';
+import { readAddress } from '../address.ts';
 import type { PeerIdentity, PeerName } from '../transport.ts';
 import { presentedOn } from './peer-certificate.ts';
 import type { Presented } from './peer-certificate.ts';
@@ -57,9 +57,6 @@ function spells(name: string, id: Value): boolean {
 }
 
 function isAddressOf(certificate: Pick<Presented, 'covers'> | undefined, id: Value): boolean {
-  try {
-    return typeof id === 'string' && certificate?.covers(parseAddress(id).host) === true;
-  } catch {
-    return false;
-  }
+  const address = typeof id === 'string' ? readAddress(id) : undefined;
+  return address !== undefined && certificate?.covers(address.host) === true;
 }

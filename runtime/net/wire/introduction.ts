@@ -1,5 +1,6 @@
 import { encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { readAddress } from '../address.ts';
 import { NetworkError } from '../errors.ts';
 
 /**
@@ -47,7 +48,7 @@ export function introductionText(firstWord: string, { address, features }: Intro
 export function readIntroduction(text: string): Introduction | undefined {
   const [, address, ...features] = text.split(' ');
   if (address === undefined || !features.every((feature) => featurePattern.test(feature))) return undefined;
-  return { address, features };
+  return { address: readAddress(address) === undefined ? '' : address, features };
 }
 
 /** Prefixes of the ids that carry introductions on relaxed connections. */

@@ -177,6 +177,17 @@ describe('raw input to a hub', () => {
     expect(b.counters.droppedConnections.truncated).toBe(1);
   });
 
+  it('an introduction with a malformed address counts as one without an address', async () => {
+    const world = new HubWorld();
+    const { inbox } = await served(world);
+    const odd = frame((builder) =>
+      buildHello(builder, { name: 'stranger', session: 's [', target: B, link: '' }),
+    );
+    stranger(world, Buffer.concat([reliable, odd, opened]), data(1, 'text'));
+    world.time.advance(1_000);
+    expect(inbox.texts).toEqual(['text']);
+  });
+
   it('random bytes after a valid handshake leave the hub working', async () => {
     const world = new HubWorld(11);
     const { b, inbox } = await served(world);
