@@ -70,6 +70,18 @@ describe('a message to a server', () => {
     ['from a client, but one of servers', vote.replace('msource |-> 2', 'msource |-> 13')],
     ['from a client without a number', put.replace('msource |-> 13', 'msource |-> -16')],
     ['from a server, but one of clients', put.replace('msource |-> 13', 'msource |-> 2')],
+    [
+      'with a session that would overflow',
+      put.replace('session |-> 5', `session |-> ${Number.MAX_SAFE_INTEGER}`),
+    ],
+    [
+      'from a guest, with a session that would never expire',
+      put.replace('msource |-> 13', `msource |-> ${2 ** 40}`),
+    ],
+    [
+      'from a guest that opens such a session',
+      `[mtype |-> "ccq", mcmd |-> ${otherCommand('open')}, msource |-> ${2 ** 40}, mdest |-> 1]`,
+    ],
     ['with entries that are no sequence', appendEntries.replace(`<<${entry}, ${entry}>>`, '{}')],
     ['with an entry that is none', appendEntries.replace(`${entry}>>`, '7>>')],
     ['with an unknown command', appendEntries.replace('"put"', '"forget"')],

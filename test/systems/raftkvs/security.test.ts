@@ -178,7 +178,7 @@ describe('a server checks each message itself, and refuses', () => {
 
   const request = (type: 'get' | 'put', source: number): string =>
     `[mtype |-> "c${type[0]}q", msource |-> ${source}, mdest |-> 1,
-      mcmd |-> [type |-> "${type}", session |-> 1, idx |-> 1, key |-> "key", value |-> "changed"]]`;
+      mcmd |-> [type |-> "${type}", session |-> -1, idx |-> 1, key |-> "key", value |-> "changed"]]`;
 
   /** The log has one entry a minute, but the counter has every refusal. */
   async function expectRefusal(send: () => Promise<unknown>, cause = 'badMessage'): Promise<void> {
