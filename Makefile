@@ -12,7 +12,7 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 .PHONY: run-counter run-pbstore replication-faults bench-replicated
 
@@ -62,6 +62,9 @@ test-package: $(DIST) ## Test only the build, the installed package and the prom
 
 fuzz: $(MODULES) ## Try a million mutated and combined specs, expressions, configurations and traces (COUNT=n, SEED=n): never an exception, a hang or more than 512 MB
 	npx tsx test/fuzz/run.ts
+
+fuzz-net: $(MODULES) ## Send a million random frames to a hub, and as many messages to a raftkvs server (COUNT=n, SEED=n): no crash, bounded memory
+	COUNT=$(or $(COUNT),1000000) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts random-frames random-messages
 
 oracle: $(DIST) ## Compare the built checker with TLC on the whole oracle, with and without optimisations
 	npx vitest run --config vitest.long.config.ts oracle.long.ts

@@ -31,6 +31,8 @@ export interface CallerListener {
  * returns, it starts over as if this process had restarted.
  */
 const sessionLimit = 65_536;
+/** The same happens when the disconnected sessions take this much memory, since each may have thousands of channels. */
+const idleLimitBytes = 64 * 1024 * 1024;
 
 /** The incoming side of a hub. It accepts connections, identifies peers and keeps the sessions of reliable senders. */
 export class Acceptor {
@@ -39,6 +41,9 @@ export class Acceptor {
   private readonly options: AcceptorOptions;
   private readonly listener: CallerListener;
   private readonly sessions = new Map<string, ReliableSession>();
+  /** The sizes of the disconnected sessions, in the order of eviction. */
+  private readonly idle = new Map<string, number>();
+  private idleBytes = 0;
   private readonly accepted = new Set<Duplex>();
   /** The latest incoming connection that can carry replies, for each peer and kind of link. */
   private readonly callers = new Map<string, Duplex>();
@@ -143,7 +148,7 @@ export class Acceptor {
       known.close('superseded');
       known = undefined;
     }
-    this.sessions.delete(key);
+    this.forget(key);
     if (known === undefined && !this.makeRoomForSession()) return 'tooMany';
     known ??= this.newSession(key, session);
     this.sessions.set(key, known);
@@ -165,20 +170,29 @@ export class Acceptor {
   /** Drops the session if its sender said goodbye. Otherwise moves it to the end of the eviction order. */
   private noteDisconnected(key: string, session: ReliableSession): void {
     if (this.sessions.get(key) !== session) return;
-    this.sessions.delete(key);
-    if (session.isFinished) session.close('local');
-    else this.sessions.set(key, session);
+    this.forget(key);
+    if (session.isFinished) {
+      session.close('local');
+      return;
+    }
+    this.sessions.set(key, session);
+    this.idle.set(key, session.heldBytes);
+    this.idleBytes += session.heldBytes;
   }
 
   private makeRoomForSession(): boolean {
-    if (this.sessions.size < sessionLimit) return true;
-    for (const [key, session] of this.sessions) {
-      if (session.isConnected) continue;
-      session.close('superseded');
-      this.sessions.delete(key);
-      return true;
+    for (const key of this.idle.keys()) {
+      if (this.sessions.size < sessionLimit && this.idleBytes <= idleLimitBytes) break;
+      this.sessions.get(key)?.close('superseded');
+      this.forget(key);
     }
-    return false;
+    return this.sessions.size < sessionLimit;
+  }
+
+  private forget(key: string): void {
+    this.idleBytes -= this.idle.get(key) ?? 0;
+    this.idle.delete(key);
+    this.sessions.delete(key);
   }
 
   private release(duplex: Duplex): void {

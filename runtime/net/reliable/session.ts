@@ -17,6 +17,8 @@ const acknowledgeBytes = 256 * 1024;
 const acknowledgeMilliseconds = 20;
 /** Mailboxes one sender may write to. */
 export const channelLimit = 4096;
+/** The memory of a channel and its mailbox slot, without the id. */
+const channelBytes = 1024;
 
 /**
  * The receiving side of a reliable link, which persists across one sender's connections. It delivers each message once,
@@ -27,6 +29,8 @@ export class ReliableSession implements Half {
   readonly session: string;
   /** Our id for this link. */
   readonly link: string;
+  /** An estimate of the memory that the channels take. */
+  heldBytes = 0;
   private readonly context: HubContext;
   private readonly channels = new Map<number, IncomingChannel>();
   private readonly granting = new Set<IncomingChannel>();
@@ -59,10 +63,6 @@ export class ReliableSession implements Half {
   /** The sender has said that it will not come back. */
   get isFinished(): boolean {
     return this.finished;
-  }
-
-  get isConnected(): boolean {
-    return this.duplex !== undefined;
   }
 
   private get wire(): Wire | undefined {
@@ -153,6 +153,7 @@ export class ReliableSession implements Half {
         id,
       );
       this.channels.set(number, channel);
+      this.heldBytes += channelBytes + 2 * encodedId.length;
       channel.inboxChanged();
     }
     return undefined;
