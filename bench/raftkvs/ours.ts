@@ -28,7 +28,13 @@ export async function startRaftkvs(
   const { connect } = (await import(library)) as typeof Raftkvs;
   const access = { certificates: { 'client-1': 'write' } };
   const settings = authority === undefined ? {} : { tls: tlsSection(authority, 3), access };
-  const servers = await LocalCluster.start({ numServers: 3, numClients, settings, nodeArguments, serverProgram });
+  const servers = await LocalCluster.start({
+    numServers: 3,
+    numClients,
+    settings,
+    nodeArguments,
+    serverProgram,
+  });
   try {
     await servers.leader();
     const store = await connect(servers.config, { tls: authority?.issue('client-1') });

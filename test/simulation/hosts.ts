@@ -25,8 +25,11 @@ export const jobQueue = {
   constants: ['LeaseTime = 300'],
 } satisfies SimulationOptions;
 
+/** A simulation runs hosts that use TLS, and reads none of their files. */
+const tls = { ca: 'missing/ca.pem', cert: 'missing/own.pem', key: 'missing/own.key' };
+
 export async function openBroker(durable = true) {
-  const node = await openNode({ self: 'broker', listen: '0.0.0.0:7500', directory: 'data' });
+  const node = await openNode({ self: 'broker', listen: '0.0.0.0:7500', directory: 'data', tls });
   const api = node.endpoint(Request, Status);
   const params = { api, net: node.relaxedMailboxes(ToBroker), clock: node.clock, leaseTime: 300 };
   void node.run(newABroker, { durable, params });
@@ -43,7 +46,7 @@ export async function runWorker(
   self: string,
   outputOf = (payload: string) => payload.toUpperCase(),
 ): Promise<void> {
-  const node = await openNode({ self, peers: { broker: 'broker:7500' } });
+  const node = await openNode({ self, peers: { broker: 'broker:7500' }, tls });
   const shout = ({ payload }: Job): Promise<string> => node.sleep(30).then(() => outputOf(payload));
   const work = node.task(shout, { input: Job, output: Output });
   await node.run(newAWorker, { params: { net: node.relaxedMailboxes(Job), work, timeout: node.timer(200) } });

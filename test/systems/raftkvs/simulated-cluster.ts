@@ -46,7 +46,11 @@ class Site {
   /** Without an id, the client is a guest. */
   startClient(name: string, id?: number): SimulatedNode<RaftkvsClient> {
     return this.world.start(name, () =>
-      connect(this.config, { clientIds: id === undefined ? [] : [id], ...this.hooks }),
+      connect(this.config, {
+        clientIds: id === undefined ? [] : [id],
+        tls: { cert: 'missing.pem', key: 'missing.key' },
+        ...this.hooks,
+      }),
     );
   }
 
@@ -145,6 +149,8 @@ class Site {
       snapshotEntries: 10,
       leaderElection: { timeout: '400ms', timeoutOffset: '400ms' },
       appendEntriesSendInterval: '150ms',
+      // A simulation reads none of these files.
+      tls: { ca: 'missing.pem', cert: 'missing.pem', key: 'missing.key' },
       servers: listed(this.founders),
       ...(added.length > 0 && { addedServers: listed(added) }),
       clients: { 1: { mailboxAddr: 'client1:1' }, 2: { mailboxAddr: 'client2:1' } },

@@ -87,7 +87,10 @@ describe('with TLS', () => {
     }
     await deliver(caller, server, 'relaxed');
     const admits = ({ name }: rt.PeerName): boolean => name === 'b';
-    sendText(server.hub.openReliable(owner.address, 1, { ...channelOptions, admits }), 'on its own connection');
+    sendText(
+      server.hub.openReliable(owner.address, 1, { ...channelOptions, admits }),
+      'on its own connection',
+    );
     await eventually(() => owner.inbox.texts.length === 1);
     expect(server.hub.counters.connectionsOpened).toBe(0);
     await deliver(server, owner, 'private');
