@@ -1,8 +1,7 @@
 import { isValue, problemWith, stepTo } from '../tla/host/refusal.ts';
-import { fromValue, TlaValueError, toTlaString } from '../tla/index.ts';
+import { TlaValueError, toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
-import { copyOf, Routines } from './activations.ts';
-import type { Activation } from './activations.ts';
+import { copyOf } from './activations.ts';
 import { activityOfSections } from './activity.ts';
 import type { LabelActivity } from './activity.ts';
 import { BLOCKED, DONE } from './archetype.ts';
@@ -18,8 +17,8 @@ import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
 import { Decider, deciderAmong } from './decider.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
-import { awaitedBy, inspectFrame } from './inspection.ts';
-import type { Inspection } from './inspection.ts';
+import { inspectionOf } from './inspection.ts';
+import type { Inspection, Phase } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
 import { frameVariable } from './variable-resource.ts';
 import { nodeEnvironment } from './node-environment.ts';
@@ -51,8 +50,6 @@ interface Effect {
   readonly run: () => void;
   readonly lost: ((cause: Error) => void) | undefined;
 }
-
-type Phase = 'new' | 'ready' | 'running' | 'parked' | 'committing' | 'backoff' | 'ended';
 
 /**
  * Runs one instance of an archetype. Each scheduler turn evaluates one critical section. The context tries one
@@ -178,31 +175,15 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   /** Says where the context stands and what it waits for. It changes nothing. */
   inspect(): Inspection {
-    const { phase, sections } = this;
-    const stack = new Routines(this.archetype).stackOf(this.frame, this.label).toReversed();
-    const [top, ...callers] = stack as [Activation, ...Activation[]];
-    // A section that was woken, for example by the clock, waits until it has committed.
-    const isWaiting =
-      phase === 'parked' || (phase === 'ready' && !Number.isNaN(this.blockedSinceMilliseconds));
-    const deciders = [...this.refParams].filter(
-      ([, bound]) => bound instanceof Decider && bound.owner === this,
-    );
+    const { phase, frame, label, refParams } = this;
     const now = this.scheduler.environment.clock.nowMilliseconds();
-    return {
-      self: fromValue(this.self),
-      status:
-        isWaiting || deciders.length > 0
-          ? 'waiting'
-          : phase === 'new' || phase === 'ended'
-            ? phase
-            : 'running',
-      ...inspectFrame(top, sections),
-      waitsFor: isWaiting
-        ? awaitedBy(this, sections[this.label] as MPCalCriticalSection, top)
-        : deciders.map(([name]) => name),
-      waitingMilliseconds: phase === 'ended' ? 0 : Math.round(now - this.blockedSinceMilliseconds) || 0,
-      callers: callers.map((caller) => inspectFrame(caller, sections)),
-    };
+    return inspectionOf(this, {
+      phase,
+      frame,
+      label,
+      refParams,
+      blockedMilliseconds: now - this.blockedSinceMilliseconds,
+    });
   }
 
   private isEnded(): boolean {

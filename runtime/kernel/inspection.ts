@@ -1,10 +1,17 @@
 import { fromValue, toTlaString } from '../tla/index.ts';
 import type { Plain, Value } from '../tla/index.ts';
-import { copyOf, referencesIn, valuesIn } from './activations.ts';
+import { copyOf, referencesIn, Routines, valuesIn } from './activations.ts';
 import type { Activation } from './activations.ts';
 import { DONE } from './archetype.ts';
-import type { ArchetypeInterface, Frame, MPCalCriticalSection, MPCalJumpTable } from './archetype.ts';
+import type {
+  ArchetypeInterface,
+  Frame,
+  MPCalArchetype,
+  MPCalCriticalSection,
+  MPCalJumpTable,
+} from './archetype.ts';
 import { FairChooser } from './chooser.ts';
+import { Decider } from './decider.ts';
 import { resourceBehind } from './named-resource.ts';
 import type { Attempt, Resource } from './resource.ts';
 
@@ -30,10 +37,43 @@ export interface Inspection extends InspectedFrame {
   readonly callers: readonly InspectedFrame[];
 }
 
-export function inspectFrame(
-  { routine, frame, label }: Activation,
-  sections: MPCalJumpTable,
-): InspectedFrame {
+export type Phase = 'new' | 'ready' | 'running' | 'parked' | 'committing' | 'backoff' | 'ended';
+
+/** The private state of a context. */
+interface Standing {
+  readonly phase: Phase;
+  readonly frame: Frame;
+  readonly label: number;
+  readonly refParams: ReadonlyMap<string, Resource>;
+  /** The time since the section first blocked, or NaN. */
+  readonly blockedMilliseconds: number;
+}
+
+export function inspectionOf(
+  context: ArchetypeInterface & Attempt & { readonly archetype: MPCalArchetype },
+  { phase, frame, label, refParams, blockedMilliseconds }: Standing,
+): Inspection {
+  const { archetype, self } = context;
+  const sections = archetype.jumpTable;
+  const stack = new Routines(archetype).stackOf(frame, label).toReversed();
+  const [top, ...callers] = stack as [Activation, ...Activation[]];
+  // A section that was woken, for example by the clock, waits until it has committed.
+  const isBlocked = phase === 'parked' || (phase === 'ready' && !Number.isNaN(blockedMilliseconds));
+  const deciders = [...refParams].filter(([, bound]) => bound instanceof Decider && bound.owner === context);
+  const otherwise = phase === 'new' || phase === 'ended' ? phase : 'running';
+  return {
+    self: fromValue(self),
+    status: isBlocked || deciders.length > 0 ? 'waiting' : otherwise,
+    ...inspectFrame(top, sections),
+    waitsFor: isBlocked
+      ? awaitedBy(context, sections[label] as MPCalCriticalSection, top)
+      : deciders.map(([name]) => name),
+    waitingMilliseconds: Math.round(blockedMilliseconds) || 0,
+    callers: callers.map((caller) => inspectFrame(caller, sections)),
+  };
+}
+
+function inspectFrame({ routine, frame, label }: Activation, sections: MPCalJumpTable): InspectedFrame {
   const values = routine.variables.map((name) => [name, valuesIn(frame)[routine.fieldOf(name)]] as const);
   return {
     label: sections[label]?.name ?? `${routine.name}.Done`,
@@ -49,11 +89,7 @@ const blockedRead = Symbol('blocked');
  * Runs a blocked section again, and undoes each attempt. A parked context knows only the innermost resources, such as
  * one mailbox. Noting their names at every access would slow down all sections.
  */
-export function awaitedBy(
-  context: ArchetypeInterface,
-  section: MPCalCriticalSection,
-  top: Activation,
-): string[] {
+function awaitedBy(context: ArchetypeInterface, section: MPCalCriticalSection, top: Activation): string[] {
   const probe = new Probe(context, top);
   probe.chooser.beginEvaluation(0);
   let attempts = 0;
