@@ -34,3 +34,10 @@ export class RaftkvsError extends Error {
     this.code = code;
   }
 }
+
+/** True if the servers have refused the credentials, or their role. */
+export function isDenial(error: unknown): boolean {
+  return (
+    error instanceof RaftkvsError && ['RAFTKVS_UNAUTHENTICATED', 'RAFTKVS_FORBIDDEN'].includes(error.code)
+  );
+}

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { addressExpectation, parseAddress } from './address.ts';
 import { durationExpectation, parseDuration } from './duration.ts';
 import { messageOf, nearestWord } from './text.ts';
 
@@ -22,19 +23,23 @@ export class FlagError extends Error {
 
 /** The parsed flags, by name. */
 export interface FlagValues {
-  text(name: string): string | undefined;
-  isSet(name: string): boolean;
+  readonly text: (name: string) => string | undefined;
+  readonly isSet: (name: string) => boolean;
+  /** The positional arguments before `--`, and those after it. */
+  readonly words: readonly string[];
+  readonly literalWords: readonly string[];
 }
 
 /**
  * Parses a command line. Long flags take two dashes, or one as in Go (`-srvId 1`, `-srvId=1`). Throws FlagError for
- * unknown flags, missing values and positional arguments.
+ * unknown flags, missing values, and positional arguments unless `takesWords`.
  */
-export function parseFlags(argv: readonly string[], flags: readonly Flag[]): FlagValues {
+export function parseFlags(argv: readonly string[], flags: readonly Flag[], takesWords = false): FlagValues {
   const names = new Map(
     flags.flatMap((flag) => [flag.name, ...flag.aliases].map((name) => [name, flag] as const)),
   );
-  const normalised = argv.map((argument) => normalise(argument, names));
+  const end = takesWords && argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const args = argv.slice(0, end).map((argument) => normalise(argument, names));
   const options = Object.fromEntries(
     flags.map((flag) => [
       flag.name,
@@ -42,17 +47,27 @@ export function parseFlags(argv: readonly string[], flags: readonly Flag[]): Fla
     ]),
   );
   let values: Readonly<Record<string, string | boolean | undefined>>;
+  let positionals: readonly string[];
   try {
-    ({ values } = parseArgs({ args: normalised, options, strict: true, allowPositionals: false }));
+    // A negative number is a word. No argument contains NUL, so that can hide its dash from the parser.
+    const masked = takesWords ? args.map((argument) => argument.replace(/^(?=-\d)/u, '\0')) : args;
+    ({ values, positionals } = parseArgs({
+      args: masked,
+      options,
+      strict: true,
+      allowPositionals: takesWords,
+    }));
   } catch (error) {
     throw new FlagError(messageOf(error).split('. ')[0] ?? '');
   }
   return {
     text: (name) => {
       const value = values[name];
-      return typeof value === 'string' ? value : undefined;
+      return typeof value === 'string' ? value.replace('\0', '') : undefined;
     },
     isSet: (name) => values[name] === true,
+    words: positionals.map((word) => word.replace('\0', '')),
+    literalWords: argv.slice(end + 1),
   };
 }
 
@@ -88,6 +103,12 @@ export function requiredFlag(values: FlagValues, name: string, spelling: string)
   const text = values.text(name);
   if (text === undefined || text === '') throw new FlagError(`missing ${spelling}`);
   return text;
+}
+
+/** Returns an optional address. `text` may be one part of the flag's value. Throws FlagError if it is malformed. */
+export function addressFlag(values: FlagValues, name: string, text = values.text(name)): string | undefined {
+  if (text === undefined || parseAddress(text) !== undefined) return text;
+  throw new FlagError(`--${name} expects ${addressExpectation}, but got ${JSON.stringify(text)}`);
 }
 
 /** Returns an optional duration in milliseconds. Throws FlagError if it is malformed. */

@@ -16,6 +16,8 @@ export interface Program {
   /** The help text. */
   readonly usage: string;
   readonly flags: readonly Flag[];
+  /** True if the program has positional arguments. */
+  readonly takesWords?: boolean;
   /** Returns the message for an error that the user can fix, or undefined for a bug. */
   readonly explain: (error: unknown, name: string) => string | undefined;
 }
@@ -28,7 +30,7 @@ export async function runProgram(
   main: (values: FlagValues) => Promise<number>,
 ): Promise<void> {
   try {
-    const values = parseFlags(process.argv.slice(2), [...program.flags, helpFlag]);
+    const values = parseFlags(process.argv.slice(2), [...program.flags, helpFlag], program.takesWords);
     if (values.isSet('help')) process.stdout.write(`${program.usage}\n`);
     else process.exitCode = await main(values);
   } catch (error) {
@@ -45,8 +47,15 @@ export function stopSignal(): Promise<void> {
   });
 }
 
-function report({ name, usage, explain }: Program, error: unknown): readonly [string, number] {
-  if (error instanceof FlagError) return [`${name}: ${error.message}\n\n${usage}`, exitCodes.usage];
+function report({ name, usage, takesWords, explain }: Program, error: unknown): readonly [string, number] {
+  if (error instanceof FlagError) {
+    const hint = /^unknown (flag|option)/iu.test(error.message)
+      ? ' Put -- before words that begin with a dash.'
+      : '';
+    // A program with commands has a long help, which would push the message off the screen.
+    const help = takesWords === true ? `\nSee ${name} --help.${hint}` : `\n\n${usage}`;
+    return [`${name}: ${error.message}${help}`, exitCodes.usage];
+  }
   const explanation = explain(error, name);
   if (explanation !== undefined) return [explanation, exitCodes.problem];
   const trace = error instanceof Error ? (error.stack ?? error.message) : messageOf(error);

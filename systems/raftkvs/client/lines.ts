@@ -21,6 +21,8 @@ export type StoreCommand =
       readonly limit: number | undefined;
       readonly from: string | undefined;
     }
+  | { readonly kind: 'status' }
+  | { readonly kind: 'backup'; readonly path: string }
   | { readonly kind: 'add-server'; readonly id: number; readonly addresses: ServerAddresses }
   | { readonly kind: 'remove-server'; readonly id: number };
 
@@ -45,7 +47,7 @@ interface Verb {
 const verbs: readonly Verb[] = [
   {
     usage: 'get KEY',
-    help: 'prints the key and its value, or "key not found"',
+    help: 'prints the value',
     words: [1, 1],
     read: ([key = '']) => ({ kind: 'get', key }),
   },
@@ -63,7 +65,7 @@ const verbs: readonly Verb[] = [
   },
   {
     usage: 'cas KEY [OLD] NEW',
-    help: 'stores NEW if the value is OLD; no OLD: if absent',
+    help: 'stores NEW if the value is OLD (no OLD: absent)',
     words: [2, 3],
     read: ([key = '', first = '', second]) =>
       second === undefined
@@ -78,6 +80,18 @@ const verbs: readonly Verb[] = [
       limit === undefined || /^\d{1,15}$/u.test(limit)
         ? { kind: 'list', prefix, limit: limit === undefined ? undefined : Number(limit), from }
         : `the limit is not a whole number: ${shorten(limit)}`,
+  },
+  {
+    usage: 'status',
+    help: 'prints all members with their roles and lag',
+    words: [0, 0],
+    read: () => ({ kind: 'status' }),
+  },
+  {
+    usage: 'backup FILE',
+    help: 'saves all data into a new file',
+    words: [1, 1],
+    read: ([path = '']) => ({ kind: 'backup', path }),
   },
   {
     usage: 'add-server ID MAILBOX-ADDRESS MONITOR-ADDRESS',
@@ -107,8 +121,10 @@ function helpLine(usage: string, help: string): string {
     : `${usage}\n${' '.repeat(helpColumn)}${help}`;
 }
 
+export const storeCommandHelp = verbs.map(({ usage, help }) => helpLine(usage, help)).join('\n');
+
 export const commandHelp = [
-  ...verbs.map(({ usage, help }) => helpLine(usage, help)),
+  storeCommandHelp,
   helpLine('help', 'prints this'),
   helpLine('quit', 'leaves (as does Ctrl-D)'),
   'Keys and values with spaces, quotes or line breaks are written in double quotes,',
@@ -120,15 +136,21 @@ export const commandHelp = [
 export function parseClientLine(line: string): ClientCommand {
   const words = splitWords(line);
   if (typeof words === 'string') return { kind: 'unreadable', message: words };
-  const [verb, ...rest] = words;
+  const [verb] = words;
   if (verb === undefined || verb.startsWith('#')) return { kind: 'nothing' };
   const word = verb.toLowerCase();
   if (word === 'help') return { kind: 'help' };
   if (word === 'quit' || word === 'exit') return { kind: 'quit' };
-  const known = verbs.find(({ usage }) => usage.split(' ')[0] === word);
-  const command =
-    known === undefined ? `no such command: ${shorten(verb)}; type help for a list` : readVerb(known, rest);
+  const command = readCommand(words);
   return typeof command === 'string' ? { kind: 'unreadable', message: command } : command;
+}
+
+/** Reads a verb and its arguments. Returns an error message if they are no command. */
+export function readCommand([verb = '', ...rest]: readonly string[]): StoreCommand | string {
+  const known = verbs.find(({ usage }) => usage.split(' ')[0] === verb.toLowerCase());
+  return known === undefined
+    ? `no such command: ${shorten(verb)}; type help for a list`
+    : readVerb(known, rest);
 }
 
 /** Writes a key or value so that `parseClientLine` reads it back as one word. */

@@ -1,14 +1,9 @@
 import { showDuration } from '../../shared/duration.ts';
-import { messageOf } from '../../shared/text.ts';
-import type { RaftkvsClient } from './connect.ts';
-import { commandHelp, parseClientLine, quoteWord } from './lines.ts';
-import type { StoreCommand } from './lines.ts';
-
-/** The operations that a session needs. */
-export type KeyValueStore = Pick<
-  RaftkvsClient,
-  'get' | 'put' | 'delete' | 'compareAndSet' | 'list' | 'addServer' | 'removeServer'
->;
+import type { BackupOptions } from '../backup/transfer.ts';
+import { errorData, failureData, runCommand } from './commands.ts';
+import type { KeyValueStore, Outcome } from './commands.ts';
+import { commandHelp, parseClientLine } from './lines.ts';
+import type { ClientCommand } from './lines.ts';
 
 export interface SessionOptions {
   /** Prints results. */
@@ -21,6 +16,9 @@ export interface SessionOptions {
   readonly every: (milliseconds: number, action: () => void) => () => void;
   /** Prefix messages with the line number. */
   readonly numberLines: boolean;
+  /** Print one line of JSON for each command, also if it fails. */
+  readonly isJson?: boolean;
+  readonly onProgress?: BackupOptions['onProgress'];
   /** Called when the session is ready for the next line. */
   readonly prompt?: () => void;
 }
@@ -33,78 +31,50 @@ export interface SessionSummary {
   readonly unreadable: number;
 }
 
+const notUtf8: ClientCommand = {
+  kind: 'unreadable',
+  message: 'the line is not UTF-8; convert it, for example with iconv',
+};
+
 /**
  * Runs commands in order until `quit` or the end of the input. Invalid lines and failed requests are reported, never
- * thrown.
+ * thrown. Undefined stands for a line that is not UTF-8.
  */
 export async function runSession(
-  lines: AsyncIterable<string>,
+  lines: AsyncIterable<string | undefined>,
   store: KeyValueStore,
   options: SessionOptions,
 ): Promise<SessionSummary> {
   let [answered, unanswered, unreadable, number] = [0, 0, 0, 0];
   const place = (): string => (options.numberLines ? `line ${number}: ` : '');
+  const fail = (data: ReturnType<typeof errorData>): void => {
+    if (options.isJson === true) options.print(JSON.stringify(data));
+    options.complain(`${place()}${data.error.message}`);
+  };
   options.prompt?.();
   for await (const line of lines) {
     number += 1;
-    const command = parseClientLine(line);
+    const command = line === undefined ? notUtf8 : parseClientLine(line);
     if (command.kind === 'quit') break;
     if (command.kind === 'help') options.complain(commandHelp);
     else if (command.kind === 'unreadable') {
       unreadable += 1;
-      options.complain(`${place()}${command.message}`);
+      fail(errorData('RAFTKVS_BAD_REQUEST', command.message));
     } else if (command.kind !== 'nothing') {
       try {
-        options.print(await patiently(options, place(), () => answerTo(command, store)));
+        const run = (): Promise<Outcome> => runCommand(command, store, { onProgress: options.onProgress });
+        // A backup reports its own progress.
+        const { text, data } = await (command.kind === 'backup' ? run() : patiently(options, place(), run));
+        options.print(options.isJson === true ? JSON.stringify(data) : text);
         answered += 1;
       } catch (error) {
         unanswered += 1;
-        options.complain(`${place()}${messageOf(error)}`);
+        fail(failureData(error, command));
       }
     }
     options.prompt?.();
   }
   return { answered, unanswered, unreadable };
-}
-
-/** Runs a command and returns its output lines. */
-async function answerTo(command: StoreCommand, store: KeyValueStore): Promise<string> {
-  switch (command.kind) {
-    case 'get': {
-      const value = await store.get(command.key);
-      return value === undefined ? notFound : pairLine(command.key, value);
-    }
-    case 'put':
-      await store.put(command.key, command.value);
-      return pairLine(command.key, command.value);
-    case 'delete':
-      return (await store.delete(command.key)) ? 'key deleted' : notFound;
-    case 'cas': {
-      const { key, expected, value } = command;
-      return (await store.compareAndSet(key, expected, value))
-        ? pairLine(key, value)
-        : 'value not as expected';
-    }
-    case 'list': {
-      const { prefix, limit, from } = command;
-      const pairs = await store.list({ prefix, limit, from });
-      return pairs.length === 0
-        ? 'no keys found'
-        : pairs.map(([key, value]) => pairLine(key, value)).join('\n');
-    }
-    case 'add-server':
-      await store.addServer(command.id, command.addresses);
-      return `server ${command.id} added`;
-    case 'remove-server':
-      await store.removeServer(command.id);
-      return `server ${command.id} removed`;
-  }
-}
-
-const notFound = 'key not found';
-
-function pairLine(key: string, value: string): string {
-  return `${quoteWord(key)} ${quoteWord(value)}`;
 }
 
 /** Prints a periodic notice while `work` is pending. */

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { KeyValueStore } from '../../../systems/raftkvs/client/commands.ts';
 import { runSession } from '../../../systems/raftkvs/client/session.ts';
-import type {
-  KeyValueStore,
-  SessionOptions,
-  SessionSummary,
-} from '../../../systems/raftkvs/client/session.ts';
+import type { SessionOptions, SessionSummary } from '../../../systems/raftkvs/client/session.ts';
+import { RaftkvsError } from '../../../systems/raftkvs/errors.ts';
 import { MapStore } from './map-store.ts';
 
 async function* linesOf(text: string): AsyncGenerator<string> {
@@ -84,6 +82,44 @@ describe('a client session', () => {
       'key not found',
       'server 4 added',
       'server 4 removed',
+    ]);
+  });
+
+  it('prints one line of JSON for each command, also for one that fails', async () => {
+    const store = Object.assign(new MapStore(), {
+      delete: () => Promise.reject(new RaftkvsError('RAFTKVS_NO_ANSWER', 'silence')),
+    });
+    const { printed } = await run('put a 1\nget a\nlist\nget b\ndelete a\nfetch', store, { isJson: true });
+    expect(printed.map((line): unknown => JSON.parse(line))).toMatchObject([
+      { key: 'a' },
+      { key: 'a', value: '1' },
+      { pairs: [{ key: 'a', value: '1' }] },
+      { error: { code: 'RAFTKVS_KEY_NOT_FOUND', mayHaveTakenEffect: false } },
+      { error: { code: 'RAFTKVS_NO_ANSWER', mayHaveTakenEffect: true } },
+      { error: { code: 'RAFTKVS_BAD_REQUEST', mayHaveTakenEffect: false } },
+    ]);
+  });
+
+  it('prints the status within 80 columns, with dashes for unknown figures', async () => {
+    const figures = { isLearner: false, term: 12, commitIndex: 1234567890, keys: 1000000, lagEntries: 0 };
+    const unknown = { isLearner: null, term: null, commitIndex: null, keys: null, lagEntries: 250 };
+    const members = [
+      { id: 1, mailboxAddr: '10.0.0.1:8001', role: 'leader', ...figures },
+      {
+        id: 2,
+        mailboxAddr: 'raftkvs-2.raftkvs.storage.svc.cluster.local:8001',
+        role: 'unreachable',
+        ...unknown,
+      },
+    ];
+    const status = () => Promise.resolve({ cluster: 'c', leader: 1, members });
+    const { printed } = await run('status', Object.assign(new MapStore(), { status }));
+    expect(printed.join().split('\n')).toEqual([
+      'cluster c, led by server 1',
+      'ID  ROLE         TERM      COMMIT  LAG     KEYS  ADDRESS',
+      ' 1  leader         12  1234567890    0  1000000  10.0.0.1:8001',
+      ' 2  unreachable     -           -  250        -',
+      '    raftkvs-2.raftkvs.storage.svc.cluster.local:8001',
     ]);
   });
 

@@ -1,4 +1,4 @@
-import type { KeyValueStore } from '../../../systems/raftkvs/client/session.ts';
+import type { KeyValueStore } from '../../../systems/raftkvs/client/commands.ts';
 
 /** An in-memory reference implementation of the store. Assumes that keys have no characters above U+FFFF. */
 export class MapStore implements KeyValueStore {
@@ -30,6 +30,14 @@ export class MapStore implements KeyValueStore {
       ([key]) => key.startsWith(prefix) && key >= from && (after === undefined || key > after),
     );
     return Promise.resolve(pairs.sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, limit));
+  }
+
+  status(): ReturnType<KeyValueStore['status']> {
+    return Promise.resolve({ cluster: 'map', leader: null, members: [] });
+  }
+
+  backup(): ReturnType<KeyValueStore['backup']> {
+    return Promise.resolve({ cluster: 'map', index: 7, keys: this.data.size, bytes: 2048, sha256: '' });
   }
 
   addServer(id: number, { mailboxAddr }: { readonly mailboxAddr: string }): Promise<void> {

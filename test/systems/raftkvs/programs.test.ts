@@ -150,7 +150,7 @@ describe.concurrent('three server processes', () => {
           'put color blue\nget color\nget "no such key"\nfetch color\nput "a key" "two words"\nget "a key"\n',
         );
         expect(client).toEqual({
-          code: 0,
+          code: 1,
           stdout: 'color blue\ncolor blue\nkey not found\n"a key" "two words"\n"a key" "two words"\n',
           stderr: 'line 4: no such command: fetch; type help for a list\n',
         });

@@ -18,7 +18,7 @@ export interface ProgramResult {
 export async function runProgram(
   program: 'server' | 'client' | 'demo',
   args: readonly string[],
-  input = '',
+  input: string | Buffer = '',
 ): Promise<ProgramResult> {
   const child = spawn(process.execPath, [...programArguments(program), ...args]);
   let [stdout, stderr] = ['', ''];

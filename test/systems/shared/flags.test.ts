@@ -38,6 +38,15 @@ describe('the flag parser', () => {
     expect(() => idFlag(values, 'srv-id', '-srvId')).toThrow(FlagError);
   });
 
+  it('takes words around flags, negative numbers, and anything after --', () => {
+    const { words, literalWords, text } = parseFlags(
+      ['put', '-c', 'x', '-5', '-', '--', '-h', '--'],
+      flags,
+      true,
+    );
+    expect([words, literalWords, text('config')]).toEqual([['put', '-5', '-'], ['-h', '--'], 'x']);
+  });
+
   it('names a missing flag', () => {
     expect(() => requiredFlag(parseFlags([], flags), 'config', '-c FILE')).toThrow('missing -c FILE');
   });

@@ -1,0 +1,34 @@
+import type { ClusterStatus, MemberStatus } from './cluster-status.ts';
+
+const columns = 80;
+const gap = '  ';
+const headings = ['ID', 'ROLE', 'TERM', 'COMMIT', 'LAG', 'KEYS'];
+
+/** Formats the status of a cluster for 80 columns. An address that does not fit gets a line of its own. */
+export function statusTable({ cluster, leader, members }: ClusterStatus): string {
+  const rows = [headings, ...members.map(cellsOf)];
+  const addresses = ['ADDRESS', ...members.map(({ mailboxAddr }) => mailboxAddr)];
+  const widths = headings.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  const lines = rows.map((row, position) => {
+    const cells = row.map((cell, column) =>
+      headings[column] === 'ROLE' ? cell.padEnd(widths[column] ?? 0) : cell.padStart(widths[column] ?? 0),
+    );
+    const line = [...cells, addresses[position]].join(gap);
+    return line.length <= columns ? line : `${cells.join(gap)}\n${gap}${gap}${addresses[position]}`;
+  });
+  const title = `cluster ${cluster ?? 'without a name'}, ${leader === null ? 'no leader' : `led by server ${leader}`}`;
+  return [title, ...lines].join('\n');
+}
+
+function cellsOf({
+  id,
+  role,
+  isLearner,
+  term,
+  commitIndex,
+  lagEntries,
+  keys,
+}: MemberStatus): readonly string[] {
+  const figures = [term, commitIndex, lagEntries, keys].map((figure) => String(figure ?? '-'));
+  return [String(id), isLearner === true ? 'learner' : role, ...figures];
+}
