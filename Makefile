@@ -12,7 +12,7 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 .PHONY: run-counter run-pbstore replication-faults bench-replicated
 
@@ -84,6 +84,9 @@ racetest: $(DIST) ## Run raftkvs and the job queue under seeded delays, kills, p
 raftkvs-faults: $(MODULES) ## Simulate the real servers and clients of raftkvs under 500 seeds of faults (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts raftkvs/simulation.long.ts
 
+fuzz-http: $(DIST) ## Send a million random requests to the HTTP API of a server with a small heap (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),1000000) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts raftkvs/http-limits.long.ts
+
 replication-faults: $(MODULES) ## Simulate replicated variables, the counter and the primary-backup store under 500 seeds of faults (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts replicated/faults.long.ts counter.long.ts pbstore.long.ts
 
@@ -100,6 +103,9 @@ check-generated: generate ## Fail if the compiled specs are out of date
 
 bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 100 clients
 	npx tsx bench/raftkvs.ts
+
+bench-http: $(DIST) ## Measure the HTTP API of raftkvs beside etcd's JSON gateway
+	npx tsx bench/raftkvs-http.ts
 
 bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the throughput of mailboxes
 	npx tsx bench/round-trip.ts

@@ -7,14 +7,14 @@ import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import { publish } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
-import { Load, fill } from './raftkvs/load.ts';
+import { measure } from './raftkvs/measure.ts';
+import type { Plan } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 import { comparisonLines, ratiosOf, ratioTable, rowTable, table, tlsLines } from './raftkvs/report.ts';
 import type { Row } from './raftkvs/report.ts';
 import { workloadNamed } from './raftkvs/workloads.ts';
-import type { Workload } from './raftkvs/workloads.ts';
 
 const usage = `Measures raftkvs, and etcd if it is on the PATH: three server processes and one client process on loopback, every write synced.
 
@@ -36,13 +36,7 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
 Results go to standard output and, as JSON, to bench/results/.
 A run with etcd and without options, or with only --tls, also updates docs/performance.md.`;
 
-interface Options {
-  readonly workloads: readonly Workload[];
-  readonly clients: readonly number[];
-  readonly durationMilliseconds: number;
-  readonly warmUpMilliseconds: number;
-  readonly keyCount: number;
-  readonly valueBytes: number;
+interface Options extends Plan {
   readonly profile: boolean;
 }
 
@@ -50,35 +44,6 @@ function positive(name: string, text: string): number {
   const value = Number(text);
   if (Number.isFinite(value) && value > 0) return value;
   throw new RangeError(`--${name} expects a positive number, but got ${text}`);
-}
-
-/** The stores take turns, so that a change in the machine's speed affects both. */
-const turns = 5;
-
-async function measure(clusters: readonly Cluster[], options: Options): Promise<Row[]> {
-  const { durationMilliseconds, warmUpMilliseconds, keyCount, valueBytes } = options;
-  for (const { client } of clusters) await fill(client, Math.max(...options.clients), keyCount, valueBytes);
-  const rows: Row[] = [];
-  for (const workload of options.workloads) {
-    for (const clients of options.clients) {
-      const loads = new Map(
-        clusters.map(({ name, client, pids }) => [
-          name,
-          new Load(client, pids, { workload, clients, keyCount, valueBytes }),
-        ]),
-      );
-      for (const load of loads.values()) await load.warmUp(warmUpMilliseconds);
-      for (let turn = 0; turn < turns; turn += 1)
-        for (const load of loads.values()) await load.run(durationMilliseconds / turns);
-      for (const [store, { result }] of loads) {
-        rows.push({ store, workload: workload.name, clients, ...result });
-        process.stderr.write(
-          `${store}: ${workload.name}, ${clients} clients: ${result.perSecond.toFixed(0)}/s\n`,
-        );
-      }
-    }
-  }
-  return rows;
 }
 
 async function compare(options: Options, withEtcd: boolean): Promise<void> {

@@ -15,8 +15,13 @@ export function etcdVersion(): string | undefined {
   return answer.status === 0 ? answer.stdout.split('\n')[0] : undefined;
 }
 
+export interface EtcdCluster extends Cluster {
+  /** The leader's comes first. */
+  readonly urls: readonly string[];
+}
+
 /** Starts three etcd members on loopback, with etcd's own settings: every entry is synced before it counts. */
-export async function startEtcd(directory: string): Promise<Cluster> {
+export async function startEtcd(directory: string): Promise<EtcdCluster> {
   const ports = await freePorts(6);
   const names = ['one', 'two', 'three'];
   const clientUrls = names.map((_, index) => `http://127.0.0.1:${ports[index]}`);
@@ -41,12 +46,13 @@ export async function startEtcd(directory: string): Promise<Cluster> {
     ]),
   );
   try {
-    const client = await connectToLeader(clientUrls, members);
+    const [client, leaderUrl] = await connectToLeader(clientUrls, members);
     const stop = async (): Promise<void> => {
       await client.close();
       await Promise.all(members.map((member) => member.stop()));
     };
-    return { name: 'etcd', pids: members.map((member) => member.pid), client, stop };
+    const urls = [...new Set([leaderUrl, ...clientUrls])];
+    return { name: 'etcd', pids: members.map((member) => member.pid), client, urls, stop };
   } catch (error) {
     await Promise.all(members.map((member) => member.stop('SIGKILL')));
     throw error;
@@ -54,8 +60,11 @@ export async function startEtcd(directory: string): Promise<Cluster> {
 }
 
 /** A client that talks to the leader, as ours does: a follower would have to forward what it gets. */
-async function connectToLeader(urls: readonly string[], members: readonly Started[]): Promise<StoreClient> {
-  let leader: GrpcConnection | undefined;
+async function connectToLeader(
+  urls: readonly string[],
+  members: readonly Started[],
+): Promise<readonly [StoreClient, url: string]> {
+  let leader: readonly [GrpcConnection, string] | undefined;
   await waitUntil('electing an etcd leader', 20_000, async () => {
     for (const [index, url] of urls.entries()) {
       const member = members[index];
@@ -65,15 +74,15 @@ async function connectToLeader(urls: readonly string[], members: readonly Starte
       const connection = await GrpcConnection.open(url);
       if (connection === undefined) continue;
       if (await connection.isLeader()) {
-        leader = connection;
+        leader = [connection, url];
         return true;
       }
       connection.close();
     }
     return false;
   });
-  const connection = leader as GrpcConnection;
-  return {
+  const [connection, url] = leader as readonly [GrpcConnection, string];
+  const client: StoreClient = {
     put: async (_client, key, value) => {
       await connection.call('/etcdserverpb.KV/Put', encodeFields([Buffer.from(key), Buffer.from(value)]));
     },
@@ -99,6 +108,7 @@ async function connectToLeader(urls: readonly string[], members: readonly Starte
       return Promise.resolve();
     },
   };
+  return [client, url];
 }
 
 /** As the end of a range, this selects all keys from its start on. */

@@ -20,6 +20,8 @@ export interface LocalClusterOptions {
   readonly settings?: Readonly<Record<string, unknown>>;
   /** Options for Node itself, such as profiler flags. */
   readonly nodeArguments?: readonly string[];
+  /** Further flags for a server. */
+  readonly serverFlags?: (id: number) => readonly string[];
   /** The Node arguments that run the server. Defaults to the server beside this module. */
   readonly serverProgram?: readonly string[];
 }
@@ -50,6 +52,7 @@ export class LocalCluster {
   readonly directory: string;
   private readonly statusAddresses: readonly string[];
   private readonly serverCommand: readonly string[];
+  private readonly serverFlags: LocalClusterOptions['serverFlags'];
   private readonly processes = new Map<number, ServerProcess>();
   /** Describes the first unexpected exit of a server. */
   private accident: string | undefined = undefined;
@@ -80,6 +83,7 @@ export class LocalCluster {
     this.configPath = join(directory, 'config.yaml');
     this.statusAddresses = ids.map((id) => address(3 * (id - 1) + 2));
     this.serverCommand = [...nodeArguments, ...(serverProgram ?? programCommand('server'))];
+    this.serverFlags = options.serverFlags;
     writeFileSync(this.configPath, stringify(content));
     this.config = loadConfig(this.configPath);
     process.once('exit', this.killAtExit);
@@ -108,9 +112,13 @@ export class LocalCluster {
   /** The server must not be running. */
   startServer(id: number, configPath = this.configPath): void {
     const flags = ['-srvId', String(id), '-c', configPath, '--status', this.statusAddress(id), '--json'];
-    const child = spawn(process.execPath, [...this.serverCommand, ...flags], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const child = spawn(
+      process.execPath,
+      [...this.serverCommand, ...flags, ...(this.serverFlags?.(id) ?? [])],
+      {
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     const server: ServerProcess = { child, isStopping: false, tail: [] };
     for (const stream of [child.stdout, child.stderr]) keepTail(stream, server.tail);
     child.once('exit', () => {

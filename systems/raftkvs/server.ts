@@ -1,11 +1,12 @@
 #!/usr/bin/env node
-import { parseAddress, addressExpectation } from '../shared/address.ts';
-import { idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
+import { addressFlag, durationFlag, idFlag, requiredFlag, FlagError } from '../shared/flags.ts';
 import type { Flag, FlagValues } from '../shared/flags.ts';
 import { makeLogger } from '../shared/log.ts';
 import { exitCodes, runProgram, stopSignal } from '../shared/program.ts';
 import { loadConfig, serversInWords } from './config/config.ts';
+import type { RaftkvsConfig } from './config/config.ts';
 import { explain } from './explain.ts';
+import type { HttpApi, HttpOptions } from './http/serve.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
 import { limitGarbage, tuneEngine } from './server/engine-settings.ts';
@@ -13,7 +14,7 @@ import { serveStatus } from './server/status.ts';
 
 const usage = `raftkvs-server runs one server of a replicated key-value store.
 
-  raftkvs-server -srvId ID -c FILE [--status HOST:PORT] [--json]
+  raftkvs-server -srvId ID -c FILE [--http HOST:PORT] [--status HOST:PORT]
 
   -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
@@ -21,6 +22,8 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
                        others still dial; for containers, proxies and NAT
   --listen-monitor HOST:PORT
                        the same for its monitorAddr
+  --http HOST:PORT     serves the store as JSON; see /v1/openapi.json there
+  --http-timeout TIME  fails an HTTP request after this time; 5s by default
   --status HOST:PORT   serves GET /status (JSON) and GET /metrics (Prometheus)
   --json               logs in JSON, also on a terminal
   --trust-data NAME    lets a new or copied data directory vote although the
@@ -40,6 +43,8 @@ const flags: readonly Flag[] = [
   { name: 'config', aliases: ['c'], kind: 'text' },
   { name: 'listen', aliases: [], kind: 'text' },
   { name: 'listen-monitor', aliases: [], kind: 'text' },
+  { name: 'http', aliases: [], kind: 'text' },
+  { name: 'http-timeout', aliases: [], kind: 'text' },
   { name: 'status', aliases: [], kind: 'text' },
   { name: 'trust-data', aliases: [], kind: 'text' },
   { name: 'json', aliases: [], kind: 'switch' },
@@ -53,10 +58,13 @@ async function main(values: FlagValues): Promise<number> {
     throw new FlagError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
   const statusAddress = addressFlag(values, 'status');
+  const address = addressFlag(values, 'http');
+  const timeoutMilliseconds = durationFlag(values, 'http-timeout') ?? 5_000;
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
+  const logger = makeLogger({ debug: config.debug, forPeople });
   limitGarbage();
   const server = await startServer(config, id, {
-    logger: makeLogger({ debug: config.debug, forPeople }),
+    logger,
     configPath,
     listen: {
       mailboxAddr: addressFlag(values, 'listen'),
@@ -65,23 +73,31 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   tuneEngine();
-  return await serve(server, statusAddress);
-}
-
-function addressFlag(values: FlagValues, name: string): string | undefined {
-  const address = values.text(name);
-  if (address === undefined || parseAddress(address) !== undefined) return address;
-  throw new FlagError(`--${name} expects ${addressExpectation}, but got ${JSON.stringify(address)}`);
+  return await serve(
+    config,
+    server,
+    statusAddress,
+    address === undefined ? undefined : { address, timeoutMilliseconds, logger },
+  );
 }
 
 /** Runs until a signal arrives or the server fails. */
-async function serve(server: RunningServer, statusAddress: string | undefined): Promise<number> {
+async function serve(
+  config: RaftkvsConfig,
+  server: RunningServer,
+  statusAddress: string | undefined,
+  http: HttpOptions | undefined,
+): Promise<number> {
   const stopped = stopSignal();
   try {
     const status = statusAddress === undefined ? undefined : await serveStatus(statusAddress, server);
+    let api: HttpApi | undefined;
     try {
+      // Only a server with the API pays for loading its libraries.
+      if (http !== undefined) api = await (await import('./http/serve.ts')).serveApi(config, server, http);
       await Promise.race([stopped, server.failed]);
     } finally {
+      await api?.close();
       await status?.close();
     }
   } finally {

@@ -1,0 +1,42 @@
+import type { Cluster } from './cluster.ts';
+import { Load, fill } from './load.ts';
+import type { Row } from './report.ts';
+import type { Workload } from './workloads.ts';
+
+export interface Plan {
+  readonly workloads: readonly Workload[];
+  readonly clients: readonly number[];
+  readonly durationMilliseconds: number;
+  readonly warmUpMilliseconds: number;
+  readonly keyCount: number;
+  readonly valueBytes: number;
+}
+
+/** The stores take turns, so that a change in the machine's speed affects both. */
+const turns = 5;
+
+export async function measure(clusters: readonly Cluster[], options: Plan): Promise<Row[]> {
+  const { durationMilliseconds, warmUpMilliseconds, keyCount, valueBytes } = options;
+  for (const { client } of clusters) await fill(client, Math.max(...options.clients), keyCount, valueBytes);
+  const rows: Row[] = [];
+  for (const workload of options.workloads) {
+    for (const clients of options.clients) {
+      const loads = new Map(
+        clusters.map(({ name, client, pids }) => [
+          name,
+          new Load(client, pids, { workload, clients, keyCount, valueBytes }),
+        ]),
+      );
+      for (const load of loads.values()) await load.warmUp(warmUpMilliseconds);
+      for (let turn = 0; turn < turns; turn += 1)
+        for (const load of loads.values()) await load.run(durationMilliseconds / turns);
+      for (const [store, { result }] of loads) {
+        rows.push({ store, workload: workload.name, clients, ...result });
+        process.stderr.write(
+          `${store}: ${workload.name}, ${clients} clients: ${result.perSecond.toFixed(0)}/s\n`,
+        );
+      }
+    }
+  }
+  return rows;
+}

@@ -1,0 +1,73 @@
+import type { ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { Problem } from './problems.ts';
+
+/** One connection can send many requests without waiting, so the limit on connections does not bound these. */
+const mostRequests = 4_096;
+
+/** Node stops reading from a connection whose responses pile up, which bounds the small ones. */
+const smallResponseBytes = 16 * 1024;
+
+/** Bounds the memory of the requests in progress, and of the responses that their clients have not read yet. */
+export class Capacity {
+  private readonly limitBytes: number;
+  private bytes = 0;
+  private requests = 0;
+  private readonly unread = new WeakMap<Duplex, { bytes: number }>();
+
+  constructor(limitBytes: number) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** Runs a request, which reserves the bytes of its body. Rejects with RAFTKVS_BUSY beyond the limits. */
+  async admit<T>(handle: (reserve: (bytes: number) => void) => Promise<T>): Promise<T> {
+    if (this.requests >= mostRequests) throw busy();
+    let reserved = 0;
+    this.requests += 1;
+    try {
+      return await handle((bytes) => {
+        this.take(bytes);
+        reserved += bytes;
+      });
+    } finally {
+      this.requests -= 1;
+      this.bytes -= reserved;
+    }
+  }
+
+  /** Counts a response until it has left. Throws RAFTKVS_BUSY if there is no room. */
+  hold(response: ServerResponse, bytes: number): void {
+    const { socket } = response.req;
+    if (bytes <= smallResponseBytes || socket.destroyed) return;
+    this.take(bytes);
+    // A response that waits behind another gets no event when its connection ends.
+    const held = this.unread.get(socket) ?? this.watch(socket);
+    held.bytes += bytes;
+    response.once('finish', () => this.release(held, bytes));
+  }
+
+  private watch(socket: Duplex): { bytes: number } {
+    const held = { bytes: 0 };
+    this.unread.set(socket, held);
+    socket.once('close', () => this.release(held, Infinity));
+    return held;
+  }
+
+  private release(held: { bytes: number }, most: number): void {
+    const bytes = Math.min(held.bytes, most);
+    held.bytes -= bytes;
+    this.bytes -= bytes;
+  }
+
+  private take(bytes: number): void {
+    if (this.bytes + bytes > this.limitBytes) throw busy();
+    this.bytes += bytes;
+  }
+}
+
+function busy(): Problem {
+  return new Problem(
+    'RAFTKVS_BUSY',
+    'this server has too many requests in progress; try again, or use another',
+  );
+}

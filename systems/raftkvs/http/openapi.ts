@@ -1,0 +1,88 @@
+import { z } from 'zod';
+import { longestIdempotencyKey } from '../protocol/requests.ts';
+import { problems, problemSchema } from './problems.ts';
+import type { ProblemCode } from './problems.ts';
+import { routes, splitPath, takesIdempotencyKey } from './routes.ts';
+import type { Route } from './routes.ts';
+
+export const descriptionPath = '/v1/openapi.json';
+
+/** Any request can get these. */
+const commonProblems: readonly ProblemCode[] = [
+  'RAFTKVS_BAD_REQUEST',
+  'RAFTKVS_UNAUTHENTICATED',
+  'RAFTKVS_FORBIDDEN',
+  'RAFTKVS_TOO_SLOW',
+  'RAFTKVS_TOO_LARGE',
+  'RAFTKVS_FAILED',
+  'RAFTKVS_BUSY',
+  'RAFTKVS_NO_ANSWER',
+];
+
+const idempotencyHeader = {
+  name: 'Idempotency-Key',
+  in: 'header',
+  description:
+    'Any unique text, such as a UUID. A repeat of this write has no effect and gets the same answer, from any server.',
+  schema: { type: 'string', minLength: 1, maxLength: longestIdempotencyKey },
+};
+
+/** The API's description in OpenAPI 3.1. */
+export function describeApi(): object {
+  const paths: Record<string, Record<string, object>> = {};
+  for (const route of routes) (paths[route.path] ??= {})[route.method.toLowerCase()] = operationOf(route);
+  return {
+    openapi: '3.1.0',
+    info: {
+      title: 'raftkvs',
+      version: '1',
+      description: 'A linearizable key-value store. Keys and values are Unicode text. Any server answers.',
+    },
+    // A cluster without TLS needs no credentials.
+    security: [{ token: [] }, { certificate: [] }, {}],
+    paths,
+    components: {
+      securitySchemes: { token: { type: 'http', scheme: 'bearer' }, certificate: { type: 'mutualTLS' } },
+      schemas: { Problem: schemaOf(problemSchema, 'input') },
+    },
+  };
+}
+
+function operationOf(route: Route): object {
+  const { name, summary, body, result } = route;
+  const json = (schema: object): object => ({ content: { 'application/json': { schema } } });
+  const meanings = new Map<number, string>();
+  for (const code of [...commonProblems, ...route.problems]) {
+    const [status, meaning] = problems[code];
+    meanings.set(status, `${meanings.get(status) ?? ''} ${code}: ${meaning}`.trim());
+  }
+  const problem = json({ $ref: '#/components/schemas/Problem' });
+  return {
+    operationId: name,
+    summary,
+    parameters: [...parametersOf(route), ...(takesIdempotencyKey(route) ? [idempotencyHeader] : [])],
+    ...(body !== undefined && { requestBody: { required: true, ...json(schemaOf(body, 'input')) } }),
+    responses: {
+      200: { description: 'Done.', ...json(schemaOf(result, 'input')) },
+      ...Object.fromEntries(
+        [...meanings].map(([status, description]) => [status, { description, ...problem }]),
+      ),
+    },
+  };
+}
+
+function parametersOf(route: Route): readonly object[] {
+  const [, inPath] = splitPath(route);
+  const { properties = {} } = schemaOf(route.parameters, 'output');
+  return Object.entries(properties).map(([name, property]) => {
+    const { description, ...schema } = property as z.core.JSONSchema.JSONSchema;
+    return { name, in: name === inPath ? 'path' : 'query', required: name === inPath, description, schema };
+  });
+}
+
+/** As `input`, an object that is not strict may gain fields. As `output`, a number in a URL shows as a number. */
+function schemaOf(schema: z.ZodType, io: 'input' | 'output'): z.core.JSONSchema.JSONSchema {
+  const described = { ...z.toJSONSchema(schema, { io }) };
+  delete described.$schema;
+  return described;
+}

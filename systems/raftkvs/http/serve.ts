@@ -1,0 +1,124 @@
+import { once } from 'node:events';
+import { maxHeaderSize, STATUS_CODES } from 'node:http';
+import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { getRequestListener } from '@hono/node-server';
+import { parseAddress } from '../../shared/address.ts';
+import type { Address } from '../../shared/address.ts';
+import type { Logger } from '../../shared/log.ts';
+import { showSize } from '../../shared/size.ts';
+import { codeOf, messageOf } from '../../shared/text.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { memoryBudget } from '../server/memory.ts';
+import type { RunningServer } from '../server/running-server.ts';
+import { startFailure } from '../start-failure.ts';
+import { newApp, problemResponse } from './app.ts';
+import { Capacity } from './capacity.ts';
+import { Gateway } from './gateway.ts';
+import { bodyLimitBytes } from './input.ts';
+import { Problem } from './problems.ts';
+
+export interface HttpOptions {
+  /** `host:port` */
+  readonly address: string;
+  /** A request fails with RAFTKVS_NO_ANSWER if the cluster takes longer. */
+  readonly timeoutMilliseconds: number;
+  readonly logger: Logger;
+}
+
+export interface HttpApi {
+  /** Answers the requests in progress, and closes the port and its connections. */
+  close(): Promise<void>;
+}
+
+/** These bound what slow or idle clients can hold. Idle connections outlast the usual minute of a load balancer. */
+const limits = {
+  maxConnections: 4_096,
+  headersTimeout: 10_000,
+  requestTimeout: 60_000,
+  keepAliveTimeout: 65_000,
+};
+
+/** Serves the HTTP API of a running server. Rejects with RAFTKVS_CANNOT_START if the address cannot be used. */
+export async function serveApi(
+  config: RaftkvsConfig,
+  server: RunningServer,
+  options: HttpOptions,
+): Promise<HttpApi> {
+  const { address, timeoutMilliseconds, logger } = options;
+  const gateway = new Gateway(config, server.id, {
+    ...server.security.clientOptions,
+    requestTimeoutMilliseconds: timeoutMilliseconds,
+  });
+  const capacity = new Capacity(Math.max(2 * bodyLimitBytes, memoryBudget().mailboxBytes));
+  const app = newApp({ server, capacity, logger, withStore: (request) => gateway.run(request) });
+  const handle = getRequestListener(app.fetch, { hostname: 'localhost', errorHandler: malformedUrl });
+  const latest = new WeakMap<Duplex, ServerResponse>();
+  const listener = (request: IncomingMessage, response: ServerResponse): void => {
+    latest.set(request.socket, response);
+    if (!http.listening) response.setHeader('connection', 'close');
+    void handle(request, response);
+  };
+  const http = Object.assign(server.security.createHttpServer(listener), limits);
+  http.timeout = limits.requestTimeout + timeoutMilliseconds;
+  // The API asks for a body only once it has accepted the headers.
+  http.on('checkContinue', listener);
+  http.on('clientError', (error: Error, socket: Duplex) =>
+    refuseMalformed(error, socket, latest.get(socket)),
+  );
+  try {
+    await once(http.listen(parseAddress(address) as Address), 'listening');
+  } catch (error) {
+    await gateway.close();
+    throw startFailure(error, `--http ${address}`);
+  }
+  http.on('error', (error) => logger.warn({ event: 'http-accept' }, `the HTTP port: ${messageOf(error)}`));
+  const url = `${config.tls === undefined ? 'http' : 'https'}://${address}/v1/`;
+  logger.info({ event: 'http', url }, `serves the HTTP API at ${url}`);
+  return { close: () => drain(http, timeoutMilliseconds).then(() => gateway.close()) };
+}
+
+/** The adapter refuses some URLs before the router sees them. */
+function malformedUrl(error: unknown): Response {
+  const hint = 'percent-encode the key, and give "." or ".." as the query parameter key';
+  const message = `the URL is malformed (${messageOf(error).toLowerCase()}); ${hint}`;
+  return problemResponse(new Problem('RAFTKVS_BAD_REQUEST', message));
+}
+
+/** Answers bytes that are not a request. `latest` is the response to the last request that began on the connection. */
+function refuseMalformed(error: Error, socket: Duplex, latest: ServerResponse | undefined): void {
+  // The client would take this refusal for the answer to an earlier write, which may still take effect.
+  const isOwn =
+    latest?.socket === socket &&
+    !latest.headersSent &&
+    !latest.req.complete &&
+    latest.req.method !== 'DELETE';
+  const mayAnswer = latest === undefined || latest.writableFinished || isOwn;
+  const problem = problemOfParser(error);
+  const body = `${JSON.stringify(problem.body(false))}\n`;
+  const head = `HTTP/1.1 ${problem.status} ${STATUS_CODES[problem.status]}\r\ncontent-type: application/json`;
+  if (mayAnswer && socket.writable)
+    socket.write(`${head}\r\ncontent-length: ${body.length}\r\nconnection: close\r\n\r\n${body}`);
+  socket.destroy();
+}
+
+function problemOfParser(error: Error): Problem {
+  switch (codeOf(error)) {
+    case 'HPE_HEADER_OVERFLOW':
+      return new Problem('RAFTKVS_TOO_LARGE', `the URL and the headers may total ${showSize(maxHeaderSize)}`);
+    case 'ERR_HTTP_REQUEST_TIMEOUT':
+      return new Problem('RAFTKVS_TOO_SLOW', 'the request took too long to arrive');
+    default:
+      return new Problem('RAFTKVS_BAD_REQUEST', 'the request is not valid HTTP/1.1; in a URL, percent-encode spaces and all that is not ASCII');
+  }
+}
+
+/** Waits for the responses in progress, but not for a client that stalls. */
+async function drain(http: Server, timeoutMilliseconds: number): Promise<void> {
+  const closed = once(http.close(), 'close');
+  const sweep = setInterval(() => http.closeIdleConnections(), 20);
+  const deadline = setTimeout(() => http.closeAllConnections(), timeoutMilliseconds + 100);
+  await closed;
+  clearInterval(sweep);
+  clearTimeout(deadline);
+}

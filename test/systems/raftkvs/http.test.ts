@@ -1,0 +1,250 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import type { RequestOptions } from 'node:https';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import { newApp } from '../../../systems/raftkvs/http/app.ts';
+import type { AppParts } from '../../../systems/raftkvs/http/app.ts';
+import { problems } from '../../../systems/raftkvs/http/problems.ts';
+import { Authority } from '../../certificates.ts';
+import type { CertificateFiles } from '../../certificates.ts';
+import { read } from '../../docs/pages.ts';
+import { freeAddresses, quickSettings, TestCluster } from './cluster.ts';
+import { refusal, TestApi } from './http-api.ts';
+import type { Reply } from './http-api.ts';
+import { access, tlsSection, tokens } from './secure-cluster.ts';
+
+interface Operation {
+  readonly responses: Record<string, { description: string; content: Record<string, { schema: object }> }>;
+}
+
+interface Description {
+  readonly paths: Record<string, Record<string, Operation>>;
+  readonly components: { schemas: { Problem: object } };
+}
+
+let cluster: TestCluster;
+let api: TestApi;
+let description: Description;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ servers: 1, clients: 1, settings: `${quickSettings}\nquota: 3MB` });
+  api = await TestApi.start(cluster, 1);
+  description = (await api.send('GET /v1/openapi.json')).body as Description;
+});
+
+afterAll(() => api.close().then(() => cluster.stop()));
+
+/** Sends a request, and checks that the OpenAPI description allows its reply. */
+async function send(line: string, body?: unknown, headers: Record<string, string> = {}): Promise<Reply> {
+  const reply = await api.send(line, body, { headers });
+  const [method = '', path = ''] = line.split(/[ ?]/u);
+  const template = path
+    .replace(/^(\/v1\/(?:keys|cas)\/).*/u, '$1{key}')
+    .replace(/members\/.*/u, 'members/{id}');
+  const response = description.paths[template]?.[method.toLowerCase()]?.responses[reply.status];
+  const schema =
+    reply.status === 200
+      ? response?.content['application/json']?.schema
+      : description.components.schemas.Problem;
+  z.fromJSONSchema(schema as z.core.JSONSchema.JSONSchema).parse(reply.body);
+  expect(response?.description).toContain((reply.body as { error?: { code: string } }).error?.code ?? 'Done');
+  return reply;
+}
+
+const bodyOf = async (...request: Parameters<typeof send>): Promise<unknown> => (await send(...request)).body;
+
+describe('the HTTP API', () => {
+  it('has exactly the routes of its description, and the manual lists them with every error code', () => {
+    const described = Object.entries(description.paths).flatMap(([path, methods]) =>
+      Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+    );
+    const routed = newApp({} as AppParts).routes.map(
+      ({ method, path }) => `${method} ${path.replace(/:(\w+).*/u, '{$1}')}`,
+    );
+    expect([...described, 'GET /v1/openapi.json']).toEqual(routed);
+    const page = read('docs/raftkvs-http.md');
+    const rows = Object.entries(problems).map(([code, [status]]) => `| ${status} | \`${code}\``);
+    expect([...routed, ...rows].filter((text) => !page.includes(text))).toEqual([]);
+  });
+
+  it('puts, gets, swaps and deletes', async () => {
+    expect(await bodyOf('PUT /v1/keys/a', { value: '1' })).toEqual({ key: 'a' });
+    expect(await send('POST /v1/cas/a', { expected: null, value: '2' })).toMatchObject(
+      refusal(409, 'UNEXPECTED_VALUE'),
+    );
+    expect(await bodyOf('POST /v1/cas/a', { expected: '1', value: '' })).toEqual({ key: 'a' });
+    expect(await send('GET /v1/keys/a')).toMatchObject({
+      body: { key: 'a', value: '' },
+      headers: { 'cache-control': 'no-store' },
+    });
+    expect(await bodyOf('DELETE /v1/keys/a')).toEqual({ key: 'a', deleted: true });
+    expect(await bodyOf('DELETE /v1/keys/a')).toEqual({ key: 'a', deleted: false });
+    expect(await send('GET /v1/keys/a')).toMatchObject(refusal(404, 'KEY_NOT_FOUND'));
+    expect(await cluster.servers.get(1)?.metrics()).toMatch(/operation="compareAndSet".*409/u);
+  });
+
+  it.each([
+    ['/x//y/../z/', '/x//y/../z/'],
+    ['x%2Fy+%20%25%3F%23%5C%00%0A', 'x/y+ %?#\\\0\n'],
+    [encodeURIComponent('ключ😀'), 'ключ😀'],
+    ['__proto__', '__proto__'],
+    ['?key=', ''],
+    ['?key=..', '..'],
+  ])('reads %j as the key %j', async (path, key) => {
+    await send(`PUT /v1/keys/${path}`, { value: key });
+    expect(await bodyOf(`GET /v1/keys/?key=${encodeURIComponent(key)}`)).toEqual({ key, value: key });
+    expect(await bodyOf(`DELETE /v1/keys/${path}`)).toEqual({ key, deleted: true });
+  });
+
+  it('lists in pages, which end at the limit or at a megabyte', async () => {
+    const values = ['1', '2', 'x'.repeat(1_100_000), '4', '5'];
+    for (const [n, value] of values.entries()) await send(`PUT /v1/keys/p%20${n}`, { value });
+    const page = async (query: string): Promise<unknown> => {
+      const { pairs, next } = (await bodyOf(`GET /v1/keys?prefix=p+&${query}`)) as {
+        pairs: { key: string }[];
+        next: unknown;
+      };
+      return [pairs.map(({ key }) => key).join(), next];
+    };
+    expect(await page('limit=2')).toEqual(['p 0,p 1', 'p 1']);
+    expect(await page('limit=2&after=p+1')).toEqual(['p 2', 'p 2']);
+    expect(await page('limit=2&after=p+2')).toEqual(['p 3,p 4', null]);
+    expect(await page('from=p+4')).toEqual(['p 4', null]);
+  });
+
+  it('repeats the answer for a known idempotency key, even when the store is full', async () => {
+    const once = { 'idempotency-key': 'once' };
+    await send('PUT /v1/keys/once', { value: 'first' }, once);
+    await send('DELETE /v1/keys/once');
+    for (const name of ['a', 'b', 'c'])
+      await send(`PUT /v1/keys/full/${name}`, { value: 'x'.repeat(1_100_000) });
+    expect(await send('PUT /v1/keys/more', { value: '1' })).toMatchObject(refusal(507, 'FULL'));
+    expect(await bodyOf('PUT /v1/keys/once', { value: 'first' }, once)).toEqual({ key: 'once' });
+    expect(await send('PUT /v1/keys/once', { value: 'other' }, once)).toMatchObject(
+      refusal(422, 'KEY_REUSED'),
+    );
+    expect((await send('GET /v1/keys/once')).status).toBe(404);
+    for (const name of ['a', 'b', 'c']) await send(`DELETE /v1/keys/full/${name}`);
+  });
+
+  it('lists, adds and removes members', async () => {
+    const addresses = await freeAddresses();
+    expect(await bodyOf('GET /v1/members')).toMatchObject({ leader: 1, members: [{ id: 1, lagEntries: 0 }] });
+    expect(await bodyOf('PUT /v1/members/2', addresses)).toEqual({ id: 2 });
+    expect(cluster.statusOf(1).servers).toEqual([1, 2]);
+    expect(await bodyOf('DELETE /v1/members/2')).toEqual({ id: 2 });
+    expect(cluster.statusOf(1).servers).toEqual([1]);
+  });
+
+  it.each<[string, unknown, string, Record<string, string>?]>([
+    ['PUT /v1/keys/k', { value: 5 }, '"value" in the body: expected string, received number'],
+    ['PUT /v1/keys/k', { value: '1', expected: '0' }, 'the body has an unknown name "expected"'],
+    ['PUT /v1/keys/k', Buffer.from('blue'), 'the body is not JSON'],
+    ['PUT /v1/keys/k', Buffer.from('{"value":"caf\xe9"}', 'latin1'), 'the body is not UTF-8'],
+    ['PUT /v1/keys/k', { value: '\ud800' }, 'unpaired surrogate'],
+    ['PUT /v1/keys/k', Buffer.alloc(100_000, '['), 'a flat JSON object'],
+    ['PUT /v1/keys/k', { value: '1' }, '1 to 255 characters', { 'idempotency-key': '' }],
+    ['PUT /v1/keys/', { value: '1' }, 'expected a key at the end of the path'],
+    ['PUT /v1/keys/caf%E9', { value: '1' }, 'not percent-encoded UTF-8'],
+    ['PUT /v1/keys/%2E', { value: '1' }, 'as the query parameter key'],
+    ['POST /v1/cas/k', { value: '1' }, '"expected" in the body'],
+    ['GET /v1/keys?limit=0', undefined, 'a whole number from 1 to 10000'],
+    ['GET /v1/keys?prefix=a&prefix=b', undefined, 'twice'],
+    ['GET /v1/keys?from=a&after=b', undefined, 'not both'],
+    ['DELETE /v1/members/5', undefined, 'it is not a member'],
+    ['DELETE /v1/members/1', undefined, 'takes no Idempotency-Key', { 'idempotency-key': 'k' }],
+  ])('explains the mistake in request %#, %s', async (line, body, message, headers = {}) => {
+    const reply = await send(line, body, headers);
+    expect(reply).toMatchObject(refusal(400, 'BAD_REQUEST'));
+    expect(reply.body).toMatchObject({ error: { message: expect.stringContaining(message) as string } });
+  });
+
+  it('answers a wrong path, a wrong method and bytes that are not HTTP in JSON', async () => {
+    expect(await api.send('GET /keys/a')).toMatchObject(refusal(404, 'NO_SUCH_PATH'));
+    expect(await api.send('DELETE /v1/keys')).toMatchObject({
+      ...refusal(405, 'WRONG_METHOD'),
+      headers: { allow: 'GET' },
+    });
+    expect(await api.exchange('hello\r\n\r\n')).toMatch(/^HTTP\/1.1 400 [^]*"RAFTKVS_BAD_REQUEST"/u);
+  });
+
+  it('never lets the refusal of stray bytes pass for the answer to a write', async () => {
+    const socket = connect(api.port, '127.0.0.1');
+    socket.write('DELETE /v1/keys/k HTTP/1.1\r\nHost: localhost\r\n\r\nstray\r\n\r\n');
+    expect(await text(socket)).toBe('');
+  });
+
+  it('refuses an oversized request before its body arrives', async () => {
+    const head = (bytes: number, more = ''): string =>
+      `PUT /v1/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${bytes}\r\n${more}\r\n`;
+    const expects = 'Expect: 100-continue\r\n';
+    expect(await api.exchange(head(2 ** 40))).toMatch(/^HTTP\/1.1 413 [^]*"RAFTKVS_TOO_LARGE"/u);
+    expect(await api.exchange(head(11_000_000, expects))).toMatch(/^HTTP\/1.1 413 /u);
+    expect(await api.exchange(head(100, expects))).toMatch(/^HTTP\/1.1 100 /u);
+    expect(await api.exchange(`GET /v1/keys/${'k'.repeat(20_000)}`)).toMatch(/^HTTP\/1.1 413 /u);
+    expect(await send('PUT /v1/keys/k', { value: 'é'.repeat(800_000) })).toMatchObject(
+      refusal(413, 'TOO_LARGE'),
+    );
+    const chunked = await send('PUT /v1/keys/k', Buffer.alloc(11_000_000, ' '), {
+      'transfer-encoding': 'chunked',
+    });
+    expect(chunked).toMatchObject(refusal(413, 'TOO_LARGE'));
+  });
+
+  it('refuses web pages, also those whose name points at loopback', async () => {
+    const body = { expected: null, value: '1' };
+    for (const headers of [{ origin: 'https://site.test' }, { origin: 'null' }, { host: 'site.test:8080' }])
+      expect(await send('POST /v1/cas/page', body, headers)).toMatchObject(refusal(403, 'FORBIDDEN'));
+    expect((await send('GET /v1/keys/page', undefined, { host: 'site.test' })).status).toBe(403);
+    expect((await send('GET /v1/keys/page', undefined, { host: 'localhost:8080' })).status).toBe(404);
+  });
+});
+
+it('HTTPS gives each certificate and token its role, and names the cause of a refusal', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkvs-https-'));
+  const [authority, other] = [new Authority(folder), new Authority(folder, 'other', 'other-ca')];
+  const sections = `tls: ${JSON.stringify(tlsSection(authority, 1))}\naccess: ${JSON.stringify(access)}`;
+  const secure = await TestCluster.start({
+    servers: 1,
+    clients: 1,
+    settings: `${quickSettings}\n${sections}`,
+  });
+  const https = await TestApi.start(secure, 1);
+  onTestFinished(async () => {
+    await https.close();
+    await secure.stop();
+    rmSync(folder, { recursive: true });
+  });
+  const presenting = ({ cert, key }: CertificateFiles): RequestOptions => ({
+    cert: readFileSync(cert),
+    key: readFileSync(key),
+  });
+  const bearing = (token: string): RequestOptions => ({ headers: { authorization: `Bearer ${token}` } });
+  const callers: readonly [RequestOptions, readonly number[], string][] = [
+    [{}, [401, 401, 401], 'no certificate or token'],
+    [bearing('guess'), [401, 401, 401], 'the token is wrong'],
+    [presenting(other.issue('operator')), [401, 401, 401], 'another authority'],
+    [presenting(authority.issue('operator', { days: [-2, -1] })), [401, 401, 401], 'expired'],
+    [presenting(authority.issue('nobody')), [401, 401, 401], 'has no role'],
+    [bearing(tokens.reader), [403, 404, 403], 'needs the role admin'],
+    [presenting(authority.issue('viewer')), [403, 404, 403], 'has the role read'],
+    [bearing(tokens.writer), [200, 200, 403], 'has the role write'],
+    [presenting(authority.issue('operator')), [200, 200, 400], 'it is not a member'],
+  ];
+  for (const [credentials, statuses, cause] of callers) {
+    const options = { ca: authority.pem, ...credentials };
+    const replies = [
+      await https.send('PUT /v1/keys/k', { value: '1' }, options),
+      await https.send('GET /v1/keys/k', undefined, options),
+      await https.send('DELETE /v1/members/2', undefined, options),
+    ];
+    expect([replies.map(({ status }) => status), JSON.stringify(replies[2]?.body)]).toEqual([
+      statuses,
+      expect.stringContaining(cause),
+    ]);
+  }
+});
