@@ -10,23 +10,19 @@ const mutants: readonly SpecMutant[] = [
   },
   {
     name: 'breaks_promise',
-    defect: 'a vote for an old ballot is cast and counted',
+    defect: 'a replica goes back to an earlier ballot',
     edits: [
-      [
-        'm.state.vote.ballot = s.promised /\\ s.vote.ballot # s.promised',
-        'IsBelow(s.vote.ballot, m.state.vote.ballot)',
-      ],
-      ['m.state.promised = s.promised /\\ Counts', 'Counts'],
+      ['if (IsBelow(s.promised, m.state.promised))', 'if (m.state.promised \\notin {s.promised, NoBallot})'],
     ],
     model: 'MC.cfg',
     caughtBy: ['Agreement', 'Serializable'],
   },
   {
-    name: 'promise_as_vote',
-    defect: 'a promise counts as a vote',
-    edits: [['} else if (m.state.vote.ballot = s.promised) {', '} else {']],
+    name: 'minority',
+    defect: 'one replica of three is a majority',
+    edits: [['2 * Cardinality(ids) >', '4 * Cardinality(ids) >']],
     model: 'MC.cfg',
-    caughtBy: ['Agreement', 'Serializable'],
+    caughtBy: ['Agreement', 'Serializable', 'ReadsAreCurrent'],
   },
   {
     name: 'stale_write',
@@ -62,16 +58,10 @@ const mutants: readonly SpecMutant[] = [
   },
   {
     name: 'assumes_loss',
-    defect: 'a proposer that has missed its own entry proposes again',
-    edits: [
-      ['if (IsAuthor(s, self, proposed))', 'if (IsAuthor(s, self, proposed) /\\ s.entry.version = proposed)'],
-    ],
-    model: 'LIVE.cfg',
-    constants: {
-      Losses: '0',
-      EarlyTimeouts: '1',
-    },
-    properties: 'INVARIANT AtMostOnce',
+    defect: 'a proposer whose entry another replica has finished proposes it again',
+    edits: [['{ Learn(m.state.entry); };', '{ Learn(m.state.entry); proposed := 0; };']],
+    model: 'MC_withdrawal.cfg',
+    constants: { Withdrawals: '0', EarlyTimeouts: '1' },
     caughtBy: ['AtMostOnce'],
   },
   {
@@ -118,13 +108,6 @@ const mutants: readonly SpecMutant[] = [
     name: 'leaves_at_once',
     defect: 'a replica closes without regard for slower ones',
     edits: [['(IsMajority(stayers) \\/ leavers \\cup idlers = Replicas)', 'TRUE']],
-    model: 'LIVE_closing.cfg',
-    caughtBy: ['SectionsEnd'],
-  },
-  {
-    name: 'old_news',
-    defect: 'a closing replica relies on a peer that has not heard of it',
-    edits: [['self \\in leavers \\cap m.leavers', 'self \\in leavers']],
     model: 'LIVE_closing.cfg',
     caughtBy: ['SectionsEnd'],
   },
