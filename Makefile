@@ -14,7 +14,7 @@ PROTOCOL := runtime/protocols/replication.ts
 
 .PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
-.PHONY: run-counter run-pbstore replication-faults bench-replicated
+.PHONY: run-cart crdt-faults bench-crdt run-counter run-pbstore replication-faults bench-replicated
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -42,6 +42,9 @@ run-counter: $(MODULES) ## Let three nodes add to a shared counter
 
 run-pbstore: $(MODULES) ## Start a primary-backup store, put, stop the primary, and get from its successor
 	@npx tsx systems/pbstore/demo.ts
+
+run-cart: $(MODULES) ## Let a phone and a laptop share a shopping cart, online and offline
+	@npx tsx systems/cart/demo.ts
 
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
@@ -81,6 +84,9 @@ mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mai
 racetest: $(DIST) ## Run raftkvs and the job queue under seeded delays, kills, partitions and losses of data (SEED=n to replay)
 	npx vitest run --config vitest.long.config.ts .race.ts
 
+crdt-faults: $(MODULES) ## Simulate CRDTs, the cart and nested archetypes under 500 seeds of faults (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts crdt.long.ts cart.long.ts nested-archetype.long.ts
+
 raftkvs-faults: $(MODULES) ## Simulate the real servers and clients of raftkvs under 500 seeds of faults (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts raftkvs/simulation.long.ts
 
@@ -116,6 +122,9 @@ bench-calls: $(DIST) ## Measure typed calls beside channels, and a durable arche
 
 bench-replicated: $(DIST) ## Measure a replicated variable with one writer, and with five that contend
 	npx tsx bench/replicated.ts
+
+bench-crdt: $(DIST) ## Measure the bytes, disk writes and time for one change of a set, from 1,000 to 100,000 elements
+	npx tsx bench/crdt.ts
 
 bench-ycsb: $(DIST) ## Measure raftkvs under the workloads A to F of YCSB
 	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100

@@ -11,7 +11,7 @@ export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 
 // Nodes.
 export { openNode } from './node/index.ts';
-export type { DurableOptions, NodeBindings, NodeMailboxesOptions } from './node/index.ts';
+export type { DurableOptions, NodeBindings, NodeCrdtOptions, NodeMailboxesOptions } from './node/index.ts';
 export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
 export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
 export type { InspectedFrame, Inspection } from './kernel/index.ts';

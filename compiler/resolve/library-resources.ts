@@ -4,6 +4,7 @@
  * The PlusCal form copies the macros, their `_Commit` operators and the public definitions into the
  * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
  */
+import { crdtModel } from './library-crdt.ts';
 import { nestedModel } from './library-nested.ts';
 
 const tla = String.raw;
@@ -83,7 +84,9 @@ NewInputChannel(inputs, most) == [inputs |-> inputs, left |-> most, taken |-> <<
 NewLog(commands) == [entries |-> <<>>, dropped |-> 0, commands |-> commands]
 NewFiles(paths) == [path \in paths |-> [exists |-> FALSE]]
 
-${nestedModel.definitions}`;
+${nestedModel.definitions}
+
+${crdtModel.definitions}`;
 
 /** The part of the module that a PlusCal form needs. */
 export const resourcesForTlc = { bases, definitions: definitions.split(/\n+(?=\w)/) };
@@ -199,6 +202,8 @@ LOCAL FileSystem_Restart(file, crash) == {file}
 LOCAL Replicated_Restart(value, crash) == {value}
 
 ${nestedModel.operators}
+
+${crdtModel.operators}
 
 (* --mpcal Resources {
   mapping macro TcpMailbox {
@@ -346,5 +351,6 @@ ${nestedModel.operators}
   }
 
   ${nestedModel.macros}
+  ${crdtModel.macros}
 } *)
 `;

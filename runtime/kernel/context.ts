@@ -173,6 +173,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return this.isEnded() ? undefined : this.sections[this.label]?.name;
   }
 
+  /** The line of that label in the spec. */
+  get currentPlace(): string | undefined {
+    return this.sections[this.label]?.place;
+  }
+
   /** Says where the context stands and what it waits for. It changes nothing. */
   inspect(): Inspection {
     const { phase, frame, label, refParams } = this;

@@ -151,6 +151,10 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     this.recorder.learn(clock);
   }
 
+  sees(events: readonly Clock[]): void {
+    this.recorder.sees(events);
+  }
+
   override release(effect: () => void, lost?: (cause: Error) => void): void {
     // A section prints before it is logged.
     const count = this.recorder.count + (this.running === undefined ? 0 : 1);

@@ -17,6 +17,8 @@ export interface Attempt {
   readonly self: Value;
   /** The context's label, or undefined once it has ended. */
   readonly currentLabel?: string | undefined;
+  /** The line of that label, such as `cart.tla:12`. */
+  readonly currentPlace?: string | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
 }

@@ -3,5 +3,11 @@ export { runtimeMetrics } from './metrics.ts';
 export type { MetricSources } from './metrics.ts';
 export { openNode } from './open-node.ts';
 export type { NodeOptions } from './open-node.ts';
-export type { DurableOptions, NodeBindings, NodeMailboxesOptions, SystemNode } from './node.ts';
+export type {
+  DurableOptions,
+  NodeBindings,
+  NodeCrdtOptions,
+  NodeMailboxesOptions,
+  SystemNode,
+} from './node.ts';
 export type { Peers } from './peers.ts';

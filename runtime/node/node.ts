@@ -39,6 +39,13 @@ export type NodeBindings<Bindings, Self> = Omit<Bindings, 'self'> &
 
 export type NodeMailboxesOptions = Partial<Omit<resources.MailboxesOptions, 'hub' | 'addressOf' | 'schema'>>;
 
+export interface NodeCrdtOptions extends Pick<resources.CrdtOptions, 'peers' | 'lingerMilliseconds'> {
+  /** The id of the replica. Default: the node's. */
+  readonly self?: Plain;
+  /** Keeps the replica in the node's storage. Default: after a restart, it has only what its peers have. */
+  readonly durable?: boolean;
+}
+
 interface Parts {
   readonly scheduler: Scheduler;
   readonly hub: Hub;
@@ -137,6 +144,20 @@ export class SystemNode<Self = Plain> {
     const nested = resources.newNestedArchetype(factory, { ...options, scheduler: this.parts.scheduler });
     this.nestedResources.push(nested);
     return this.own(nested);
+  }
+
+  /** A replica of a CRDT. It keeps serving its peers until the node closes. */
+  async crdt<State, View, Command>(
+    name: string,
+    type: resources.CrdtType<State, View, Command>,
+    { durable = false, ...options }: NodeCrdtOptions,
+  ): Promise<resources.Crdt<View, Command>> {
+    const { hub, addressOf } = this.parts;
+    const all = { self: this.self as Plain, ...options, name, hub, addressOf };
+    this.requireOpen();
+    if (!durable) return this.own(resources.newCrdt(type, all));
+    const store = this.storeFor(`the durable CRDT ${name}`);
+    return this.own(await this.opened(resources.newCrdt(type, { ...all, store })));
   }
 
   /** Reads TRUE once the timeout and a random part of the offset have passed. A write restarts it. */

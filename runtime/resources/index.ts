@@ -71,6 +71,13 @@ export { FailureDetector, newFailureDetector } from './mailboxes/failure-detecto
 export type { FailureDetectorOptions } from './mailboxes/failure-detector.ts';
 export { Monitor, newMonitor } from './mailboxes/monitor.ts';
 
+// ---- CRDTs
+export { Crdt, newCrdt } from './crdt/crdt.ts';
+export type { CrdtOptions } from './crdt/crdt.ts';
+export type { CrdtType } from './crdt/crdt-type.ts';
+export { addWinsSet, growOnlyCounter, lastWriterWinsSet } from './crdt/built-in-types.ts';
+export type { SetCommand } from './crdt/built-in-types.ts';
+
 // ---- resources that are written as archetypes
 export { NestedArchetype, newNestedArchetype } from './nested/nested-archetype.ts';
 export type { NestedArchetypeOptions } from './nested/nested-archetype.ts';

@@ -23,6 +23,8 @@ export interface Witness {
 /** The attempt of a recording context. A resource passes it the clock of each message that it delivers. */
 export interface Listener {
   learn?(clock: Clock | undefined): void;
+  /** A replica says whose writes the current access sees: those of each context up to the given event. */
+  sees?(events: readonly Clock[]): void;
 }
 
 /** The last use of a resource by any recording context. */
@@ -95,6 +97,8 @@ export class Recorder {
   private used: Use[] = [];
   private lastUse: Use | undefined = undefined;
   private isReceiving = false;
+  /** The events that the current access sees, as JSON. */
+  private seen: string | undefined = undefined;
   /** The replicated variable that the attempt has used. */
   private replicated: VariableText | undefined = undefined;
   private readonly aborts = new RecentAborts();
@@ -158,6 +162,7 @@ export class Recorder {
     this.accesses = [];
     this.choices = '';
     this.causes = [];
+    this.seen = undefined;
     this.used = [];
     this.replicated = undefined;
   }
@@ -188,18 +193,25 @@ export class Recorder {
     if (clock !== undefined) this.causes.push(clock);
   }
 
+  sees(events: readonly Clock[]): void {
+    this.causes.push(...events);
+    this.seen = JSON.stringify(Object.fromEntries(events.map(({ context, count }) => [context, count])));
+  }
+
   read(variable: VariableText, indices: readonly Value[], value: Value): void {
     const isComputed = this.lastUse?.isWritten === true && !this.lastUse.readsFromHost;
     const kind = this.isReceiving ? 'receive' : isComputed ? 'read' : 'input';
     this.isReceiving = false;
     if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
-    this.accesses.push({ kind, variable, indices, value });
+    this.accesses.push({ kind, variable, indices, value, seen: this.seen });
+    this.seen = undefined;
   }
 
   write(variable: VariableText, indices: readonly Value[], value: Value): void {
     if (this.lastUse !== undefined) this.lastUse.isWritten = true;
     if (this.lastUse?.isReplicated === true) this.replicated ??= variable;
-    this.accesses.push({ kind: 'write', variable, indices, value });
+    this.accesses.push({ kind: 'write', variable, indices, value, seen: this.seen });
+    this.seen = undefined;
   }
 
   choice(chosen: number): void {
@@ -259,7 +271,8 @@ export class Recorder {
     let line = `${this.linePrefix}${this.label}","choices":[${this.choices}],"accesses":[`;
     let separator = '';
     for (const access of this.accesses) {
-      line = line + separator + access.variable.format(access);
+      const text = access.variable.format(access);
+      line = line + separator + (access.seen === undefined ? text : `${text.slice(0, -1)},${access.seen}]`);
       separator = ',';
     }
     line += `${ending}${this.clockPrefix}${this.count}`;

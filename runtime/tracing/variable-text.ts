@@ -16,6 +16,8 @@ export interface Access {
   readonly variable: VariableText;
   readonly indices: readonly Value[];
   readonly value: Value;
+  /** For a replica of a CRDT: the events whose writes it has merged, as JSON. */
+  readonly seen?: string | undefined;
 }
 
 /** Compares values by identity. */

@@ -69,6 +69,7 @@ describe.each([
   'types.md',
   'durability.md',
   'contexts.md',
+  'crdts.md',
   'nested-archetypes.md',
   'replicated-variables.md',
   'values.md',

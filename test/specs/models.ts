@@ -17,6 +17,7 @@ export interface CheckedModel {
 export const checkedModels: readonly CheckedModel[] = [
   { system: 'jobqueue', config: 'MC.cfg', result: 'ok', durable: 'ABroker', isQuick: false },
   { system: 'jobqueue', config: 'LIVE.cfg', result: 'ok', durable: 'ABroker', isQuick: true },
+  { system: 'cart', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: false },
   { system: 'counter', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: true },
   { system: 'pbstore', config: 'MC.cfg', result: 'ok', mayRestart: true, isQuick: false },
   { system: 'replication', config: 'MC.cfg', result: 'ok', isQuick: false },

@@ -49,6 +49,8 @@ export interface LoggedAccess {
   readonly old: Value | undefined;
   /** The read took a message from a mailbox; undefined if the format does not say. */
   readonly isMessage: boolean | undefined;
+  /** For a replica of a CRDT: the fields `event` and `seen` that a macro's `_Validate` operator gets. */
+  readonly replica?: Readonly<Record<'event' | 'seen', Value>> | undefined;
 }
 
 /** One process from its start to its end or crash. A reader makes one object for each, so they compare by identity. */

@@ -226,7 +226,7 @@ class Binder {
     const isIgnored = logged.isUnconfirmed === true && slotInDoubt === undefined;
     const shared = (isIgnored ? [] : draft.shared).map(
       ({ access, target: { slot, names, isChangedByReads, isOutput = false, macro } }): SharedAccess => {
-        const { kind, indices, isMessage } = access;
+        const { kind, indices, isMessage, replica } = access;
         const part = this.parts.numberOf(slot, indices);
         const isInput = kind === 'read' && this.exemptions.isInput(names);
         const changes = (!logged.isAborted || slot === slotInDoubt) && (kind === 'write' || isChangedByReads);
@@ -247,6 +247,7 @@ class Binder {
           isInput,
           known,
           isMessage,
+          replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
         };

@@ -19,6 +19,7 @@ export interface SharedAccess {
   readonly isOutput: boolean;
   /** See `LoggedAccess.isMessage`. */
   readonly isMessage: boolean | undefined;
+  readonly replica?: LoggedAccess['replica'];
   readonly known: KnownDifference | undefined;
 }
 

@@ -6,7 +6,7 @@ import type { DurableDomain } from './durable-record.ts';
 import { DurableVariable } from './durable-variable.ts';
 import { StructureChanges } from './structure-changes.ts';
 import { recoverStructure } from './structure-records.ts';
-import type { StructureRecords } from './structure-records.ts';
+import type { RecordSizes, StructureRecords } from './structure-records.ts';
 
 /** Converts between a value and the form in which it is stored. */
 export interface DiskForm {
@@ -83,11 +83,12 @@ export async function openStructure<Structure>(
   domain: DurableDomain,
   initial: Plain,
   create: (...parts: [StructureRecords, Plain, Value | undefined, DurableDomain, () => void]) => Structure,
+  sizes?: RecordSizes,
 ): Promise<Structure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
   const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
   try {
-    const { value, records } = await recoverStructure(prefix, await settledStorage(domain));
+    const { value, records } = await recoverStructure(prefix, await settledStorage(domain), sizes);
     return create(records, initial, value, domain, releaseKey);
   } catch (error) {
     releaseKey();

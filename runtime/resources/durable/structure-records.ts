@@ -19,10 +19,12 @@ const copiedPerChanged = 2;
 /** The estimated overhead of a record's key and header. */
 const bytesPerRecord = 128;
 
-/** Tests use smaller sizes. */
+/** CRDTs and tests use smaller sizes. */
 export interface RecordSizes {
   readonly fullRecordBytes: number;
   readonly copyAfterBytes: number;
+  /** The least that a batch adds to a copy. Default: a full record. */
+  readonly copyStepBytes?: number;
   readonly deletedPerBatch: number;
 }
 
@@ -108,7 +110,7 @@ export class StructureRecords {
   private *copy(value: Value, bytes: number, batch: WriteBatch): Generator<void, void> {
     const { header } = this;
     const elements = StructureChanges.copying(value, header.copied);
-    const end = header.copiedBytes + Math.max(this.sizes.fullRecordBytes, bytes);
+    const end = header.copiedBytes + Math.max(this.sizes.copyStepBytes ?? this.sizes.fullRecordBytes, bytes);
     while (header.copiedBytes < end) {
       const edit = elements.next();
       if (edit === undefined) {
@@ -269,7 +271,11 @@ export interface RecoveredStructure {
 }
 
 /** Reads a hundred records at a time, if the storage can list its keys. */
-export async function recoverStructure(prefix: string, storage: Storage): Promise<RecoveredStructure> {
+export async function recoverStructure(
+  prefix: string,
+  storage: Storage,
+  sizes?: RecordSizes,
+): Promise<RecoveredStructure> {
   const keys = await storage.keys?.(prefix);
   // A key of another length is damage, which the recovery reports.
   const isRegular = keys?.every((key) => key.length === prefix.length + numberDigits) === true;
@@ -278,7 +284,7 @@ export async function recoverStructure(prefix: string, storage: Storage): Promis
   const recovery = new StructureRecovery(prefix, last.at(-1));
   for (const group of groups) recovery.add(await storage.entries(group));
   recovery.add(last);
-  return recovery.finish();
+  return recovery.finish(sizes);
 }
 
 function numberOf(prefix: string, key: string): number {

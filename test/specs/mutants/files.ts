@@ -1,4 +1,5 @@
 import { edited, specText, wholeSpec } from '../compiled-spec.ts';
+import { cartMutants } from './cart.ts';
 import { counterMutants } from './counter.ts';
 import { dqueueMutants } from './dqueue.ts';
 import { jobqueueMutants } from './jobqueue.ts';
@@ -9,6 +10,7 @@ import { raftkvsMutants } from './raftkvs.ts';
 import { replicationMutants } from './replication.ts';
 
 export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
+  cart: cartMutants,
   counter: counterMutants,
   dqueue: dqueueMutants,
   jobqueue: jobqueueMutants,

@@ -1,3 +1,4 @@
+import { makeSet, makeTuple } from '../../../../runtime/tla/index.ts';
 import { traceFormat } from '../../../../runtime/tracing/index.ts';
 import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStop } from '../log.ts';
 import { Digest, LogProblem } from '../log.ts';
@@ -8,6 +9,8 @@ import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
 export class RecordedLines {
   readonly start: LoggedStart;
   private readonly origin: number;
+  /** The context's key in clocks. */
+  private readonly key: string;
   private readonly interner: Interner;
   private locals: readonly LoggedAccess[] | undefined = undefined;
 
@@ -35,8 +38,9 @@ export class RecordedLines {
     if (typeof origin !== 'number') throw badField('origin', 'a number', place);
     this.origin = origin;
     this.interner = interner;
+    this.key = textIn(context, 'context', place);
     this.start = {
-      context: interner.namedContext(textIn(context, 'context', place), place),
+      context: interner.namedContext(this.key, place),
       place,
       time: this.time(start, 'start', place),
       constants: textsIn(constants, 'constants', place),
@@ -81,7 +85,9 @@ export class RecordedLines {
       proposes: proposes === undefined ? undefined : interner.name(proposes, 'proposes', place),
       isHeld: held === true,
       locals,
-      accesses: listIn(accesses, 'accesses', place).map((access) => this.access(access, place)),
+      accesses: listIn(accesses, 'accesses', place).map((access) =>
+        this.access(access, place, clock[this.key]),
+      ),
       clock: entries,
       choices,
       time: this.time(end, 'end', place),
@@ -112,9 +118,9 @@ export class RecordedLines {
     };
   }
 
-  private access(access: unknown, place: LogPlace): LoggedAccess {
+  private access(access: unknown, place: LogPlace, count?: unknown): LoggedAccess {
     const { interner } = this;
-    const [kind, variable, indices, value] = Array.isArray(access) ? (access as unknown[]) : [];
+    const [kind, variable, indices, value, seen] = Array.isArray(access) ? (access as unknown[]) : [];
     if (kind !== 'read' && kind !== 'receive' && kind !== 'write')
       throw badField('accesses', 'a list of [kind, variable, indices, value]', place);
     return {
@@ -127,7 +133,15 @@ export class RecordedLines {
           : interner.value(value, 'value', place),
       old: undefined,
       isMessage: kind === 'receive',
+      replica: seen === undefined ? undefined : this.replica(seen, count, place),
     };
+  }
+
+  private replica(seen: unknown, count: unknown, place: LogPlace): LoggedAccess['replica'] {
+    if (!isFields(seen) || !Object.values(seen).every(isCount) || !isCount(count))
+      throw badField('accesses', 'a list in which a fifth part is an object of counts', place);
+    const events = Object.entries(seen).map(([key, last]) => makeTuple(key, last as number));
+    return { event: makeTuple(this.key, count), seen: makeSet(events) };
   }
 
   private time(microseconds: unknown, field: string, place: LogPlace): number {

@@ -2,7 +2,7 @@
 \* A state-based CRDT behind the nested protocol, in the shape that PGo's specs have: the tags and the type are
 \* constants, and the channels are indexed.
 EXTENDS Integers, Sequences, FiniteSets, TLC, Resources
-CONSTANTS Replicas, ZERO_VALUE, COMBINE_FN(_, _), UPDATE_FN(_, _, _), VIEW_FN(_)
+CONSTANTS Replicas, Rigs, ZERO_VALUE, COMBINE_FN(_, _), UPDATE_FN(_, _, _), VIEW_FN(_)
 CONSTANTS READ_REQ, WRITE_REQ, PRECOMMIT_REQ, COMMIT_REQ, ABORT_REQ
 CONSTANTS READ_ACK, WRITE_ACK, PRECOMMIT_ACK, COMMIT_ACK, ABORT_ACK
 
@@ -59,11 +59,14 @@ Sum(shares) == SumOver(shares, Replicas)
     settle: with (count = crdt) { await count = total; counts := count; };
   }
 
-  variables sections = [replica \in Replicas |-> NewNested({1}, 2)], net = NewMailboxes(Replicas);
+  variables sections = [replica \in Replicas |-> NewNested({1}, 2)], net = NewMailboxes(Replicas),
+            counter = NewGrowOnlyCounter;
 
   fair process (Replica \in Replicas) ==
-    instance ACRDTResource(ref sections[_], ref sections[_], ref net[_], Replicas, TRUE)
-    mapping @1[_] via Nested mapping @2[_] via Nested mapping net[_] via TcpMailbox;
+    instance ACRDTResource(ref sections[_], ref sections[_], ref net[_], Replicas, NewTimer)
+    mapping @1[_] via Nested mapping @2[_] via Nested mapping net[_] via TcpMailbox mapping @5 via ElectionTimer;
+  fair process (Rig \in Rigs) == instance ATestRig(ref counter, self, 6, <<>>)
+    mapping counter via Crdt mapping @4 via OutputChannel;
 } *)
 
 \* Within a transaction, each write raises the next read by 1.

@@ -1,0 +1,131 @@
+import { Deque } from '../../deque.ts';
+import { emptyTuple, encodeValue, isFunctionLike, isTuple, makeTuple, ValueMap } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { excess, maximum, requireCounts } from './counts.ts';
+import type { Lattice } from './crdt-type.ts';
+
+/** A state, or a change of one. */
+export interface Change {
+  readonly state: Value;
+  /** For each recording context, the last of its events whose writes `state` includes. Mostly empty. */
+  readonly events: Value;
+}
+
+/** The merge of a replica's first `number` changes. */
+export interface Version extends Change {
+  readonly number: number;
+}
+
+/** A version of a peer. Its number is valid only together with that life of the peer. */
+export type Position = readonly [life: string, number: number];
+
+export interface LogEntry {
+  /** In the form of `packed`. */
+  readonly change: Value;
+  readonly bytes: number;
+  /** The life that has sent it, and so need not get it back. */
+  readonly source: string | undefined;
+}
+
+/** Between these sizes, the log has as many changes as the state has elements. */
+const leastLogBytes = 1 << 18;
+const mostLogBytes = 1 << 24;
+
+export function packed({ state, events }: Change): Value {
+  return makeTuple(state, events);
+}
+
+/**
+ * The state of one replica, and the log of its latest changes, its peers' included. A peer that has version n needs only
+ * the changes after n. So it gets them in causal order, and a message costs what has changed.
+ * A peer that lags behind the whole log gets the whole state.
+ */
+export class Replica {
+  /** The id of this run of the replica. */
+  readonly life: string;
+  readonly lattice: Lattice;
+  current: Version;
+  /** The latest version that peers may see, because all that it depends on is on disk. */
+  released: Version;
+  /** The version of each peer that `current` includes. */
+  readonly positions = new ValueMap<readonly [peer: Value, position: Position]>();
+  /** The last version of some earlier lives, the latest first. This life continues their log. */
+  earlierLives: readonly Position[] = [];
+  private readonly log = new Deque<LogEntry>();
+  private logBytes = 0;
+
+  constructor(life: string, lattice: Lattice) {
+    this.life = life;
+    this.lattice = lattice;
+    this.current = this.released = { number: 0, state: lattice.initial, events: emptyTuple };
+  }
+
+  /** The number of changes that the log no longer has. */
+  get dropped(): number {
+    return this.current.number - this.log.length;
+  }
+
+  entry(number: number): LogEntry {
+    return this.log.at(number - this.dropped - 1) as LogEntry;
+  }
+
+  /** The number of our changes that a peer has, given the position that it reports. */
+  numberAt([life, number]: Position): number {
+    const last =
+      life === this.life ? this.released.number : this.earlierLives.find(([id]) => id === life)?.[1];
+    return Math.min(number, last ?? 0);
+  }
+
+  /** Checks a change from a peer or from the disk. Throws if it is malformed. */
+  unpacked(value: Value): Change {
+    if (!isTuple(value) || value.size !== 2) throw new Error('a change must be a pair');
+    const [state, events] = value.toArray() as [Value, Value];
+    this.lattice.check(state);
+    requireCounts(events, ['id'], 'the events of a change');
+    return { state, events };
+  }
+
+  /** Merges the changes, and logs those that are new. Returns false if none is. If it throws, nothing has changed. */
+  absorb(changes: readonly Change[], source?: string): boolean {
+    const { lattice } = this;
+    const steps: (readonly [Version, LogEntry])[] = [];
+    let version = this.current;
+    for (const change of changes) {
+      const state = lattice.news(version.state, change.state);
+      const events = excess(version.events, change.events);
+      if (state === undefined && events === undefined) continue;
+      const news = { state: state ?? lattice.initial, events: events ?? emptyTuple };
+      version = {
+        number: version.number + 1,
+        state: lattice.merge(version.state, news.state),
+        events: maximum(version.events, news.events),
+      };
+      steps.push([version, entryOf(packed(news), source)]);
+    }
+    // A state that cannot be read would fail every section.
+    if (source !== undefined) lattice.read(version.state);
+    for (const [next, entry] of steps) this.append(next, entry);
+    return steps.length > 0;
+  }
+
+  /** Resumes from a stored version and its latest changes. Throws if the version cannot be read. */
+  restore(version: Version, changes: readonly Value[]): void {
+    this.lattice.read(version.state);
+    this.released = this.current = version;
+    for (const change of changes) this.append(version, entryOf(change));
+  }
+
+  private append(version: Version, entry: LogEntry): void {
+    const { log } = this;
+    const elements = isFunctionLike(version.state) ? version.state.size : 0;
+    this.current = version;
+    log.push(entry);
+    this.logBytes += entry.bytes;
+    while (log.length > 1 && this.logBytes > (log.length > elements ? leastLogBytes : mostLogBytes))
+      this.logBytes -= (log.shift() as LogEntry).bytes;
+  }
+}
+
+function entryOf(change: Value, source?: string): LogEntry {
+  return { change, bytes: encodeValue(change).length, source };
+}
