@@ -1,6 +1,6 @@
 import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { NetworkError } from '../errors.ts';
@@ -44,6 +44,11 @@ export function readCredentials({ ca, cert, key }: CredentialFiles): CredentialT
     cert: cert && readText('the certificate', cert),
     key: key && readText('the key', key),
   };
+}
+
+/** False for a pipe, as in `<(command)`. Reading it again would give nothing, or block. */
+export function canBeReadAgain({ ca, cert, key }: CredentialFiles): boolean {
+  return [ca, cert, key].every((path) => path === undefined || statSync(path).isFile());
 }
 
 /** Throws NetworkError `CREDENTIALS_INVALID`. A message never quotes a file, since it may hold a key. */

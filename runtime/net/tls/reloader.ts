@@ -1,6 +1,6 @@
 import { NetworkError } from '../errors.ts';
 import type { NetEnvironment } from '../transport.ts';
-import { checkCredentials, readCredentials, showTime } from './credentials.ts';
+import { canBeReadAgain, checkCredentials, readCredentials, showTime } from './credentials.ts';
 import type { CredentialFiles, Credentials, CredentialTexts } from './credentials.ts';
 
 /** Keeps the last usable contents of the credential files. */
@@ -8,6 +8,7 @@ export class Reloader {
   current: Credentials;
   private readonly files: CredentialFiles;
   private readonly environment: NetEnvironment;
+  private readonly isReloadable: boolean;
   private texts: CredentialTexts;
   /** The last fault, and the number of reloads in a row that found it. */
   private fault = { message: '', count: 0 };
@@ -18,6 +19,7 @@ export class Reloader {
     this.files = files;
     this.environment = environment;
     this.texts = readCredentials(files);
+    this.isReloadable = canBeReadAgain(files);
     this.current = checkCredentials(files, this.texts, this.now());
   }
 
@@ -29,7 +31,7 @@ export class Reloader {
   /** Reads the files again. It compares their contents, because tools replace them through links and renames. */
   reload(): void {
     try {
-      const texts = readCredentials(this.files);
+      const texts = this.isReloadable ? readCredentials(this.files) : this.texts;
       if (JSON.stringify(texts) !== JSON.stringify(this.texts)) this.adopt(texts);
       this.fault.message = '';
     } catch (error) {

@@ -176,6 +176,12 @@ export class TlsTransport implements Transport {
     const review = (endsAll: boolean): unknown => endsAll && server.closeAllConnections();
     server.removeAllListeners('connection').on('connection', (socket: Socket) => door.receive(socket));
     server.on('secureConnection', (socket) => socket instanceof TLSSocket && door.lobby.leave(socket));
+    // The server does not know the callers in the lobby as its own, but would wait for them.
+    const close = server.close.bind(server);
+    server.close = (callback) => {
+      door.lobby.close();
+      return close(callback);
+    };
     return server.on('listening', () => {
       server.once('close', this.hold({ renew, review }));
       renew();

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
 import { parseConfig } from '../config/config.ts';
@@ -8,7 +8,7 @@ import type { AccessConfig } from '../config/config.ts';
 export class AccessFile {
   private readonly path: string;
   private readonly logger: Logger;
-  /** The text at the last poll, and the last text that was acted on. */
+  /** The text or error at the last poll, and the last one that was acted on. */
   private seen: string | undefined = undefined;
   private handled: string | undefined = undefined;
 
@@ -19,22 +19,27 @@ export class AccessFile {
 
   /** Returns the section if it differs from `current`. A file counts once two polls agree, since it may be half written. */
   poll(current: AccessConfig | undefined): AccessConfig | undefined {
-    let [text, fault] = ['', ''];
-    try {
-      text = readFileSync(this.path, 'utf8');
-    } catch (error) {
-      text = fault = messageOf(error);
-    }
-    const isNews = text === this.seen && text !== this.handled;
-    this.seen = text;
+    const content = this.read();
+    const isNews = String(content) === this.seen && this.seen !== this.handled;
+    this.seen = String(content);
     if (!isNews) return undefined;
-    this.handled = text;
+    this.handled = this.seen;
     try {
-      if (fault !== '') throw new Error(fault);
-      return this.sectionIn(text, current);
+      if (content instanceof Error) throw content;
+      return this.sectionIn(content, current);
     } catch (error) {
       this.logger.warn({ event: 'accessKept' }, `keeps the previous roles: ${messageOf(error)}`);
       return undefined;
+    }
+  }
+
+  private read(): string | Error {
+    try {
+      // Reading a pipe again could block the server.
+      if (!statSync(this.path).isFile()) return new Error(`${this.path} is not a file that can be read again`);
+      return readFileSync(this.path, 'utf8');
+    } catch (error) {
+      return error as Error;
     }
   }
 

@@ -149,6 +149,9 @@ describe('a role', () => {
     change(JSON.stringify({ ...oneServer, tls }));
     expect(log.text().match(/keeps the previous roles.*(YAML|lost its access section)/g)).toHaveLength(2);
     await client.put('own', 'y');
+    const lowered = { importer: { ...access.tokens.importer, role: 'read' } };
+    change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: lowered } }));
+    await expect(client.put('own', 'z')).rejects.toThrow('put needs the role write');
     change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: {} } }));
     await expect(client.get('own')).rejects.toThrow('has been revoked');
     change(JSON.stringify({ ...oneServer, tls, access }));
