@@ -58,6 +58,8 @@ export class SystemNode<Self = Plain> {
   /** The id of this process in the spec. */
   readonly self: Self;
   readonly environment: Environment;
+  /** The node's network, with its TLS. Monitors and failure detectors share it if they get the node as their options. */
+  readonly transport: Transport;
   /** The Unix time in milliseconds, for a `ref` parameter. */
   readonly clock: resources.ClockResource;
   private readonly parts: Parts;
@@ -76,6 +78,7 @@ export class SystemNode<Self = Plain> {
     this.self = self;
     this.parts = parts;
     this.environment = scheduler.environment;
+    this.transport = hub.transport;
     this.owned = new OwnedResources([], store === undefined ? [hub] : [store, hub]);
     this.clock = this.own(resources.newClock({ environment: this.environment }));
   }
@@ -83,11 +86,6 @@ export class SystemNode<Self = Plain> {
   /** The address on which the node listens, with the actual port. */
   get address(): string | undefined {
     return this.parts.hub.address;
-  }
-
-  /** The node's network, with its TLS. Monitors and failure detectors share it if they get the node as their options. */
-  get transport(): Transport {
-    return this.parts.hub.transport;
   }
 
   /** Mailboxes that deliver in order and exactly once, unless a node crashes. Messages outside `schema` are dropped. */

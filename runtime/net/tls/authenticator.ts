@@ -32,23 +32,34 @@ export class Authenticator {
 
   /** Returns the peer's identity, or a sentence that says why it has none. A token outranks a valid certificate. */
   identify(socket: TLSSocket, token = ''): PeerIdentity | string {
-    const { nameOfToken, refusalOf } = this.policy;
     if (!this.certificates.has(socket)) this.certificates.set(socket, presentedOn(socket));
     const certificate = this.certificates.get(socket);
     const fault = certificate?.faultAt(this.now());
     if (fault !== undefined) return fault;
-    const isToken = token !== '';
-    const name = isToken ? nameOfToken?.(token) : certificate?.name;
-    if (name === undefined && isToken) return 'the token is wrong, or has been revoked';
-    if (name === undefined) return `no certificate${nameOfToken ? ' or token' : ''} was presented`;
-    const identity = this.identityOf({ name, isToken }, isToken ? undefined : certificate);
-    return refusalOf?.(identity) ?? identity;
+    try {
+      return this.judge(certificate, token);
+    } catch (error) {
+      // A stranger's input must not end the process, and the error's message may quote the token.
+      return `nameOfToken or refusalOf threw ${error instanceof Error ? error.name : 'a value'}`;
+    }
   }
 
   identityOf(peer: PeerName, certificate: Pick<Presented, 'covers'> | undefined): PeerIdentity {
     const { mayActAs } = this.policy;
-    if (mayActAs !== undefined) return { ...peer, mayActAs: (id) => mayActAs(peer, fromValue(id)) };
+    if (mayActAs !== undefined) return { ...peer, mayActAs: (id) => mayActAs(peer, fromValue(id)) === true };
     return { ...peer, mayActAs: (id) => spells(peer.name, id) || isAddressOf(certificate, id) };
+  }
+
+  /** A policy's result admits the peer only if it has the right type, so the promise of an async function does not. */
+  private judge(certificate: Presented | undefined, token: string): PeerIdentity | string {
+    const { nameOfToken, refusalOf } = this.policy;
+    const isToken = token !== '';
+    const name = isToken ? nameOfToken?.(token) : certificate?.name;
+    if (typeof name !== 'string' && isToken) return 'the token is wrong, or has been revoked';
+    if (name === undefined) return `no certificate${nameOfToken ? ' or token' : ''} was presented`;
+    const identity = this.identityOf({ name, isToken }, isToken ? undefined : certificate);
+    const refusal = refusalOf?.(identity);
+    return refusal === undefined ? identity : String(refusal) || 'it is not admitted';
   }
 }
 

@@ -101,7 +101,10 @@ export class TlsTransport implements Transport {
       onPlain: (socket) => onConnection(acceptedConnection(socket)),
     });
     const listener = await listenForSockets(address, (socket) => door.receive(socket));
-    const release = this.hold({ renew: () => server.setSecureContext(options()) });
+    const release = this.hold({
+      renew: () => server.setSecureContext(options()),
+      review: (endsAll) => endsAll && door.lobby.close(),
+    });
     const close = (): Promise<void> => {
       release();
       door.lobby.close();
@@ -173,7 +176,11 @@ export class TlsTransport implements Transport {
       onPlain: (socket) => server.emit('secureConnection', socket),
     });
     const renew = (): void => server.setSecureContext(this.serverOptions());
-    const review = (endsAll: boolean): unknown => endsAll && server.closeAllConnections();
+    const review = (endsAll: boolean): void => {
+      if (!endsAll) return;
+      door.lobby.close();
+      server.closeAllConnections();
+    };
     server.removeAllListeners('connection').on('connection', (socket: Socket) => door.receive(socket));
     server.on('secureConnection', (socket) => socket instanceof TLSSocket && door.lobby.leave(socket));
     // The server does not know the callers in the lobby as its own, but would wait for them.

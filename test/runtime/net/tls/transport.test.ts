@@ -93,6 +93,15 @@ describe('mutual TLS', () => {
     expect(nameOfToken).not.toHaveBeenCalled();
   });
 
+  it.each([
+    ['throws', (token: string): unknown => JSON.parse(token), /threw SyntaxError$/],
+    ['is async', async (): Promise<undefined> => undefined, /token is wrong/],
+  ])('admits nobody if the check of tokens %s', async (_, nameOfToken, cause) => {
+    const authority = newAuthority();
+    const server = await party({ ...authority.issue('a'), nameOfToken } as TlsOptions);
+    expect(await refusal(await party({ ca: authority.path, token: 'secret' }), server)).toMatch(cause);
+  });
+
   it('never falls back to a listener without TLS', async () => {
     const [caller, plain] = [
       await party({ ...newAuthority().issue('a'), mode: 'prefer' }),
@@ -254,6 +263,19 @@ describe('before it has authenticated, a caller is dropped', () => {
     socket.write(Buffer.from([0xff, 0xff]));
     expect(String(await once(socket, 'data'))).toContain('the token is too long');
     await closed(socket);
+  });
+
+  it('when an authority is withdrawn, since its handshake may have relied on that', async () => {
+    const authority = newAuthority();
+    const files = authority.issue('a');
+    writeFileSync(files.ca, authority.pem + newAuthority('old').pem);
+    const server = await party(files, { handshakeTimeoutMilliseconds: Infinity });
+    const socket = connectTls({ ...parseAddress(server.address), ca: authority.pem });
+    await once(socket.on('error', () => undefined).resume(), 'secureConnect');
+    writeFileSync(files.ca, authority.pem);
+    server.transport.review();
+    await closed(socket);
+    expect(server.hub.counters.droppedConnections.local).toBe(1);
   });
 
   it('when it is the oldest of too many, so that idle connections lock nobody out', async () => {

@@ -49,7 +49,7 @@ export async function party(
 }
 
 export function eventually<T>(find: () => T): Promise<NonNullable<T>> {
-  return vi.waitUntil(find, { interval: 2, timeout: 20_000 }) as Promise<NonNullable<T>>;
+  return vi.waitUntil(find, { interval: 10, timeout: 20_000 }) as Promise<NonNullable<T>>;
 }
 
 /** Resolves when a message has arrived. It is sent again until then, since the connection may be new. */
