@@ -36,7 +36,8 @@ export class AccessFile {
   private read(): string | Error {
     try {
       // Reading a pipe again could block the server.
-      if (!statSync(this.path).isFile()) return new Error(`${this.path} is not a file that can be read again`);
+      if (!statSync(this.path).isFile())
+        return new Error(`${this.path} is not a file that can be read again`);
       return readFileSync(this.path, 'utf8');
     } catch (error) {
       return error as Error;

@@ -96,69 +96,6 @@ describe.each(Object.entries(strangers))('a process with %s', (_, { files, cause
   });
 });
 
-describe('a role', () => {
-  const callers: Record<string, readonly [() => ConnectOptions, readonly string[]]> = {
-    'read, by certificate': [() => ({ tls: authority.issue('viewer') }), ['ok', 'write', 'admin']],
-    'read, by token': [() => ({ token: tokens.reader }), ['ok', 'write', 'admin']],
-    'write, by certificate': [() => ({ tls: authority.issue('app') }), ['ok', 'ok', 'admin']],
-    'write, by token': [() => ({ token: tokens.writer }), ['ok', 'ok', 'admin']],
-    'write, as a configured client': [() => ({ tls: authority.issue('client-1') }), ['ok', 'ok', 'admin']],
-  };
-
-  it.each(Object.entries(callers))(
-    '%s allows its operations, and names the role for others',
-    async (_, [options, needs]) => {
-      const client = await connected(options());
-      const requests = [client.get('key'), client.put('own', 'x'), client.removeServer(2)];
-      const outcomes = (await Promise.allSettled(requests)).map((outcome) =>
-        outcome.status === 'fulfilled'
-          ? 'ok'
-          : outcome.reason.code + /needs the role \w+/.exec(outcome.reason.message),
-      );
-      expect(outcomes).toEqual(
-        needs.map((need) => (need === 'ok' ? need : `RAFTKVS_FORBIDDENneeds the role ${need}`)),
-      );
-    },
-  );
-
-  it('admin is needed for a backup, and reaches the membership', async () => {
-    const [writer, path] = [await connected({ token: tokens.writer }), join(folder, 'backup')];
-    await expect(writer.backup(path)).rejects.toThrow('backup needs the role admin');
-    expect(await operator.backup(path)).toMatchObject({ keys: cluster.statusOf(1).keys });
-    await expect(operator.removeServer(2)).rejects.toThrow('it is not a member');
-  });
-
-  it.each([
-    [
-      (): ConnectOptions => ({ tls: authority.issue('unlisted') }),
-      'the certificate of "unlisted" has no role',
-    ],
-    [(): ConnectOptions => ({ token: 'guessed' }), 'the token is wrong'],
-  ])('is needed to connect (%#)', async (options, cause) => {
-    await expect((await connected(options())).get('key')).rejects.toThrow(cause);
-  });
-
-  it('changes with the file, which may neither be broken nor drop the section', async () => {
-    const client = await connected({ token: tokens.writer });
-    await client.put('own', 'x');
-    const change = (text: string): void => {
-      writeFileSync(configPath, text);
-      for (let poll = 0; poll < 2; poll += 1) cluster.servers.get(1)?.security.review();
-    };
-    change('{');
-    change(JSON.stringify({ ...oneServer, tls }));
-    expect(log.text().match(/keeps the previous roles.*(YAML|lost its access section)/g)).toHaveLength(2);
-    await client.put('own', 'y');
-    const lowered = { importer: { ...access.tokens.importer, role: 'read' } };
-    change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: lowered } }));
-    await expect(client.put('own', 'z')).rejects.toThrow('put needs the role write');
-    change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: {} } }));
-    await expect(client.get('own')).rejects.toThrow('has been revoked');
-    change(JSON.stringify({ ...oneServer, tls, access }));
-    expect(await vi.waitFor(() => client.get('own'), { timeout: 20_000 })).toBe('y');
-  });
-});
-
 describe('a server checks each message itself, and refuses', () => {
   /** A client that skips the checks of `connect`. */
   async function sendAs(
@@ -226,6 +163,69 @@ describe('a server checks each message itself, and refuses', () => {
 
   it("a client's oversized frame", () =>
     expectRefusal(() => sendAs('app', new Uint8Array(clientFrameLimitBytes)), 'oversized'));
+});
+
+describe('a role', () => {
+  const callers: Record<string, readonly [() => ConnectOptions, readonly string[]]> = {
+    'read, by certificate': [() => ({ tls: authority.issue('viewer') }), ['ok', 'write', 'admin']],
+    'read, by token': [() => ({ token: tokens.reader }), ['ok', 'write', 'admin']],
+    'write, by certificate': [() => ({ tls: authority.issue('app') }), ['ok', 'ok', 'admin']],
+    'write, by token': [() => ({ token: tokens.writer }), ['ok', 'ok', 'admin']],
+    'write, as a configured client': [() => ({ tls: authority.issue('client-1') }), ['ok', 'ok', 'admin']],
+  };
+
+  it.each(Object.entries(callers))(
+    '%s allows its operations, and names the role for others',
+    async (_, [options, needs]) => {
+      const client = await connected(options());
+      const requests = [client.get('key'), client.put('own', 'x'), client.removeServer(2)];
+      const outcomes = (await Promise.allSettled(requests)).map((outcome) =>
+        outcome.status === 'fulfilled'
+          ? 'ok'
+          : outcome.reason.code + /needs the role \w+/.exec(outcome.reason.message),
+      );
+      expect(outcomes).toEqual(
+        needs.map((need) => (need === 'ok' ? need : `RAFTKVS_FORBIDDENneeds the role ${need}`)),
+      );
+    },
+  );
+
+  it('admin is needed for a backup, and reaches the membership', async () => {
+    const [writer, path] = [await connected({ token: tokens.writer }), join(folder, 'backup')];
+    await expect(writer.backup(path)).rejects.toThrow('backup needs the role admin');
+    expect(await operator.backup(path)).toMatchObject({ keys: cluster.statusOf(1).keys });
+    await expect(operator.removeServer(2)).rejects.toThrow('it is not a member');
+  });
+
+  it.each([
+    [
+      (): ConnectOptions => ({ tls: authority.issue('unlisted') }),
+      'the certificate of "unlisted" has no role',
+    ],
+    [(): ConnectOptions => ({ token: 'guessed' }), 'the token is wrong'],
+  ])('is needed to connect (%#)', async (options, cause) => {
+    await expect((await connected(options())).get('key')).rejects.toThrow(cause);
+  });
+
+  it('changes with the file, which may neither be broken nor drop the section', async () => {
+    const client = await connected({ token: tokens.writer });
+    await client.put('own', 'x');
+    const change = (text: string): void => {
+      writeFileSync(configPath, text);
+      for (let poll = 0; poll < 2; poll += 1) cluster.servers.get(1)?.security.review();
+    };
+    change('{');
+    change(JSON.stringify({ ...oneServer, tls }));
+    expect(log.text().match(/keeps the previous roles.*(YAML|lost its access section)/g)).toHaveLength(2);
+    await client.put('own', 'y');
+    const lowered = { importer: { ...access.tokens.importer, role: 'read' } };
+    change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: lowered } }));
+    await expect(client.put('own', 'z')).rejects.toThrow('put needs the role write');
+    change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: {} } }));
+    await expect(client.get('own')).rejects.toThrow('has been revoked');
+    change(JSON.stringify({ ...oneServer, tls, access }));
+    expect(await vi.waitFor(() => client.get('own'), { timeout: 20_000 })).toBe('y');
+  });
 });
 
 describe('a process does not start', () => {
