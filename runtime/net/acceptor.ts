@@ -37,6 +37,7 @@ const idleLimitBytes = 64 * 1024 * 1024;
 /** The incoming side of a hub. It accepts connections, identifies peers and keeps the sessions of reliable senders. */
 export class Acceptor {
   readonly claims = new Claims((duplex, introduction) => this.noteCaller(duplex, introduction));
+  readonly accepted = new Set<Duplex>();
   private readonly context: HubContext;
   private readonly options: AcceptorOptions;
   private readonly listener: CallerListener;
@@ -44,7 +45,6 @@ export class Acceptor {
   /** The sizes of the disconnected sessions, in the order of eviction. */
   private readonly idle = new Map<string, number>();
   private idleBytes = 0;
-  private readonly accepted = new Set<Duplex>();
   /** The latest incoming connection that can carry replies, for each peer and kind of link. */
   private readonly callers = new Map<string, Duplex>();
   private isClosed = false;

@@ -9,6 +9,7 @@ import type { NetContext } from './wire/wire.ts';
 
 /** State shared by all connections of a hub. */
 export interface HubContext extends NetContext {
+  readonly backoffMilliseconds: number | undefined;
   readonly directory: Directory;
   readonly warnings: Warnings;
   readonly peers: Peers;

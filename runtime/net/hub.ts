@@ -62,6 +62,11 @@ export interface HubOptions extends TransportOptions {
    */
   readonly lingerMilliseconds?: number;
   /**
+   * The longest pause between attempts to connect a relaxed link. Messages are dropped during it. With 0, any message
+   * may start an attempt. Default: 1,000.
+   */
+  readonly backoffMilliseconds?: number;
+  /**
    * Application-defined capabilities, announced to peers when a connection opens (see `featuresOf`). They may use
    * letters, digits and `_ . : / + -`, up to 240 characters in total.
    */
@@ -124,6 +129,7 @@ export class Hub {
     requireOption('connectionLimit', connectionLimit, 1, true);
     requireOption('handshakeTimeoutMilliseconds', handshakeTimeoutMilliseconds, 1, false);
     requireOption('lingerMilliseconds', lingerMilliseconds, 0, false);
+    requireOption('backoffMilliseconds', options.backoffMilliseconds ?? 0, 0, false);
     checkFeatures(features);
     const counters = newCounters();
     this.directory = new Directory(counters, environment);
@@ -133,6 +139,7 @@ export class Hub {
       counters,
       frameLimitBytes,
       frameLimitOf,
+      backoffMilliseconds: options.backoffMilliseconds,
       directory: this.directory,
       warnings: this.directory.warnings,
       peers: new Peers({ address: '', features }),
@@ -355,7 +362,7 @@ export class Hub {
     await this.linger();
     this.acceptor.sayGoodbye();
     for (const link of this.reliableLinks.values()) link.close();
-    this.relaxedLinks.close();
+    this.relaxedLinks.close(this.acceptor.accepted);
     this.acceptor.close();
   }
 

@@ -47,8 +47,10 @@ export class RelaxedLinks {
     return this.byAddress.get(linkKey(address, isUrgent));
   }
 
-  close(): void {
+  /** @param callers The open connections that peers have dialled. */
+  close(callers: Iterable<Duplex>): void {
     for (const link of this.byAddress.values()) link.close();
+    for (const duplex of [...callers]) this.byCaller.get(duplex)?.close();
   }
 
   /** Only one link may send on a connection. If the peer has an address, it is that address's link. */

@@ -267,7 +267,8 @@ export class Dialer {
   }
 
   private get longestWaitMilliseconds(): number {
-    if (this.protocol !== protocols.reliable) return longestBackoffMilliseconds;
+    if (this.protocol !== protocols.reliable)
+      return this.context.backoffMilliseconds ?? longestBackoffMilliseconds;
     if (this.isUnattended) return longestPauseMilliseconds;
     const share = this.outageMilliseconds / 60;
     return Math.min(longestPauseMilliseconds, Math.max(longestBackoffMilliseconds, share));
