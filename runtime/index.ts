@@ -15,6 +15,7 @@ export type { DurableOptions, NodeBindings, NodeCrdtOptions, NodeMailboxesOption
 export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
 export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
 export type { InspectedFrame, Inspection } from './kernel/index.ts';
+export { Durations } from './kernel/index.ts';
 export { runtimeMetrics } from './node/index.ts';
 export type { MetricSources } from './node/index.ts';
 

@@ -21,7 +21,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '29f59811',
+  digest: '6d59abb6',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -65,7 +65,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 56,
+  memoSize: 57,
 };
 
 const shape$1 = recordShape(['idx', 'key', 'session', 'type', 'value']);
@@ -106,7 +106,12 @@ const record$7 = (
   msource: Value,
   mdest: Value
 ): Value => makeRecord(shape$7, [masked, mdest, msource, mterm, mtype, mvoteGranted]);
-const shape$8 = recordShape([
+const shape$8 = recordShape(['mdest', 'msource', 'mterm', 'mtype']);
+const record$8 = (mtype: Value, mterm: Value, msource: Value, mdest: Value): Value => makeRecord(
+  shape$8,
+  [mdest, msource, mterm, mtype]
+);
+const shape$9 = recordShape([
   'mcommitIndex',
   'mdest',
   'mentries',
@@ -116,7 +121,7 @@ const shape$8 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$8 = (
+const record$9 = (
   mtype: Value,
   mterm: Value,
   mprevLogIndex: Value,
@@ -126,10 +131,10 @@ const record$8 = (
   msource: Value,
   mdest: Value
 ): Value => makeRecord(
-  shape$8,
+  shape$9,
   [mcommitIndex, mdest, mentries, mprevLogIndex, mprevLogTerm, msource, mterm, mtype]
 );
-const shape$9 = recordShape([
+const shape$10 = recordShape([
   'mdest',
   'mmatchIndex',
   'mprevLogIndex',
@@ -138,7 +143,7 @@ const shape$9 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$9 = (
+const record$10 = (
   mtype: Value,
   mterm: Value,
   msuccess: Value,
@@ -146,8 +151,8 @@ const record$9 = (
   mprevLogIndex: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$9, [mdest, mmatchIndex, mprevLogIndex, msource, msuccess, mterm, mtype]);
-const shape$10 = recordShape([
+): Value => makeRecord(shape$10, [mdest, mmatchIndex, mprevLogIndex, msource, msuccess, mterm, mtype]);
+const shape$11 = recordShape([
   'mcontent',
   'mdest',
   'mindex',
@@ -159,7 +164,7 @@ const shape$10 = recordShape([
   'mterm',
   'mtype'
 ]);
-const record$10 = (
+const record$11 = (
   mtype: Value,
   mterm: Value,
   mindex: Value,
@@ -171,11 +176,11 @@ const record$10 = (
   msource: Value,
   mdest: Value
 ): Value => makeRecord(
-  shape$10,
+  shape$11,
   [mcontent, mdest, mindex, mindexTerm, mmembers, mopened, mpart, msource, mterm, mtype]
 );
-const shape$11 = recordShape(['masked', 'mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
-const record$11 = (
+const shape$12 = recordShape(['masked', 'mdest', 'mindex', 'mpart', 'msource', 'mterm', 'mtype']);
+const record$12 = (
   mtype: Value,
   mterm: Value,
   mindex: Value,
@@ -183,12 +188,7 @@ const record$11 = (
   masked: Value,
   msource: Value,
   mdest: Value
-): Value => makeRecord(shape$11, [masked, mdest, mindex, mpart, msource, mterm, mtype]);
-const shape$12 = recordShape(['mdest', 'msource', 'mterm', 'mtype']);
-const record$12 = (mtype: Value, mterm: Value, msource: Value, mdest: Value): Value => makeRecord(
-  shape$12,
-  [mdest, msource, mterm, mtype]
-);
+): Value => makeRecord(shape$12, [masked, mdest, mindex, mpart, msource, mterm, mtype]);
 const shape$13 = recordShape(['mdest', 'mincarnation', 'misEmpty', 'msource', 'mterm', 'mtype']);
 const record$13 = (
   mtype: Value,
@@ -305,7 +305,8 @@ const record$36 = (client: Value, idx: Value, failure_2: Value, isInDoubt: Value
 );
 const literal$6 = makeSet([1]);
 const literal$7 = makeSet([2]);
-const literal$8 = makeSet(['a', 'b']);
+const literal$8 = makeSet([3]);
+const literal$9 = makeSet(['a', 'b']);
 const shape$37 = recordShape(['dropped', 'entries']);
 const record$37 = (dropped: Value, entries: Value): Value => makeRecord(shape$37, [dropped, entries]);
 const shape$38 = recordShape(['current', 'new', 'old']);
@@ -322,7 +323,7 @@ const shape$40 = recordShape(['server', 'value']);
 const record$40 = (value: Value, server: Value): Value => makeRecord(shape$40, [server, value]);
 const shape$41 = recordShape(['from', 'limit']);
 const record$41 = (from_: Value, limit: Value): Value => makeRecord(shape$41, [from_, limit]);
-const literal$9 = recordMaker(['expected'])([emptyTuple]);
+const literal$10 = recordMaker(['expected'])([emptyTuple]);
 const shape$42 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
 const record$42 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
   shape$42,
@@ -337,8 +338,8 @@ const record$45 = (data: Value, sessions: Value, last: Value, isLast: Value): Va
   shape$45,
   [data, isLast, last, sessions]
 );
-const literal$10 = makeTuple('data');
-const literal$11 = makeTuple('sessions');
+const literal$11 = makeTuple('data');
+const literal$12 = makeTuple('sessions');
 const shape$46 = recordShape(['members']);
 const record$46 = (members_2: Value): Value => makeRecord(shape$46, [members_2]);
 const shape$47 = recordShape(['idx', 'key', 'once', 'session', 'type', 'value']);
@@ -352,7 +353,7 @@ const shape$49 = recordShape(['refusal']);
 const record$49 = (refusal_2: Value): Value => makeRecord(shape$49, [refusal_2]);
 const shape$50 = recordShape(['cmd', 'dropped']);
 const record$50 = (cmd: Value, dropped: Value): Value => makeRecord(shape$50, [cmd, dropped]);
-const literal$12 = recordMaker(['entries'])([emptyTuple]);
+const literal$13 = recordMaker(['entries'])([emptyTuple]);
 const shape$51 = recordShape(['members', 'sm', 'start']);
 const record$51 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
   shape$51,
@@ -375,11 +376,11 @@ const label$AClient_sendRequest = 8;
 const label$AClient_receiveResponse = 9;
 const label$AServerTakeSnapshot_serverTakeSnapshotLoop = 10;
 const label$AServerReconfigure_serverReconfigureLoop = 11;
-const label$AServerJoin_serverJoinLoop = 12;
-const label$AServer_serverLoop = 13;
-const label$AServer_askLoop = 14;
-const label$AServer_answerLoop = 15;
-const label$AServerCrasher_detectCrash = 17;
+const label$AServerJoin_serverJoinLoop = 13;
+const label$AServer_serverLoop = 14;
+const label$AServer_askLoop = 15;
+const label$AServer_answerLoop = 16;
+const label$AServerCrasher_detectCrash = 18;
 
 /** The constant NumServers. */
 function numServers(iface: ArchetypeInterface): Value {
@@ -935,73 +936,83 @@ export function joinResponse(_iface: ArchetypeInterface): Value {
   return 'jnp';
 }
 
-/** ClientRequests, RaftMessages.tla:27 */
+/** TimeoutNowRequest, RaftMessages.tla:29 */
+export function timeoutNowRequest(_iface: ArchetypeInterface): Value {
+  return 'tnq';
+}
+
+/** ClientRequests, RaftMessages.tla:31 */
 export function clientRequests(iface: ArchetypeInterface): Value {
   return (iface.memo[1] ??= makeSet(
     [clientPutRequest(iface), clientGetRequest(iface), clientCommandRequest(iface)],
-    $RaftMessages_27_22
+    $RaftMessages_31_22
   ));
 }
 
-/** LeaderRequests, RaftMessages.tla:28 */
+/** LeaderRequests, RaftMessages.tla:32 */
 export function leaderRequests(iface: ArchetypeInterface): Value {
   return (iface.memo[2] ??= makeSet(
-    [appendEntriesRequest(iface), readIndexRequest(iface), installSnapshotRequest(iface)],
-    $RaftMessages_28_22
+    [
+      appendEntriesRequest(iface),
+      readIndexRequest(iface),
+      installSnapshotRequest(iface),
+      timeoutNowRequest(iface)
+    ],
+    $RaftMessages_32_22
   ));
 }
 
-/** FollowerResponses, RaftMessages.tla:29 */
+/** FollowerResponses, RaftMessages.tla:33 */
 export function followerResponses(iface: ArchetypeInterface): Value {
   return (iface.memo[3] ??= makeSet(
     [appendEntriesResponse(iface), readIndexResponse(iface), installSnapshotResponse(iface)],
-    $RaftMessages_29_22
+    $RaftMessages_33_22
   ));
 }
 
 /**
- * WithIdentity, RaftMessages.tla:32
+ * WithIdentity, RaftMessages.tla:36
  * Adds the sender's cluster once that is known, and its incarnation while it is a learner.
  */
 export function withIdentity(iface: ArchetypeInterface, message: Value, cluster: Value, learner: Value): Value {
-  return equals(cluster, unknown_(iface), $RaftMessages_33_6) &&
-    equals(learner, unknown_(iface), $RaftMessages_33_27)
+  return equals(cluster, unknown_(iface), $RaftMessages_37_6) &&
+    equals(learner, unknown_(iface), $RaftMessages_37_27)
     ? message
-    : mergeFunctions(message, record$4(/* mcluster: */ cluster, /* mlearner: */ learner), $RaftMessages_33_63);
+    : mergeFunctions(message, record$4(/* mcluster: */ cluster, /* mlearner: */ learner), $RaftMessages_37_63);
 }
 
 /**
- * LearnerOf, RaftMessages.tla:36
+ * LearnerOf, RaftMessages.tla:40
  * The sender's incarnation if it is a learner, and Unknown otherwise.
  */
 export function learnerOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mlearner', message, $RaftMessages_36_41, $RaftMessages_36_26)
-    ? fieldOf(message, 'mlearner', $RaftMessages_36_61)
+  return inDomain('mlearner', message, $RaftMessages_40_41, $RaftMessages_40_26)
+    ? fieldOf(message, 'mlearner', $RaftMessages_40_61)
     : unknown_(iface);
 }
 
-/** ClusterOf, RaftMessages.tla:38 */
+/** ClusterOf, RaftMessages.tla:42 */
 export function clusterOf(iface: ArchetypeInterface, message: Value): Value {
-  return inDomain('mcluster', message, $RaftMessages_38_41, $RaftMessages_38_26)
-    ? fieldOf(message, 'mcluster', $RaftMessages_38_61)
+  return inDomain('mcluster', message, $RaftMessages_42_41, $RaftMessages_42_26)
+    ? fieldOf(message, 'mcluster', $RaftMessages_42_61)
     : unknown_(iface);
 }
 
 /**
- * IsForeign, RaftMessages.tla:41
+ * IsForeign, RaftMessages.tla:45
  * The message comes from another cluster.
  */
 export function isForeign(iface: ArchetypeInterface, message: Value, cluster: Value): boolean {
-  return inDomain('mcluster', message, $RaftMessages_42_18, $RaftMessages_42_3) &&
-    notEquals(fieldOf(message, 'mcluster', $RaftMessages_42_36), cluster, $RaftMessages_42_36b) &&
+  return inDomain('mcluster', message, $RaftMessages_46_18, $RaftMessages_46_3) &&
+    notEquals(fieldOf(message, 'mcluster', $RaftMessages_46_36), cluster, $RaftMessages_46_36b) &&
     notMemberOf(
       unknown_(iface),
-      makeSet([fieldOf(message, 'mcluster', $RaftMessages_42_82), cluster], $RaftMessages_42_81),
-      $RaftMessages_42_66
+      makeSet([fieldOf(message, 'mcluster', $RaftMessages_46_82), cluster], $RaftMessages_46_81),
+      $RaftMessages_46_66
     );
 }
 
-/** RequestVote, RaftMessages.tla:44 */
+/** RequestVote, RaftMessages.tla:48 */
 export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
   return record$5(
     /* mtype: */ requestVoteRequest(iface),
@@ -1013,7 +1024,7 @@ export function requestVote(iface: ArchetypeInterface, term: Value, xlog: Value,
   );
 }
 
-/** RequestVoteReply, RaftMessages.tla:48 */
+/** RequestVoteReply, RaftMessages.tla:52 */
 export function requestVoteReply(
   iface: ArchetypeInterface,
   term: Value,
@@ -1031,7 +1042,7 @@ export function requestVoteReply(
 }
 
 /**
- * PreVote, RaftMessages.tla:52
+ * PreVote, RaftMessages.tla:56
  * Asks whether the receiver would vote for the sender in the given term (thesis 9.6).
  */
 export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, source: Value, dest: Value): Value {
@@ -1046,7 +1057,7 @@ export function preVote(iface: ArchetypeInterface, term: Value, xlog: Value, sou
 }
 
 /**
- * PreVoteReply, RaftMessages.tla:57
+ * PreVoteReply, RaftMessages.tla:61
  * `asked` is the term of the request.
  */
 export function preVoteReply(
@@ -1068,7 +1079,20 @@ export function preVoteReply(
 }
 
 /**
- * AppendEntries, RaftMessages.tla:62
+ * TimeoutNow, RaftMessages.tla:66
+ * The leader tells a follower to start an election (thesis 3.10).
+ */
+export function timeoutNow(iface: ArchetypeInterface, term: Value, source: Value, dest: Value): Value {
+  return record$8(
+    /* mtype: */ timeoutNowRequest(iface),
+    /* mterm: */ term,
+    /* msource: */ source,
+    /* mdest: */ dest
+  );
+}
+
+/**
+ * AppendEntries, RaftMessages.tla:69
  * `entries` follow index `prev` in the leader's log.
  */
 export function appendEntries(
@@ -1081,7 +1105,7 @@ export function appendEntries(
   source: Value,
   dest: Value
 ): Value {
-  return record$8(
+  return record$9(
     /* mtype: */ appendEntriesRequest(iface),
     /* mterm: */ term,
     /* mprevLogIndex: */ prev,
@@ -1094,7 +1118,7 @@ export function appendEntries(
 }
 
 /**
- * AppendEntriesReply, RaftMessages.tla:67
+ * AppendEntriesReply, RaftMessages.tla:74
  * `match` is the last index that matches or, in a rejection, the last that may match. `prev` is the request's.
  */
 export function appendEntriesReply(
@@ -1106,7 +1130,7 @@ export function appendEntriesReply(
   source: Value,
   dest: Value
 ): Value {
-  return record$9(
+  return record$10(
     /* mtype: */ appendEntriesResponse(iface),
     /* mterm: */ term,
     /* msuccess: */ success,
@@ -1118,7 +1142,7 @@ export function appendEntriesReply(
 }
 
 /**
- * InstallSnapshot, RaftMessages.tla:72
+ * InstallSnapshot, RaftMessages.tla:79
  * `content` is <<a part of the state machine>>, or <<>> to ask whether part number `part` has arrived.
  */
 export function installSnapshot(
@@ -1130,13 +1154,13 @@ export function installSnapshot(
   source: Value,
   dest: Value
 ): Value {
-  return record$10(
+  return record$11(
     /* mtype: */ installSnapshotRequest(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(snapshot, 'index', $RaftMessages_74_15),
-    /* mindexTerm: */ fieldOf(snapshot, 'term', $RaftMessages_74_46),
-    /* mmembers: */ fieldOf(snapshot, 'members', $RaftMessages_74_74),
-    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $RaftMessages_75_16), 'opened', $RaftMessages_75_16b),
+    /* mindex: */ fieldOf(snapshot, 'index', $RaftMessages_81_15),
+    /* mindexTerm: */ fieldOf(snapshot, 'term', $RaftMessages_81_46),
+    /* mmembers: */ fieldOf(snapshot, 'members', $RaftMessages_81_74),
+    /* mopened: */ fieldOf(fieldOf(snapshot, 'sm', $RaftMessages_82_16), 'opened', $RaftMessages_82_16b),
     /* mpart: */ part,
     /* mcontent: */ content,
     /* msource: */ source,
@@ -1145,31 +1169,31 @@ export function installSnapshot(
 }
 
 /**
- * InstallSnapshotReply, RaftMessages.tla:78
+ * InstallSnapshotReply, RaftMessages.tla:85
  * The parts up to number `part` have arrived. The field masked is the part that the request asked about.
  */
 export function installSnapshotReply(iface: ArchetypeInterface, term: Value, request: Value, part: Value): Value {
-  return record$11(
+  return record$12(
     /* mtype: */ installSnapshotResponse(iface),
     /* mterm: */ term,
-    /* mindex: */ fieldOf(request, 'mindex', $RaftMessages_79_66),
+    /* mindex: */ fieldOf(request, 'mindex', $RaftMessages_86_66),
     /* mpart: */ part,
-    /* masked: */ fieldOf(request, 'mpart', $RaftMessages_80_31),
-    /* msource: */ fieldOf(request, 'mdest', $RaftMessages_80_58),
-    /* mdest: */ fieldOf(request, 'msource', $RaftMessages_80_83)
+    /* masked: */ fieldOf(request, 'mpart', $RaftMessages_87_31),
+    /* msource: */ fieldOf(request, 'mdest', $RaftMessages_87_58),
+    /* mdest: */ fieldOf(request, 'msource', $RaftMessages_87_83)
   );
 }
 
 /**
- * Join, RaftMessages.tla:83
+ * Join, RaftMessages.tla:90
  * A learner asks whether another server has data.
  */
 export function join(iface: ArchetypeInterface, source: Value, dest: Value): Value {
-  return record$12(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
+  return record$8(/* mtype: */ joinRequest(iface), /* mterm: */ 0, /* msource: */ source, /* mdest: */ dest);
 }
 
 /**
- * JoinReply, RaftMessages.tla:86
+ * JoinReply, RaftMessages.tla:93
  * `incarnation` is that of the learner that asked. `isEmpty` says that the sender has no log either.
  */
 export function joinReply(
@@ -1191,7 +1215,7 @@ export function joinReply(
 }
 
 /**
- * ReadIndex, RaftMessages.tla:91
+ * ReadIndex, RaftMessages.tla:98
  * Asks whether the sender is still the leader (thesis 6.4). Round 0 is a pulse, which only shows that it is alive.
  */
 export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, source: Value, dest: Value): Value {
@@ -1204,7 +1228,7 @@ export function readIndex(iface: ArchetypeInterface, term: Value, round: Value, 
   );
 }
 
-/** ReadIndexReply, RaftMessages.tla:94 */
+/** ReadIndexReply, RaftMessages.tla:101 */
 export function readIndexReply(
   iface: ArchetypeInterface,
   term: Value,
@@ -2440,7 +2464,27 @@ export function emptySnapshot(iface: ArchetypeInterface): Value {
 }
 
 /**
- * NewTransfer, RaftSnapshots.tla:17
+ * RestoredSnapshot, RaftSnapshots.tla:15
+ * The first snapshot of a new cluster with this name and these data. It stands for one entry, of term 1.
+ */
+export function restoredSnapshot(iface: ArchetypeInterface, name: Value, data: Value): Value {
+  return newSnapshot(
+    iface,
+    except(except(emptyLog(iface), 'index', 1, $RaftSnapshots_16_15), 'term', 1, $RaftSnapshots_16_15),
+    1,
+    1,
+    except(
+      except(initialMembers(iface), 'index', 1, $RaftSnapshots_17_15),
+      'cluster',
+      name,
+      $RaftSnapshots_17_15
+    ),
+    except(emptyStateMachine(iface), 'data', data, $RaftSnapshots_17_70)
+  );
+}
+
+/**
+ * NewTransfer, RaftSnapshots.tla:22
  * A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.
  */
 export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value {
@@ -2454,51 +2498,51 @@ export function newTransfer(_iface: ArchetypeInterface, snapshot: Value): Value 
 }
 
 /**
- * Acknowledged, RaftSnapshots.tla:21
+ * Acknowledged, RaftSnapshots.tla:26
  * The transfer as far as the follower has it, given that its last part is number `part`. Either the last part sent
  * arrived, or it was lost, or the follower restarted and needs the `fresh` transfer.
  */
 export function acknowledged(_iface: ArchetypeInterface, transfer: Value, part: Value, fresh: Value): Value {
-  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_22_14), $RaftSnapshots_22_6) &&
-    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_22_32), $RaftSnapshots_22_32)
+  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_27_14), $RaftSnapshots_27_6) &&
+    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_27_32), $RaftSnapshots_27_32)
     ? transfer
     : equals(
       part,
-      subtract(fieldOf(transfer, 'part', $RaftSnapshots_23_18), 1, $RaftSnapshots_23_18b),
-      $RaftSnapshots_23_11
+      subtract(fieldOf(transfer, 'part', $RaftSnapshots_28_18), 1, $RaftSnapshots_28_18b),
+      $RaftSnapshots_28_11
     ) &&
-      greaterThan(part, 0, $RaftSnapshots_23_39)
+      greaterThan(part, 0, $RaftSnapshots_28_39)
       ? except(
-        except(transfer, 'part', part, $RaftSnapshots_23_53),
+        except(transfer, 'part', part, $RaftSnapshots_28_53),
         'to',
-        () => fieldOf(transfer, 'from', $RaftSnapshots_23_92),
-        $RaftSnapshots_23_53
+        () => fieldOf(transfer, 'from', $RaftSnapshots_28_92),
+        $RaftSnapshots_28_53
       )
       : fresh;
 }
 
-/** AfterSending, RaftSnapshots.tla:26 */
+/** AfterSending, RaftSnapshots.tla:31 */
 export function afterSending(_iface: ArchetypeInterface, transfer: Value, content: Value): Value {
   return except(
     except(
       except(
-        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_27_29), $RaftSnapshots_27_3),
+        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_32_29), $RaftSnapshots_32_3),
         'from',
-        () => fieldOf(transfer, 'to', $RaftSnapshots_27_45),
-        $RaftSnapshots_27_3
+        () => fieldOf(transfer, 'to', $RaftSnapshots_32_45),
+        $RaftSnapshots_32_3
       ),
       'to',
-      () => fieldOf(content, 'last', $RaftSnapshots_27_65),
-      $RaftSnapshots_27_3
+      () => fieldOf(content, 'last', $RaftSnapshots_32_65),
+      $RaftSnapshots_32_3
     ),
     'isLast',
-    () => fieldOf(content, 'isLast', $RaftSnapshots_27_90),
-    $RaftSnapshots_27_3
+    () => fieldOf(content, 'isLast', $RaftSnapshots_32_90),
+    $RaftSnapshots_32_3
   );
 }
 
 /**
- * NoParts, RaftSnapshots.tla:32
+ * NoParts, RaftSnapshots.tla:37
  * A follower collects the parts, up to number `part`, of the snapshot at `index` from the leader of `term`.
  */
 export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): Value {
@@ -2512,43 +2556,43 @@ export function noParts(_iface: ArchetypeInterface, index: Value, term: Value): 
 }
 
 /**
- * PartsSoFar, RaftSnapshots.tla:35
+ * PartsSoFar, RaftSnapshots.tla:40
  * A request about another snapshot, or from another leader, starts again.
  */
 export function partsSoFar(iface: ArchetypeInterface, incoming: Value, request: Value): Value {
   return equals(
-    fieldOf(incoming, 'index', $RaftSnapshots_36_6),
-    fieldOf(request, 'mindex', $RaftSnapshots_36_23),
-    $RaftSnapshots_36_6b
+    fieldOf(incoming, 'index', $RaftSnapshots_41_6),
+    fieldOf(request, 'mindex', $RaftSnapshots_41_23),
+    $RaftSnapshots_41_6b
   ) &&
     equals(
-      fieldOf(incoming, 'term', $RaftSnapshots_36_41),
-      fieldOf(request, 'mterm', $RaftSnapshots_36_57),
-      $RaftSnapshots_36_41b
+      fieldOf(incoming, 'term', $RaftSnapshots_41_41),
+      fieldOf(request, 'mterm', $RaftSnapshots_41_57),
+      $RaftSnapshots_41_41b
     )
     ? incoming
     : noParts(
       iface,
-      fieldOf(request, 'mindex', $RaftSnapshots_37_16),
-      fieldOf(request, 'mterm', $RaftSnapshots_37_32)
+      fieldOf(request, 'mindex', $RaftSnapshots_42_16),
+      fieldOf(request, 'mterm', $RaftSnapshots_42_32)
     );
 }
 
 /**
- * WithPart, RaftSnapshots.tla:40
+ * WithPart, RaftSnapshots.tla:45
  * The state machine that consists of the parts so far and one more. If it has receipts, so has its last part.
  */
 export function withPart(iface: ArchetypeInterface, had: Value, content: Value, opened: Value): Value {
   const xsm = record$27(
     /* data: */ mergeFunctions(
-      fieldOf(had, 'data', $RaftSnapshots_41_24),
-      fieldOf(content, 'data', $RaftSnapshots_41_36),
-      $RaftSnapshots_41_24b
+      fieldOf(had, 'data', $RaftSnapshots_46_24),
+      fieldOf(content, 'data', $RaftSnapshots_46_36),
+      $RaftSnapshots_46_24b
     ),
     /* sessions: */ mergeFunctions(
-      fieldOf(had, 'sessions', $RaftSnapshots_41_63),
-      fieldOf(content, 'sessions', $RaftSnapshots_41_79),
-      $RaftSnapshots_41_63b
+      fieldOf(had, 'sessions', $RaftSnapshots_46_63),
+      fieldOf(content, 'sessions', $RaftSnapshots_46_79),
+      $RaftSnapshots_46_63b
     ),
     /* opened: */ opened
   );
@@ -2560,25 +2604,25 @@ export function withPart(iface: ArchetypeInterface, had: Value, content: Value, 
       record$18(
         /* receipts: */ except(
           except(
-            fieldOf(content, 'receipts', $RaftSnapshots_44_33),
+            fieldOf(content, 'receipts', $RaftSnapshots_49_33),
             'recent',
             (old_2) => mergeFunctions(
-              fieldOf(old(), 'recent', $RaftSnapshots_44_68),
+              fieldOf(old(), 'recent', $RaftSnapshots_49_68),
               old_2,
-              $RaftSnapshots_44_68b
+              $RaftSnapshots_49_68b
             ),
-            $RaftSnapshots_44_32
+            $RaftSnapshots_49_32
           ),
           'earlier',
           (old_2) => mergeFunctions(
-            fieldOf(old(), 'earlier', $RaftSnapshots_44_97),
+            fieldOf(old(), 'earlier', $RaftSnapshots_49_97),
             old_2,
-            $RaftSnapshots_44_97b
+            $RaftSnapshots_49_97b
           ),
-          $RaftSnapshots_44_32
+          $RaftSnapshots_49_32
         )
       ),
-      $RaftSnapshots_44_11
+      $RaftSnapshots_49_11
     );
 }
 
@@ -3195,95 +3239,120 @@ export function electionMessage(iface: ArchetypeInterface): Value {
       union(
         union(
           union(
-            makeRecordSet(
-              ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
-              [
-                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_62_11),
-                Nat,
-                serverId(iface),
-                serverId(iface),
-                Nat,
-                Nat
-              ],
-              $RaftTypes_62_3
+            union(
+              union(
+                makeRecordSet(
+                  ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
+                  [
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_62_11),
+                    Nat,
+                    serverId(iface),
+                    serverId(iface),
+                    Nat,
+                    Nat
+                  ],
+                  $RaftTypes_62_3
+                ),
+                makeRecordSet(
+                  [
+                    'mtype',
+                    'mterm',
+                    'msource',
+                    'mdest',
+                    'mlastLogTerm',
+                    'mlastLogIndex',
+                    'mcluster',
+                    'mlearner'
+                  ],
+                  [
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_64_16),
+                    Nat,
+                    serverId(iface),
+                    serverId(iface),
+                    Nat,
+                    Nat,
+                    Str,
+                    Str
+                  ],
+                  $RaftTypes_64_8
+                ),
+                $RaftTypes_62_3b
+              ),
+              makeRecordSet(
+                ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
+                [
+                  makeSet([requestVoteResponse(iface)], $RaftTypes_66_16),
+                  Nat,
+                  serverId(iface),
+                  serverId(iface),
+                  Bool
+                ],
+                $RaftTypes_66_8
+              ),
+              $RaftTypes_62_3c
             ),
             makeRecordSet(
-              ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex', 'mcluster', 'mlearner'],
+              ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
               [
-                makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_64_16),
+                makeSet([requestVoteResponse(iface)], $RaftTypes_67_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
-                Nat,
-                Nat,
+                Bool,
                 Str,
                 Str
               ],
-              $RaftTypes_64_8
+              $RaftTypes_67_8
             ),
-            $RaftTypes_62_3b
+            $RaftTypes_62_3d
           ),
           makeRecordSet(
-            ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
+            ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
             [
-              makeSet([requestVoteResponse(iface)], $RaftTypes_66_16),
+              makeSet([preVoteResponse(iface)], $RaftTypes_69_16),
               Nat,
               serverId(iface),
               serverId(iface),
+              Nat,
               Bool
             ],
-            $RaftTypes_66_8
+            $RaftTypes_69_8
           ),
-          $RaftTypes_62_3c
+          $RaftTypes_62_3e
         ),
         makeRecordSet(
-          ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
+          ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
           [
-            makeSet([requestVoteResponse(iface)], $RaftTypes_67_16),
+            makeSet([preVoteResponse(iface)], $RaftTypes_70_16),
             Nat,
             serverId(iface),
             serverId(iface),
+            Nat,
             Bool,
             Str,
             Str
           ],
-          $RaftTypes_67_8
+          $RaftTypes_70_8
         ),
-        $RaftTypes_62_3d
+        $RaftTypes_62_3f
       ),
       makeRecordSet(
-        ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
-        [
-          makeSet([preVoteResponse(iface)], $RaftTypes_69_16),
-          Nat,
-          serverId(iface),
-          serverId(iface),
-          Nat,
-          Bool
-        ],
-        $RaftTypes_69_8
+        ['mtype', 'mterm', 'msource', 'mdest'],
+        [makeSet([timeoutNowRequest(iface)], $RaftTypes_72_16), Nat, serverId(iface), serverId(iface)],
+        $RaftTypes_72_8
       ),
-      $RaftTypes_62_3e
+      $RaftTypes_62_3g
     ),
     makeRecordSet(
-      ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
-      [
-        makeSet([preVoteResponse(iface)], $RaftTypes_70_16),
-        Nat,
-        serverId(iface),
-        serverId(iface),
-        Nat,
-        Bool,
-        Str,
-        Str
-      ],
-      $RaftTypes_70_8
+      ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
+      [makeSet([timeoutNowRequest(iface)], $RaftTypes_73_16), Nat, serverId(iface), serverId(iface), Str, Str],
+      $RaftTypes_73_8
     ),
-    $RaftTypes_62_3f
+    $RaftTypes_62_3h
   ));
 }
 
-/** ReplicationMessage, RaftTypes.tla:73 */
+/** ReplicationMessage, RaftTypes.tla:75 */
 export function replicationMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[37] ??= union(
     union(
@@ -3302,16 +3371,16 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mcommitIndex'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_74_11),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_76_11),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_75_53),
+                seqSet(logEntry(iface), $RaftTypes_77_53),
                 Nat
               ],
-              $RaftTypes_74_3
+              $RaftTypes_76_3
             ),
             makeRecordSet(
               [
@@ -3327,25 +3396,25 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mlearner'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_76_16),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_78_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_77_58),
+                seqSet(logEntry(iface), $RaftTypes_79_58),
                 Nat,
                 Str,
                 Str
               ],
-              $RaftTypes_76_8
+              $RaftTypes_78_8
             ),
-            $RaftTypes_74_3b
+            $RaftTypes_76_3b
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'msuccess', 'mmatchIndex', 'mprevLogIndex'],
             [
-              makeSet([appendEntriesResponse(iface)], $RaftTypes_79_16),
+              makeSet([appendEntriesResponse(iface)], $RaftTypes_81_16),
               Nat,
               serverId(iface),
               serverId(iface),
@@ -3353,9 +3422,9 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
               Nat,
               Nat
             ],
-            $RaftTypes_79_8
+            $RaftTypes_81_8
           ),
-          $RaftTypes_74_3c
+          $RaftTypes_76_3c
         ),
         makeRecordSet(
           [
@@ -3370,7 +3439,7 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([appendEntriesResponse(iface)], $RaftTypes_81_16),
+            makeSet([appendEntriesResponse(iface)], $RaftTypes_83_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3380,27 +3449,27 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_81_8
+          $RaftTypes_83_8
         ),
-        $RaftTypes_74_3d
+        $RaftTypes_76_3d
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mround'],
         [
-          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_83_16),
+          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_85_16),
           Nat,
           serverId(iface),
           serverId(iface),
           Nat
         ],
-        $RaftTypes_83_8
+        $RaftTypes_85_8
       ),
-      $RaftTypes_74_3e
+      $RaftTypes_76_3e
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mround', 'mcluster', 'mlearner'],
       [
-        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_84_16),
+        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_86_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3408,13 +3477,13 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_84_8
+      $RaftTypes_86_8
     ),
-    $RaftTypes_74_3f
+    $RaftTypes_76_3f
   ));
 }
 
-/** SnapshotMessage, RaftTypes.tla:87 */
+/** SnapshotMessage, RaftTypes.tla:89 */
 export function snapshotMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[38] ??= union(
     union(
@@ -3433,7 +3502,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mcontent'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_88_11),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_90_11),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3444,7 +3513,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Nat,
             atMostOne(iface, snapshotContent(iface))
           ],
-          $RaftTypes_88_3
+          $RaftTypes_90_3
         ),
         makeRecordSet(
           [
@@ -3462,7 +3531,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_90_16),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_92_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -3475,14 +3544,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_90_8
+          $RaftTypes_92_8
         ),
-        $RaftTypes_88_3b
+        $RaftTypes_90_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked'],
         [
-          makeSet([installSnapshotResponse(iface)], $RaftTypes_93_16),
+          makeSet([installSnapshotResponse(iface)], $RaftTypes_95_16),
           Nat,
           serverId(iface),
           serverId(iface),
@@ -3490,14 +3559,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
           Nat,
           Nat
         ],
-        $RaftTypes_93_8
+        $RaftTypes_95_8
       ),
-      $RaftTypes_88_3c
+      $RaftTypes_90_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked', 'mcluster', 'mlearner'],
       [
-        makeSet([installSnapshotResponse(iface)], $RaftTypes_95_16),
+        makeSet([installSnapshotResponse(iface)], $RaftTypes_97_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3507,40 +3576,40 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_95_8
+      $RaftTypes_97_8
     ),
-    $RaftTypes_88_3d
+    $RaftTypes_90_3d
   ));
 }
 
-/** JoinMessage, RaftTypes.tla:98 */
+/** JoinMessage, RaftTypes.tla:100 */
 export function joinMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[39] ??= union(
     union(
       union(
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest'],
-          [makeSet([joinRequest(iface)], $RaftTypes_99_11), Nat, serverId(iface), serverId(iface)],
-          $RaftTypes_99_3
+          [makeSet([joinRequest(iface)], $RaftTypes_101_11), Nat, serverId(iface), serverId(iface)],
+          $RaftTypes_101_3
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
-          [makeSet([joinRequest(iface)], $RaftTypes_100_16), Nat, serverId(iface), serverId(iface), Str, Str],
-          $RaftTypes_100_8
+          [makeSet([joinRequest(iface)], $RaftTypes_102_16), Nat, serverId(iface), serverId(iface), Str, Str],
+          $RaftTypes_102_8
         ),
-        $RaftTypes_99_3b
+        $RaftTypes_101_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty'],
-        [makeSet([joinResponse(iface)], $RaftTypes_101_16), Nat, serverId(iface), serverId(iface), Str, Bool],
-        $RaftTypes_101_8
+        [makeSet([joinResponse(iface)], $RaftTypes_103_16), Nat, serverId(iface), serverId(iface), Str, Bool],
+        $RaftTypes_103_8
       ),
-      $RaftTypes_99_3c
+      $RaftTypes_101_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty', 'mcluster', 'mlearner'],
       [
-        makeSet([joinResponse(iface)], $RaftTypes_102_16),
+        makeSet([joinResponse(iface)], $RaftTypes_104_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -3549,64 +3618,64 @@ export function joinMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_102_8
+      $RaftTypes_104_8
     ),
-    $RaftTypes_99_3d
+    $RaftTypes_101_3d
   ));
 }
 
-/** RequestOf, RaftTypes.tla:107 */
+/** RequestOf, RaftTypes.tla:109 */
 export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest'],
       [Types, Commands, clientId(iface), serverId(iface)],
-      $RaftTypes_108_3
+      $RaftTypes_110_3
     ),
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest', 'mcluster'],
       [Types, Commands, clientId(iface), serverId(iface), Str],
-      $RaftTypes_109_8
+      $RaftTypes_111_8
     ),
-    $RaftTypes_108_3b
+    $RaftTypes_110_3b
   );
 }
 
-/** RequestMessage, RaftTypes.tla:111 */
+/** RequestMessage, RaftTypes.tla:113 */
 export function requestMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[40] ??= union(
     union(
       requestOf(
         iface,
-        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_112_13),
+        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_114_13),
         version1Command(iface)
       ),
       requestOf(
         iface,
-        makeSet([clientCommandRequest(iface)], $RaftTypes_113_18),
-        union(version2Command(iface), changeRequest(iface), $RaftTypes_113_42)
+        makeSet([clientCommandRequest(iface)], $RaftTypes_115_18),
+        union(version2Command(iface), changeRequest(iface), $RaftTypes_115_42)
       ),
-      $RaftTypes_112_3
+      $RaftTypes_114_3
     ),
     requestOf(
       iface,
-      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_114_18),
+      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_116_18),
       keyedCommand(iface)
     ),
-    $RaftTypes_112_3b
+    $RaftTypes_114_3b
   ));
 }
 
-/** SimpleResult, RaftTypes.tla:116 */
+/** SimpleResult, RaftTypes.tla:118 */
 export function simpleResult(iface: ArchetypeInterface): Value {
   return (iface.memo[41] ??= makeRecordSet(
     ['session', 'idx', 'key', 'value', 'ok'],
     [Int, Nat, Str, Str, Bool],
-    $RaftTypes_116_17
+    $RaftTypes_118_17
   ));
 }
 
-/** CommandResult, RaftTypes.tla:118 */
+/** CommandResult, RaftTypes.tla:120 */
 export function commandResult(iface: ArchetypeInterface): Value {
   return (iface.memo[42] ??= union(
     union(
@@ -3614,26 +3683,26 @@ export function commandResult(iface: ArchetypeInterface): Value {
       makeRecordSet(
         ['session', 'idx', 'key', 'value', 'ok', 'opened'],
         [Int, Nat, Str, Str, Bool, Int],
-        $RaftTypes_120_8
+        $RaftTypes_122_8
       ),
-      $RaftTypes_119_3
+      $RaftTypes_121_3
     ),
     makeRecordSet(
       ['session', 'idx', 'key', 'value', 'ok', 'found'],
-      [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_121_85), $RaftTypes_121_81)],
-      $RaftTypes_121_8
+      [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_123_85), $RaftTypes_123_81)],
+      $RaftTypes_123_8
     ),
-    $RaftTypes_119_3b
+    $RaftTypes_121_3b
   ));
 }
 
-/** ResponseOf, RaftTypes.tla:123 */
+/** ResponseOf, RaftTypes.tla:125 */
 export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest'],
-      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_124_70), serverId(iface), Nat],
-      $RaftTypes_124_3
+      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_126_70), serverId(iface), Nat],
+      $RaftTypes_126_3
     ),
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest', 'mservers'],
@@ -3641,19 +3710,19 @@ export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Val
         Types,
         Bool,
         Results,
-        unionWith(serverId(iface), nil(iface), $RaftTypes_125_75),
+        unionWith(serverId(iface), nil(iface), $RaftTypes_127_75),
         serverId(iface),
         Nat,
-        seqSet(Str, $RaftTypes_126_31)
+        seqSet(Str, $RaftTypes_128_31)
       ],
-      $RaftTypes_125_8
+      $RaftTypes_127_8
     ),
-    $RaftTypes_124_3b
+    $RaftTypes_126_3b
   );
 }
 
 /**
- * MessageToServer, RaftTypes.tla:129
+ * MessageToServer, RaftTypes.tla:131
  * A server sends itself a message only to step down.
  */
 export function messageToServer(iface: ArchetypeInterface): Value {
@@ -3661,36 +3730,36 @@ export function messageToServer(iface: ArchetypeInterface): Value {
     union(
       union(
         union(
-          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_130_16),
+          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_132_16),
           snapshotMessage(iface),
-          $RaftTypes_130_16b
+          $RaftTypes_132_16b
         ),
         joinMessage(iface),
-        $RaftTypes_130_16c
+        $RaftTypes_132_16c
       ),
       requestMessage(iface),
-      $RaftTypes_130_16d
+      $RaftTypes_132_16d
     ),
     (message) => notEquals(
-      fieldOf(message, 'msource', $RaftTypes_131_6),
-      fieldOf(message, 'mdest', $RaftTypes_131_24),
-      $RaftTypes_131_6b
+      fieldOf(message, 'msource', $RaftTypes_133_6),
+      fieldOf(message, 'mdest', $RaftTypes_133_24),
+      $RaftTypes_133_6b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_131_41), requestVoteResponse(iface), $RaftTypes_131_41b),
-    $RaftTypes_130_3
+      equals(fieldOf(message, 'mtype', $RaftTypes_133_41), requestVoteResponse(iface), $RaftTypes_133_41b),
+    $RaftTypes_132_3
   ));
 }
 
-/** MessageToClient, RaftTypes.tla:133 */
+/** MessageToClient, RaftTypes.tla:135 */
 export function messageToClient(iface: ArchetypeInterface): Value {
   return (iface.memo[44] ??= union(
     responseOf(
       iface,
-      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_134_14),
+      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_136_14),
       simpleResult(iface)
     ),
-    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_135_19), commandResult(iface)),
-    $RaftTypes_134_3
+    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_137_19), commandResult(iface)),
+    $RaftTypes_136_3
   ));
 }
 
@@ -3739,96 +3808,126 @@ export function idempotencyKeys(_iface: ArchetypeInterface): Value {
   return emptySet;
 }
 
-/** InitialTerm, ModelEnvironment.tla:36 */
+/**
+ * OperatorSet, ModelEnvironment.tla:37
+ * {0}: an operator tells server 1 to hand over, once it leads.
+ */
+export function operatorSet(_iface: ArchetypeInterface): Value {
+  return emptySet;
+}
+
+/**
+ * OutdatedServers, ModelEnvironment.tla:40
+ * The servers of an earlier version, which know neither idempotency keys nor TimeoutNow.
+ */
+export function outdatedServers(_iface: ArchetypeInterface): Value {
+  return emptySet;
+}
+
+/** InitialTerm, ModelEnvironment.tla:42 */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, ModelEnvironment.tla:37 */
+/** InitialLogs, ModelEnvironment.tla:43 */
 export function initialLogs(iface: ArchetypeInterface): Value {
   return (iface.memo[45] ??= perServer(iface, emptyLog(iface)));
 }
 
-/** Always, ModelEnvironment.tla:41 */
+/** Always, ModelEnvironment.tla:47 */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** FirstServer, ModelEnvironment.tla:42 */
+/** FirstServer, ModelEnvironment.tla:48 */
 export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$6;
 }
 
-/** SecondServer, ModelEnvironment.tla:43 */
+/** SecondServer, ModelEnvironment.tla:49 */
 export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$7;
 }
 
-/** AllServers, ModelEnvironment.tla:44 */
+/** ThirdServer, ModelEnvironment.tla:50 */
+export function thirdServer(_iface: ArchetypeInterface): Value {
+  return literal$8;
+}
+
+/** AllServers, ModelEnvironment.tla:51 */
 export function allServers(iface: ArchetypeInterface): Value {
   return (iface.memo[46] ??= serverSet(iface));
 }
 
-/** TwoKeys, ModelEnvironment.tla:45 */
-export function twoKeys(_iface: ArchetypeInterface): Value {
-  return literal$8;
+/** OneOperator, ModelEnvironment.tla:52 */
+export function oneOperator(_iface: ArchetypeInterface): Value {
+  return literal$2;
 }
 
-/** OneReceipt, ModelEnvironment.tla:46 */
+/** TwoKeys, ModelEnvironment.tla:53 */
+export function twoKeys(_iface: ArchetypeInterface): Value {
+  return literal$9;
+}
+
+/** OneReceipt, ModelEnvironment.tla:54 */
 export function oneReceipt(_iface: ArchetypeInterface): Value {
   return 1;
 }
 
-/** InitialPersistentLogs, ModelEnvironment.tla:50 */
+/** InitialPersistentLogs, ModelEnvironment.tla:58 */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
   return (iface.memo[47] ??= makeFunction(
     serverSet(iface),
     (i) => record$37(
       /* dropped: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_50_60),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_58_60),
         'index',
-        $ModelEnvironment_50_60b
+        $ModelEnvironment_58_60b
       ),
       /* entries: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_50_94),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_58_94),
         'entries',
-        $ModelEnvironment_50_94b
+        $ModelEnvironment_58_94b
       )
     ),
-    $ModelEnvironment_50_26
+    $ModelEnvironment_58_26
   ));
 }
 
-/** InitialConfigurations, ModelEnvironment.tla:51 */
+/** InitialConfigurations, ModelEnvironment.tla:59 */
 export function initialConfigurations(iface: ArchetypeInterface): Value {
   return (iface.memo[48] ??= makeFunction(
     serverSet(iface),
     (i) => lastMembers$lazy(
       iface,
-      applyFunction(initialLogs(iface), i, $ModelEnvironment_51_59),
+      applyFunction(initialLogs(iface), i, $ModelEnvironment_59_59),
       lazy(() => initialMembers(iface))
     ),
-    $ModelEnvironment_51_26
+    $ModelEnvironment_59_26
   ));
 }
 
-/** InitialIncarnations, ModelEnvironment.tla:52 */
+/** InitialIncarnations, ModelEnvironment.tla:60 */
 export function initialIncarnations(iface: ArchetypeInterface): Value {
   return (iface.memo[49] ??= makeFunction(
     serverSet(iface),
-    (i) => concat('directory', toStringOf(i), $ModelEnvironment_52_47),
-    $ModelEnvironment_52_26
+    (i) => concat('directory', toStringOf(i), $ModelEnvironment_60_47),
+    $ModelEnvironment_60_26
   ));
 }
 
-/** InitialVersions, ModelEnvironment.tla:53 */
+/** InitialVersions, ModelEnvironment.tla:61 */
 export function initialVersions(iface: ArchetypeInterface): Value {
   return (iface.memo[50] ??= allAreNew(iface)
-    ? record$38(/* old: */ emptySet, /* new: */ founders(iface), /* current: */ serverSet(iface))
+    ? record$38(
+      /* old: */ emptySet,
+      /* new: */ founders(iface),
+      /* current: */ difference(serverSet(iface), outdatedServers(iface), $ModelEnvironment_61_87)
+    )
     : record$38(/* old: */ founders(iface), /* new: */ emptySet, /* current: */ emptySet));
 }
 
-/** InitialKnownServers, ModelEnvironment.tla:55 */
+/** InitialKnownServers, ModelEnvironment.tla:63 */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
   return (iface.memo[51] ??= perServer$lazy(
     iface,
@@ -3838,28 +3937,28 @@ export function initialKnownServers(iface: ArchetypeInterface): Value {
   ));
 }
 
-/** Key1, ModelEnvironment.tla:59 */
+/** Key1, ModelEnvironment.tla:67 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, ModelEnvironment.tla:60 */
+/** Key2, ModelEnvironment.tla:68 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, ModelEnvironment.tla:61 */
+/** KeySet, ModelEnvironment.tla:69 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[52] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_61_11));
+  return (iface.memo[52] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_69_11));
 }
 
-/** Value1, ModelEnvironment.tla:62 */
+/** Value1, ModelEnvironment.tla:70 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
 /**
- * ModelRequest, ModelEnvironment.tla:65
+ * ModelRequest, ModelEnvironment.tla:73
  * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
@@ -3870,43 +3969,43 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
     /* key: */ key,
     /* value: */ memberOf(
       type_,
-      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_67_41),
-      $ModelEnvironment_67_32
+      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_75_41),
+      $ModelEnvironment_75_32
     )
-      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_67_67)
+      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_75_67)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $ModelEnvironment_68_11)
-    ? mergeFunctions(request, literal$9, $ModelEnvironment_68_35)
-    : equals(type_, list(iface), $ModelEnvironment_69_11)
+  return equals(type_, compareAndSet(iface), $ModelEnvironment_76_11)
+    ? mergeFunctions(request, literal$10, $ModelEnvironment_76_35)
+    : equals(type_, list(iface), $ModelEnvironment_77_11)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $ModelEnvironment_69_26),
+        except(request, 'key', noValue(iface), $ModelEnvironment_77_26),
         record$41(/* from: */ noValue(iface), /* limit: */ 2),
-        $ModelEnvironment_69_26b
+        $ModelEnvironment_77_26b
       )
-      : equals(type_, changeServer(iface), $ModelEnvironment_70_11)
-        ? equals(n, 1, $ModelEnvironment_70_37) &&
-          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_70_46)
+      : equals(type_, changeServer(iface), $ModelEnvironment_78_11)
+        ? equals(n, 1, $ModelEnvironment_78_37) &&
+          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_78_46)
           ? mergeFunctions(
             record$40(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $ModelEnvironment_71_39
+            $ModelEnvironment_79_39
           )
           : mergeFunctions(
             record$40(/* value: */ removed(iface), /* server: */ 1),
             request,
-            $ModelEnvironment_72_39
+            $ModelEnvironment_80_39
           )
         : request;
 }
 
 /**
- * Keyed, ModelEnvironment.tla:76
+ * Keyed, ModelEnvironment.tla:84
  * The forms of a request with each idempotency key. All have one value, so that a user can repeat them.
  */
 export function keyed(iface: ArchetypeInterface, request: Value): Value {
-  return equals(idempotencyKeys(iface), emptySet, $ModelEnvironment_77_6)
-    ? makeSet([request], $ModelEnvironment_77_32)
+  return equals(idempotencyKeys(iface), emptySet, $ModelEnvironment_85_6)
+    ? makeSet([request], $ModelEnvironment_85_32)
     : setMap(
       idempotencyKeys(iface),
       (k) => mergeFunctions(
@@ -3915,70 +4014,74 @@ export function keyed(iface: ArchetypeInterface, request: Value): Value {
           /* once: */ record$44(
             /* key: */ k,
             /* digest: */ concat(
-              fieldOf(request, 'type', $ModelEnvironment_78_60),
-              fieldOf(request, 'key', $ModelEnvironment_78_76),
-              $ModelEnvironment_78_60b
+              fieldOf(request, 'type', $ModelEnvironment_86_60),
+              fieldOf(request, 'key', $ModelEnvironment_86_76),
+              $ModelEnvironment_86_60b
             )
           )
         ),
         request,
-        $ModelEnvironment_78_9
+        $ModelEnvironment_86_9
       ),
-      $ModelEnvironment_78_8
+      $ModelEnvironment_86_8
     );
 }
 
-/** AsGuest, ModelEnvironment.tla:81 */
+/** AsGuest, ModelEnvironment.tla:89 */
 export function asGuest(iface: ArchetypeInterface, request: Value): Value {
-  return except(request, 'session', nil(iface), $ModelEnvironment_81_21);
+  return except(request, 'session', nil(iface), $ModelEnvironment_89_21);
 }
 
 /**
- * Sent, ModelEnvironment.tla:86
+ * Sent, ModelEnvironment.tla:94
  * A node's link after a message is sent to it. A crashed node gets nothing.
  */
 export function sent(_iface: ArchetypeInterface, link: Value, message: Value): Value {
-  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_86_27), $ModelEnvironment_86_27)
+  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_94_27), $ModelEnvironment_94_27)
     ? except(
       link,
       'bag',
       (old) => bagSum(
         old,
-        setToBag(makeSet([message], $ModelEnvironment_86_81), $ModelEnvironment_86_72),
-        $ModelEnvironment_86_66
+        setToBag(makeSet([message], $ModelEnvironment_94_81), $ModelEnvironment_94_72),
+        $ModelEnvironment_94_66
       ),
-      $ModelEnvironment_86_45
+      $ModelEnvironment_94_45
     )
     : link;
 }
 
-/** Received, ModelEnvironment.tla:88 */
+/** Received, ModelEnvironment.tla:96 */
 export function received(_iface: ArchetypeInterface, link: Value, message: Value): Value {
   return except(
     link,
     'bag',
     (old) => bagDifference(
       old,
-      setToBag(makeSet([message], $ModelEnvironment_88_64), $ModelEnvironment_88_55),
-      $ModelEnvironment_88_49
+      setToBag(makeSet([message], $ModelEnvironment_96_64), $ModelEnvironment_96_55),
+      $ModelEnvironment_96_49
     ),
-    $ModelEnvironment_88_28
+    $ModelEnvironment_96_28
   );
 }
 
 /**
- * Persisted, ModelEnvironment.tla:91
+ * Persisted, ModelEnvironment.tla:99
  * A persistent log after a command. `dropped` counts the entries before its first one.
  */
 export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Value): Value {
-  return equals(fieldOf(command_2, 'cmd', $ModelEnvironment_92_8), logConcat(iface), $ModelEnvironment_92_8b)
+  return equals(
+    fieldOf(command_2, 'cmd', $ModelEnvironment_100_8),
+    logConcat(iface),
+    $ModelEnvironment_100_8b
+  )
     ? except(
       disk,
       'entries',
-      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_92_65), $ModelEnvironment_92_60),
-      $ModelEnvironment_92_35
+      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_100_65), $ModelEnvironment_100_60),
+      $ModelEnvironment_100_35
     )
-    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_93_8), logPop(iface), $ModelEnvironment_93_8b)
+    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_101_8), logPop(iface), $ModelEnvironment_101_8b)
       ? except(
         disk,
         'entries',
@@ -3986,118 +4089,122 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
           old,
           1,
           subtract(
-            len(old, $ModelEnvironment_93_73),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_93_82),
-            $ModelEnvironment_93_73b
+            len(old, $ModelEnvironment_101_73),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_101_82),
+            $ModelEnvironment_101_73b
           ),
-          $ModelEnvironment_93_60
+          $ModelEnvironment_101_60
         ),
-        $ModelEnvironment_93_35
+        $ModelEnvironment_101_35
       )
-      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_94_8), logDrop(iface), $ModelEnvironment_94_8b)
+      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_102_8), logDrop(iface), $ModelEnvironment_102_8b)
         ? record$37(
           /* dropped: */ add(
-            fieldOf(disk, 'dropped', $ModelEnvironment_94_48),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_94_63),
-            $ModelEnvironment_94_48b
+            fieldOf(disk, 'dropped', $ModelEnvironment_102_48),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_102_63),
+            $ModelEnvironment_102_48b
           ),
           /* entries: */ subSeq(
-            fieldOf(disk, 'entries', $ModelEnvironment_95_55),
-            add(fieldOf(command_2, 'cnt', $ModelEnvironment_95_69), 1, $ModelEnvironment_95_69b),
-            len(fieldOf(disk, 'entries', $ModelEnvironment_95_90), $ModelEnvironment_95_86),
-            $ModelEnvironment_95_48
+            fieldOf(disk, 'entries', $ModelEnvironment_103_55),
+            add(fieldOf(command_2, 'cnt', $ModelEnvironment_103_69), 1, $ModelEnvironment_103_69b),
+            len(fieldOf(disk, 'entries', $ModelEnvironment_103_90), $ModelEnvironment_103_86),
+            $ModelEnvironment_103_48
           )
         )
-        : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_96_8), logReset(iface), $ModelEnvironment_96_8b)
+        : equals(
+          fieldOf(command_2, 'cmd', $ModelEnvironment_104_8),
+          logReset(iface),
+          $ModelEnvironment_104_8b
+        )
           ? record$37(
-            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_96_48),
+            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_104_48),
             /* entries: */ emptyTuple
           )
-          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_92_3);
+          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_100_3);
 }
 
-/** ModelFitting, ModelEnvironment.tla:100 */
+/** ModelFitting, ModelEnvironment.tla:108 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $ModelEnvironment_100_26);
+  return len(entries, $ModelEnvironment_108_26);
 }
 
 /**
- * ModelPart, ModelEnvironment.tla:103
+ * ModelPart, ModelEnvironment.tla:111
  * Sends the data in one part, and the rest in another.
  */
 export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $ModelEnvironment_104_6)
+  return equals(after, emptyTuple, $ModelEnvironment_112_6)
     ? record$45(
-      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_105_18),
+      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_113_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$10,
+      /* last: */ literal$11,
       /* isLast: */ false
     )
     : mergeFunctions(
       record$45(
         /* data: */ emptyTuple,
-        /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_106_37),
-        /* last: */ literal$11,
+        /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_114_37),
+        /* last: */ literal$12,
         /* isLast: */ true
       ),
       hasReceipts(iface, xsm)
-        ? record$18(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_107_51))
+        ? record$18(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_115_51))
         : emptyTuple,
-      $ModelEnvironment_106_8
+      $ModelEnvironment_114_8
     );
 }
 
 /**
- * ModelListing, ModelEnvironment.tla:110
+ * ModelListing, ModelEnvironment.tla:118
  * Models list only with the empty prefix.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $ModelEnvironment_111_52) &&
-      (!equals(k, key1(iface), $ModelEnvironment_111_72) ||
-        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_111_84), key2(iface), $ModelEnvironment_111_84b)),
-    $ModelEnvironment_111_15
+    (k) => memberOf(k, xsmDomain, $ModelEnvironment_119_52) &&
+      (!equals(k, key1(iface), $ModelEnvironment_119_72) ||
+        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_119_84), key2(iface), $ModelEnvironment_119_84b)),
+    $ModelEnvironment_119_15
   );
   return makeFunction(
     interval(
       1,
-      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_112_23), len(keys, $ModelEnvironment_112_34)),
-      $ModelEnvironment_112_13
+      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_120_23), len(keys, $ModelEnvironment_120_34)),
+      $ModelEnvironment_120_13
     ),
     (k) => makeTuple(
-      applyFunction(keys, k, $ModelEnvironment_112_51),
-      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_112_65), $ModelEnvironment_112_60)
+      applyFunction(keys, k, $ModelEnvironment_120_51),
+      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_120_65), $ModelEnvironment_120_60)
     ),
-    $ModelEnvironment_112_6
+    $ModelEnvironment_120_6
   );
 }
 
-/** ModelWithoutKey, ModelEnvironment.tla:114 */
+/** ModelWithoutKey, ModelEnvironment.tla:122 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
-/** DivergedTerm, ModelEnvironment.tla:118 */
+/** DivergedTerm, ModelEnvironment.tla:126 */
 export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
 /**
- * DivergedLogs, ModelEnvironment.tla:121
+ * DivergedLogs, ModelEnvironment.tla:129
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
   if (iface.memo[53] !== undefined) return iface.memo[53];
   const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_123_36), 1, $ModelEnvironment_123_36b),
+    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_131_36), 1, $ModelEnvironment_131_36b),
     /* cmd: */ record$1(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_124_88)
+      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_132_88)
     )
   );
   return (iface.memo[53] ??= makeFunction(
@@ -4105,23 +4212,47 @@ export function divergedLogs(iface: ArchetypeInterface): Value {
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $ModelEnvironment_126_41)
+      () => equals(i, 1, $ModelEnvironment_134_41)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $ModelEnvironment_127_46)
+        : equals(i, 2, $ModelEnvironment_135_46)
           ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4))
           : makeTuple(Entry(1, 1)),
-      $ModelEnvironment_126_9
+      $ModelEnvironment_134_9
     ),
-    $ModelEnvironment_125_6
+    $ModelEnvironment_133_6
   ));
 }
 
 /**
- * LogsAfterLoss, ModelEnvironment.tla:131
+ * FoundedTerm, ModelEnvironment.tla:139
+ * All servers have the first configuration, of term 1.
+ */
+export function foundedTerm(_iface: ArchetypeInterface): Value {
+  return 1;
+}
+
+/** FoundedLogs, ModelEnvironment.tla:140 */
+export function foundedLogs(iface: ArchetypeInterface): Value {
+  if (iface.memo[54] !== undefined) return iface.memo[54];
+  const first = lazy(
+    () => mergeFunctions(
+      command(iface, members(iface)),
+      record$46(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_141_49)),
+      $ModelEnvironment_141_16
+    )
+  );
+  return (iface.memo[54] ??= perServer$lazy(
+    iface,
+    lazy(() => appendToLog$lazy(iface, emptyLog(iface), lazy(() => internalEntry(iface, 1, first()))))
+  ));
+}
+
+/**
+ * LogsAfterLoss, ModelEnvironment.tla:145
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[54] ??= makeFunction(
+  return (iface.memo[55] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -4133,16 +4264,16 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$46(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_134_68)),
-              $ModelEnvironment_134_35
+              record$46(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_148_68)),
+              $ModelEnvironment_148_35
             )
           ),
           record$2(
             /* term: */ 2,
             /* client: */ add(
-              multiply(6, numServers(iface), $ModelEnvironment_135_42),
+              multiply(6, numServers(iface), $ModelEnvironment_149_42),
               1,
-              $ModelEnvironment_135_42b
+              $ModelEnvironment_149_42b
             ),
             /* cmd: */ record$47(
               /* session: */ 0,
@@ -4155,35 +4286,35 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $ModelEnvironment_138_22) ? 2 : equals(i, 2, $ModelEnvironment_138_43) ? 0 : 1,
-        $ModelEnvironment_134_9
+        equals(i, 1, $ModelEnvironment_152_22) ? 2 : equals(i, 2, $ModelEnvironment_152_43) ? 0 : 1,
+        $ModelEnvironment_148_9
       ),
-      $ModelEnvironment_133_6
+      $ModelEnvironment_147_6
     ),
-    $ModelEnvironment_132_3,
+    $ModelEnvironment_146_3,
     true
   ));
 }
 
 /**
- * LogsAfterGrowth, ModelEnvironment.tla:141
+ * LogsAfterGrowth, ModelEnvironment.tla:155
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[55] !== undefined) return iface.memo[55];
+  if (iface.memo[56] !== undefined) return iface.memo[56];
   const grown = lazy(
     () => record$17(
       /* index: */ 1,
       /* cluster: */ 'lost directory',
-      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_142_72),
-      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_143_34),
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_156_72),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_157_34),
       /* voters: */ serverSet(iface),
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[55] ??= makeFunction(
+  return (iface.memo[56] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $ModelEnvironment_145_12)
+    (i) => equals(i, 1, $ModelEnvironment_159_12)
       ? emptyLog(iface)
       : appendToLog$lazy(
         iface,
@@ -4195,22 +4326,22 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
             mergeFunctions(
               command(iface, members(iface)),
               record$46(/* members: */ grown()),
-              $ModelEnvironment_145_76
+              $ModelEnvironment_159_76
             )
           )
         )
       ),
-    $ModelEnvironment_144_6
+    $ModelEnvironment_158_6
   ));
 }
 
 /**
- * ValueOf, ModelProperties.tla:128
+ * ValueOf, ModelProperties.tla:139
  * The value that a read of the key returns.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $ModelProperties_128_36)
-    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_128_59), key, $ModelProperties_128_59b)
+  return memberOf(key, xsmDomain, $ModelProperties_139_36)
+    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_139_59), key, $ModelProperties_139_59b)
     : noValue(iface);
 }
 
@@ -4607,20 +4738,20 @@ function needsRoom$lazy(iface: ArchetypeInterface, cmd: Value, client: () => Val
 
 /** Acknowledged, with arguments that are evaluated only when needed. */
 function acknowledged$lazy(_iface: ArchetypeInterface, transfer: Value, part: Value, fresh: () => Value): Value {
-  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_22_14), $RaftSnapshots_22_6) &&
-    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_22_32), $RaftSnapshots_22_32)
+  return greaterOrEqual(part, fieldOf(transfer, 'part', $RaftSnapshots_27_14), $RaftSnapshots_27_6) &&
+    !asBoolean(fieldOf(transfer, 'isLast', $RaftSnapshots_27_32), $RaftSnapshots_27_32)
     ? transfer
     : equals(
       part,
-      subtract(fieldOf(transfer, 'part', $RaftSnapshots_23_18), 1, $RaftSnapshots_23_18b),
-      $RaftSnapshots_23_11
+      subtract(fieldOf(transfer, 'part', $RaftSnapshots_28_18), 1, $RaftSnapshots_28_18b),
+      $RaftSnapshots_28_11
     ) &&
-      greaterThan(part, 0, $RaftSnapshots_23_39)
+      greaterThan(part, 0, $RaftSnapshots_28_39)
       ? except(
-        except(transfer, 'part', part, $RaftSnapshots_23_53),
+        except(transfer, 'part', part, $RaftSnapshots_28_53),
         'to',
-        () => fieldOf(transfer, 'from', $RaftSnapshots_23_92),
-        $RaftSnapshots_23_53
+        () => fieldOf(transfer, 'from', $RaftSnapshots_28_92),
+        $RaftSnapshots_28_53
       )
       : fresh();
 }
@@ -4630,18 +4761,18 @@ function afterSending$lazy(_iface: ArchetypeInterface, transfer: Value, content:
   return except(
     except(
       except(
-        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_27_29), $RaftSnapshots_27_3),
+        except(transfer, 'part', (old) => add(old, 1, $RaftSnapshots_32_29), $RaftSnapshots_32_3),
         'from',
-        () => fieldOf(transfer, 'to', $RaftSnapshots_27_45),
-        $RaftSnapshots_27_3
+        () => fieldOf(transfer, 'to', $RaftSnapshots_32_45),
+        $RaftSnapshots_32_3
       ),
       'to',
-      () => fieldOf(content(), 'last', $RaftSnapshots_27_65),
-      $RaftSnapshots_27_3
+      () => fieldOf(content(), 'last', $RaftSnapshots_32_65),
+      $RaftSnapshots_32_3
     ),
     'isLast',
-    () => fieldOf(content(), 'isLast', $RaftSnapshots_27_90),
-    $RaftSnapshots_27_3
+    () => fieldOf(content(), 'isLast', $RaftSnapshots_32_90),
+    $RaftSnapshots_32_3
   );
 }
 
@@ -4795,18 +4926,23 @@ class AServerRequestVoteFrame extends Frame {
   learnerVotes!: Resource;
   origins!: Resource;
   foundingTimeout!: Resource;
+  isHandingOver!: Resource;
+  nomination!: Resource;
   idx: Value = defaultInitValue;
   term: Value = defaultInitValue;
   isPreVote: Value = defaultInitValue;
+  sought: Value = defaultInitValue;
 }
 
 function AServerRequestVote_preAmble(_iface: ArchetypeInterface, frame: AServerRequestVoteFrame): void {
-  // raftkvs.tla:181
+  // raftkvs.tla:210
   frame.idx = 1;
-  // raftkvs.tla:181
+  // raftkvs.tla:210
   frame.term = 0;
-  // raftkvs.tla:181
+  // raftkvs.tla:210
   frame.isPreVote = false;
+  // raftkvs.tla:211
+  frame.sought = 0;
 }
 
 function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, frame: AServerRequestVoteFrame): number {
@@ -4814,170 +4950,270 @@ function AServerRequestVote_serverRequestVoteLoop(iface: ArchetypeInterface, fra
   let idx = frame.idx;
   let term = frame.term;
   let isPreVote = frame.isPreVote;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  let sought = frame.sought;
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:186
+  // raftkvs.tla:216
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $186_9)) {
-    // raftkvs.tla:153
-    const quorumTimeout = iface.read(frame.quorumTimeout);
-    if (quorumTimeout === undefined) return BLOCKED;
-    if (!(asBoolean(sendPulses(iface), $153_9) && asBoolean(quorumTimeout, $153_23))) return BLOCKED;
-    // raftkvs.tla:154
-    const netLen = iface.readAt(frame.netLen, srvId);
-    if (netLen === undefined) return BLOCKED;
-    if (!equals(netLen, 0, $154_9)) return BLOCKED;
-    // raftkvs.tla:155
-    const members_2 = iface.readAt(frame.members, srvId);
-    if (members_2 === undefined) return BLOCKED;
-    const heard = iface.readAt(frame.heard, srvId);
-    if (heard === undefined) return BLOCKED;
-    if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $155_34)))) {
-      // raftkvs.tla:144
-      const currentTerm = iface.readAt(frame.currentTerm, srvId);
-      if (currentTerm === undefined) return BLOCKED;
-      if (!iface.writeAt(
-        frame.net,
-        srvId,
-        requestVoteReply(iface, add(currentTerm, 1, $144_51), false, srvId, srvId)
-      ))
-        return BLOCKED;
+  if (equals(state, leader(iface), $216_9)) {
+    // raftkvs.tla:217
+    const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+    if (isHandingOver === undefined) return BLOCKED;
+    if (asBoolean(isHandingOver, $217_11)) {
+      // raftkvs.tla:217
+      switch (iface.choose(0, 2)) {
+        case 0: {
+          // raftkvs.tla:168
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          const last = lazy(() => lastIndex(iface, log));
+          // raftkvs.tla:169
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(equals(commitIndex, last(), $169_11) && notEquals(sought, last(), $169_40))) return BLOCKED;
+          // raftkvs.tla:170
+          sought = last();
+          // raftkvs.tla:171
+          if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
+          break;
+        }
+        default: {
+          // raftkvs.tla:156
+          const quorumTimeout = iface.read(frame.quorumTimeout);
+          if (quorumTimeout === undefined) return BLOCKED;
+          if (!(asBoolean(sendPulses(iface), $156_9) && asBoolean(quorumTimeout, $156_23))) return BLOCKED;
+          // raftkvs.tla:157
+          const netLen = iface.readAt(frame.netLen, srvId);
+          if (netLen === undefined) return BLOCKED;
+          if (!equals(netLen, 0, $157_9)) return BLOCKED;
+          // raftkvs.tla:158
+          const members_2 = iface.readAt(frame.members, srvId);
+          if (members_2 === undefined) return BLOCKED;
+          const heard = iface.readAt(frame.heard, srvId);
+          if (heard === undefined) return BLOCKED;
+          if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $158_34)))) {
+            // raftkvs.tla:147
+            const currentTerm = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm === undefined) return BLOCKED;
+            if (!iface.writeAt(
+              frame.net,
+              srvId,
+              requestVoteReply(iface, add(currentTerm, 1, $147_51), false, srvId, srvId)
+            ))
+              return BLOCKED;
+          }
+          // raftkvs.tla:159
+          const heard_2 = iface.readAt(frame.heard, srvId);
+          if (heard_2 === undefined) return BLOCKED;
+          if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
+          // raftkvs.tla:160
+          if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+          // raftkvs.tla:161
+          if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        }
+      }
+    } else {
+      // raftkvs.tla:156
+      const quorumTimeout = iface.read(frame.quorumTimeout);
+      if (quorumTimeout === undefined) return BLOCKED;
+      if (!(asBoolean(sendPulses(iface), $156_9) && asBoolean(quorumTimeout, $156_23))) return BLOCKED;
+      // raftkvs.tla:157
+      const netLen = iface.readAt(frame.netLen, srvId);
+      if (netLen === undefined) return BLOCKED;
+      if (!equals(netLen, 0, $157_9)) return BLOCKED;
+      // raftkvs.tla:158
+      const members_2 = iface.readAt(frame.members, srvId);
+      if (members_2 === undefined) return BLOCKED;
+      const heard = iface.readAt(frame.heard, srvId);
+      if (heard === undefined) return BLOCKED;
+      if (!hasQuorum$lazy(iface, members_2, lazy(() => unionWith(heard, srvId, $158_34)))) {
+        // raftkvs.tla:147
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.net,
+          srvId,
+          requestVoteReply(iface, add(currentTerm, 1, $147_51), false, srvId, srvId)
+        ))
+          return BLOCKED;
+      }
+      // raftkvs.tla:159
+      const heard_2 = iface.readAt(frame.heard, srvId);
+      if (heard_2 === undefined) return BLOCKED;
+      if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
+      // raftkvs.tla:160
+      if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
+      // raftkvs.tla:161
+      if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
     }
-    // raftkvs.tla:156
-    const heard_2 = iface.readAt(frame.heard, srvId);
-    if (heard_2 === undefined) return BLOCKED;
-    if (!iface.writeAt(frame.reachable, srvId, heard_2)) return BLOCKED;
-    // raftkvs.tla:157
-    if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-    // raftkvs.tla:158
-    if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-    // raftkvs.tla:188
+    // raftkvs.tla:218
+    frame.sought = sought;
     return label$AServerRequestVote_serverRequestVoteLoop;
   } else {
-    // raftkvs.tla:189
+    // raftkvs.tla:219
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
     {
       const learns = iface.readAt(frame.isLearner, srvId);
       if (learns === undefined) return BLOCKED;
-      // raftkvs.tla:190
-      switch (iface.choose(0, 2)) {
-        case 0: {
-          // raftkvs.tla:163
-          if (!isMember(iface, config, srvId)) {
-            // raftkvs.tla:163
-            const commitIndex = iface.readAt(frame.commitIndex, srvId);
-            if (commitIndex === undefined) return BLOCKED;
-            if (!(memberOf(srvId, fieldOf(config, 'leaving', $163_51), $163_41) &&
-              lessThan(commitIndex, fieldOf(config, 'index', $163_90), $163_69)))
-              return BLOCKED;
-          }
-          // raftkvs.tla:164
-          if (asBoolean(learns, $191_31)) {
-            // raftkvs.tla:165
-            const log = iface.readAt(frame.log, srvId);
-            if (log === undefined) return BLOCKED;
-            if (!greaterThan(lastIndex(iface, log), 0, $165_11)) return BLOCKED;
-            // raftkvs.tla:167
-            if (equals(
-              union(contacts(iface), fieldOf(config, 'voters', $167_23), $167_9),
-              makeSet([srvId], $167_39),
-              $167_9b
-            )) {
-              // raftkvs.tla:167
-              const foundingTimeout = iface.read(frame.foundingTimeout);
-              if (foundingTimeout === undefined) return BLOCKED;
-              const origins = iface.readAt(frame.origins, srvId);
-              if (origins === undefined) return BLOCKED;
-              if (!(asBoolean(foundingTimeout, $167_56) && equals(origins, emptyTuple, $167_75)))
-                return BLOCKED;
-            }
-          }
-          // raftkvs.tla:192
-          const leaderTimeout = iface.read(frame.leaderTimeout);
-          if (leaderTimeout === undefined) return BLOCKED;
-          if (!asBoolean(leaderTimeout, $192_15)) return BLOCKED;
-          // raftkvs.tla:193
-          const netLen = iface.readAt(frame.netLen, srvId);
-          if (netLen === undefined) return BLOCKED;
-          if (!equals(netLen, 0, $193_15)) return BLOCKED;
-          // raftkvs.tla:194
-          const versions = iface.read(frame.versions);
-          if (versions === undefined) return BLOCKED;
-          isPreVote = greaterThan(fieldOf(config, 'index', $194_22), 0, $194_22b) ||
-            asBoolean(learns, $194_42) ||
-            equals(fieldOf(versions, 'new', $194_52), founders(iface), $194_52b);
-          break;
-        }
-        default: {
-          // raftkvs.tla:196
-          const preVotes = iface.readAt(frame.preVotes, srvId);
-          if (preVotes === undefined) return BLOCKED;
-          const leader_2 = iface.readAt(frame.leader, srvId);
-          if (leader_2 === undefined) return BLOCKED;
-          const currentTerm = iface.readAt(frame.currentTerm, srvId);
-          if (currentTerm === undefined) return BLOCKED;
-          if (!(notEquals(preVotes, emptySet, $196_15) && equals(leader_2, nil(iface), $196_39) &&
-            equals(term, add(currentTerm, 1, $196_69), $196_62)))
-            return BLOCKED;
-          // raftkvs.tla:197
-          const preVotes_2 = iface.readAt(frame.preVotes, srvId);
-          if (preVotes_2 === undefined) return BLOCKED;
-          const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
-          if (learnerVotes === undefined) return BLOCKED;
-          if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
-          // raftkvs.tla:198
-          isPreVote = false;
-        }
-      }
-      // raftkvs.tla:200
+      // raftkvs.tla:220
+      const nomination = iface.readAt(frame.nomination, srvId);
+      if (nomination === undefined) return BLOCKED;
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
-      term = add(currentTerm, 1, $200_15);
-      // raftkvs.tla:201
+      if (equals(nomination, add(currentTerm, 1, $220_31), $220_11)) {
+        // raftkvs.tla:191
+        if (!isMember(iface, config, srvId)) {
+          // raftkvs.tla:191
+          const commitIndex = iface.readAt(frame.commitIndex, srvId);
+          if (commitIndex === undefined) return BLOCKED;
+          if (!(memberOf(srvId, fieldOf(config, 'leaving', $191_51), $191_41) &&
+            lessThan(commitIndex, fieldOf(config, 'index', $191_90), $191_69)))
+            return BLOCKED;
+        }
+        // raftkvs.tla:192
+        if (asBoolean(learns, $221_31)) {
+          // raftkvs.tla:193
+          const log = iface.readAt(frame.log, srvId);
+          if (log === undefined) return BLOCKED;
+          if (!greaterThan(lastIndex(iface, log), 0, $193_11)) return BLOCKED;
+          // raftkvs.tla:195
+          if (equals(
+            union(contacts(iface), fieldOf(config, 'voters', $195_23), $195_9),
+            makeSet([srvId], $195_39),
+            $195_9b
+          )) {
+            // raftkvs.tla:195
+            const foundingTimeout = iface.read(frame.foundingTimeout);
+            if (foundingTimeout === undefined) return BLOCKED;
+            const origins = iface.readAt(frame.origins, srvId);
+            if (origins === undefined) return BLOCKED;
+            if (!(asBoolean(foundingTimeout, $195_56) && equals(origins, emptyTuple, $195_75)))
+              return BLOCKED;
+          }
+        }
+        // raftkvs.tla:222
+        isPreVote = false;
+      } else {
+        // raftkvs.tla:223
+        switch (iface.choose(1, 2)) {
+          case 0: {
+            // raftkvs.tla:191
+            if (!isMember(iface, config, srvId)) {
+              // raftkvs.tla:191
+              const commitIndex = iface.readAt(frame.commitIndex, srvId);
+              if (commitIndex === undefined) return BLOCKED;
+              if (!(memberOf(srvId, fieldOf(config, 'leaving', $191_51), $191_41) &&
+                lessThan(commitIndex, fieldOf(config, 'index', $191_90), $191_69)))
+                return BLOCKED;
+            }
+            // raftkvs.tla:192
+            if (asBoolean(learns, $224_31)) {
+              // raftkvs.tla:193
+              const log = iface.readAt(frame.log, srvId);
+              if (log === undefined) return BLOCKED;
+              if (!greaterThan(lastIndex(iface, log), 0, $193_11)) return BLOCKED;
+              // raftkvs.tla:195
+              if (equals(
+                union(contacts(iface), fieldOf(config, 'voters', $195_23), $195_9),
+                makeSet([srvId], $195_39),
+                $195_9b
+              )) {
+                // raftkvs.tla:195
+                const foundingTimeout = iface.read(frame.foundingTimeout);
+                if (foundingTimeout === undefined) return BLOCKED;
+                const origins = iface.readAt(frame.origins, srvId);
+                if (origins === undefined) return BLOCKED;
+                if (!(asBoolean(foundingTimeout, $195_56) && equals(origins, emptyTuple, $195_75)))
+                  return BLOCKED;
+              }
+            }
+            // raftkvs.tla:225
+            const leaderTimeout = iface.read(frame.leaderTimeout);
+            if (leaderTimeout === undefined) return BLOCKED;
+            if (!asBoolean(leaderTimeout, $225_15)) return BLOCKED;
+            // raftkvs.tla:226
+            const netLen = iface.readAt(frame.netLen, srvId);
+            if (netLen === undefined) return BLOCKED;
+            if (!equals(netLen, 0, $226_15)) return BLOCKED;
+            // raftkvs.tla:227
+            const versions = iface.read(frame.versions);
+            if (versions === undefined) return BLOCKED;
+            isPreVote = greaterThan(fieldOf(config, 'index', $227_22), 0, $227_22b) ||
+              asBoolean(learns, $227_42) ||
+              equals(fieldOf(versions, 'new', $227_52), founders(iface), $227_52b);
+            break;
+          }
+          default: {
+            // raftkvs.tla:229
+            const preVotes = iface.readAt(frame.preVotes, srvId);
+            if (preVotes === undefined) return BLOCKED;
+            const leader_2 = iface.readAt(frame.leader, srvId);
+            if (leader_2 === undefined) return BLOCKED;
+            const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+            if (currentTerm_2 === undefined) return BLOCKED;
+            if (!(notEquals(preVotes, emptySet, $229_15) && equals(leader_2, nil(iface), $229_39) &&
+              equals(term, add(currentTerm_2, 1, $229_69), $229_62)))
+              return BLOCKED;
+            // raftkvs.tla:230
+            const preVotes_2 = iface.readAt(frame.preVotes, srvId);
+            if (preVotes_2 === undefined) return BLOCKED;
+            const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
+            if (learnerVotes === undefined) return BLOCKED;
+            if (!winsElection(iface, config, preVotes_2, learnerVotes)) return BLOCKED;
+            // raftkvs.tla:231
+            isPreVote = false;
+          }
+        }
+      }
+      // raftkvs.tla:233
+      const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
+      if (currentTerm_2 === undefined) return BLOCKED;
+      term = add(currentTerm_2, 1, $233_15);
+      // raftkvs.tla:234
       idx = 1;
-      // raftkvs.tla:202
+      // raftkvs.tla:235
       if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:203
+      // raftkvs.tla:236
       if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
-      // raftkvs.tla:204
+      // raftkvs.tla:237
       if (!iface.writeAt(frame.learnerVotes, srvId, initialLearnerVotes(iface, config, srvId, learns)))
         return BLOCKED;
-      // raftkvs.tla:205
-      if (asBoolean(isPreVote, $205_11)) {
-        // raftkvs.tla:206
+      // raftkvs.tla:238
+      if (asBoolean(isPreVote, $238_11)) {
+        // raftkvs.tla:239
         if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
-        // raftkvs.tla:207
-        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $207_28))) return BLOCKED;
+        // raftkvs.tla:240
+        if (!iface.writeAt(frame.preVotes, srvId, makeSet([srvId], $240_28))) return BLOCKED;
       } else {
-        // raftkvs.tla:209
+        // raftkvs.tla:242
         if (!iface.writeAt(frame.currentTerm, srvId, term)) return BLOCKED;
-        // raftkvs.tla:210
+        // raftkvs.tla:243
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        // raftkvs.tla:211
+        // raftkvs.tla:244
         if (!iface.writeAt(frame.state, srvId, candidate(iface))) return BLOCKED;
-        // raftkvs.tla:212
+        // raftkvs.tla:245
         if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
-        // raftkvs.tla:213
-        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $213_34))) return BLOCKED;
-        // raftkvs.tla:214
-        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $214_32))) return BLOCKED;
-        // raftkvs.tla:215
+        // raftkvs.tla:246
+        if (!iface.writeAt(frame.votesResponded, srvId, makeSet([srvId], $246_34))) return BLOCKED;
+        // raftkvs.tla:247
+        if (!iface.writeAt(frame.votesGranted, srvId, makeSet([srvId], $247_32))) return BLOCKED;
+        // raftkvs.tla:248
         const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
         if (learnerVotes === undefined) return BLOCKED;
-        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $215_34)), () => learnerVotes)) {
-          // raftkvs.tla:215
+        if (winsElection$lazy(iface, config, lazy(() => makeSet([srvId], $248_34)), () => learnerVotes)) {
+          // raftkvs.tla:248
           if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
         }
-        // raftkvs.tla:88
-        if (asBoolean(debug(iface), $88_22)) {
-          // raftkvs.tla:88
+        // raftkvs.tla:91
+        if (asBoolean(debug(iface), $91_22)) {
+          // raftkvs.tla:91
           iface.print(makeTuple('election', srvId, term));
         }
       }
@@ -4994,38 +5230,38 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
   let idx = frame.idx;
   const term = frame.term;
   const isPreVote = frame.isPreVote;
-  // raftkvs.tla:220
+  // raftkvs.tla:253
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
-  if (lessOrEqual(idx, max(iface, electorate(iface, members_2)), $220_12)) {
-    // raftkvs.tla:90
-    if (asBoolean(exploreFail(iface), $90_29)) {
-      // raftkvs.tla:90
+  if (lessOrEqual(idx, max(iface, electorate(iface, members_2)), $253_12)) {
+    // raftkvs.tla:93
+    if (asBoolean(exploreFail(iface), $93_29)) {
+      // raftkvs.tla:93
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:222
+    // raftkvs.tla:255
     const members_3 = iface.readAt(frame.members, srvId);
     if (members_3 === undefined) return BLOCKED;
-    if (notEquals(idx, srvId, $222_11) && memberOf(idx, electorate_2(iface, members_3), $222_26)) {
-      // raftkvs.tla:223
-      if (asBoolean(isPreVote, $223_13)) {
-        // raftkvs.tla:100
+    if (notEquals(idx, srvId, $255_11) && memberOf(idx, electorate_2(iface, members_3), $255_26)) {
+      // raftkvs.tla:256
+      if (asBoolean(isPreVote, $256_13)) {
+        // raftkvs.tla:103
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
         const plain = lazy(() => preVote(iface, term, log, srvId, idx));
-        const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
-        // raftkvs.tla:101
+        const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
+        // raftkvs.tla:104
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!asBoolean(isLearner, $101_10)) {
-          // raftkvs.tla:94
-          if (asBoolean(exploreFail(iface), $94_7)) {
-            // raftkvs.tla:94
+        if (!asBoolean(isLearner, $104_10)) {
+          // raftkvs.tla:97
+          if (asBoolean(exploreFail(iface), $97_7)) {
+            // raftkvs.tla:97
             switch (iface.choose(0, 2)) {
               case 0: {
-                // raftkvs.tla:94
+                // raftkvs.tla:97
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
@@ -5033,31 +5269,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 break;
               }
               default: {
-                // raftkvs.tla:94
+                // raftkvs.tla:97
                 const fd = iface.readAt(frame.fd, to());
                 if (fd === undefined) return BLOCKED;
-                if (!asBoolean(fd, $94_66)) return BLOCKED;
+                if (!asBoolean(fd, $97_66)) return BLOCKED;
               }
             }
           } else {
-            // raftkvs.tla:94
+            // raftkvs.tla:97
             const cluster = iface.readAt(frame.cluster, srvId);
             if (cluster === undefined) return BLOCKED;
             if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
               return BLOCKED;
           }
         } else {
-          // raftkvs.tla:103
+          // raftkvs.tla:106
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
-          // raftkvs.tla:104
+          // raftkvs.tla:107
           if (isUpgraded(iface, known, to())) {
-            // raftkvs.tla:94
-            if (asBoolean(exploreFail(iface), $94_7)) {
-              // raftkvs.tla:94
+            // raftkvs.tla:97
+            if (asBoolean(exploreFail(iface), $97_7)) {
+              // raftkvs.tla:97
               switch (iface.choose(1, 2)) {
                 case 0: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5067,14 +5303,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $94_66)) return BLOCKED;
+                  if (!asBoolean(fd, $97_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:94
+              // raftkvs.tla:97
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5083,57 +5319,57 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:106
+            // raftkvs.tla:109
             const members_4 = iface.readAt(frame.members, srvId);
             if (members_4 === undefined) return BLOCKED;
-            if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
-              equals(fieldOf(members_4, 'index', $106_38), 0, $106_38b) &&
-              equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
-              // raftkvs.tla:94
-              if (asBoolean(exploreFail(iface), $94_7)) {
-                // raftkvs.tla:94
+            if (memberOf(to(), fieldOf(known, 'old', $109_25), $109_18) &&
+              equals(fieldOf(members_4, 'index', $109_38), 0, $109_38b) &&
+              equals(fieldOf(plain(), 'mtype', $109_66), appendEntriesResponse(iface), $109_66b)) {
+              // raftkvs.tla:97
+              if (asBoolean(exploreFail(iface), $97_7)) {
+                // raftkvs.tla:97
                 switch (iface.choose(2, 2)) {
                   case 0: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     break;
                   }
                   default: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $94_66)) return BLOCKED;
+                    if (!asBoolean(fd, $97_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:94
+                // raftkvs.tla:97
                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
               }
             }
           }
         }
       } else {
-        // raftkvs.tla:225
+        // raftkvs.tla:258
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
-        if (equals(state, candidate(iface), $225_20) && equals(currentTerm, term, $225_48)) {
-          // raftkvs.tla:100
+        if (equals(state, candidate(iface), $258_20) && equals(currentTerm, term, $258_48)) {
+          // raftkvs.tla:103
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const plain = lazy(() => requestVote(iface, term, log, srvId, idx));
-          const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
-          // raftkvs.tla:101
+          const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
+          // raftkvs.tla:104
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (!asBoolean(isLearner, $101_10)) {
-            // raftkvs.tla:94
-            if (asBoolean(exploreFail(iface), $94_7)) {
-              // raftkvs.tla:94
+          if (!asBoolean(isLearner, $104_10)) {
+            // raftkvs.tla:97
+            if (asBoolean(exploreFail(iface), $97_7)) {
+              // raftkvs.tla:97
               switch (iface.choose(3, 2)) {
                 case 0: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const cluster = iface.readAt(frame.cluster, srvId);
                   if (cluster === undefined) return BLOCKED;
                   if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
@@ -5141,31 +5377,31 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   break;
                 }
                 default: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const fd = iface.readAt(frame.fd, to());
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $94_66)) return BLOCKED;
+                  if (!asBoolean(fd, $97_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:94
+              // raftkvs.tla:97
               const cluster = iface.readAt(frame.cluster, srvId);
               if (cluster === undefined) return BLOCKED;
               if (!iface.writeAt(frame.net, to(), withIdentity(iface, plain(), cluster, unknown_(iface))))
                 return BLOCKED;
             }
           } else {
-            // raftkvs.tla:103
+            // raftkvs.tla:106
             const known = iface.read(frame.versions);
             if (known === undefined) return BLOCKED;
-            // raftkvs.tla:104
+            // raftkvs.tla:107
             if (isUpgraded(iface, known, to())) {
-              // raftkvs.tla:94
-              if (asBoolean(exploreFail(iface), $94_7)) {
-                // raftkvs.tla:94
+              // raftkvs.tla:97
+              if (asBoolean(exploreFail(iface), $97_7)) {
+                // raftkvs.tla:97
                 switch (iface.choose(4, 2)) {
                   case 0: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const cluster = iface.readAt(frame.cluster, srvId);
                     if (cluster === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5175,14 +5411,14 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                     break;
                   }
                   default: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const fd = iface.readAt(frame.fd, to());
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $94_66)) return BLOCKED;
+                    if (!asBoolean(fd, $97_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:94
+                // raftkvs.tla:97
                 const cluster = iface.readAt(frame.cluster, srvId);
                 if (cluster === undefined) return BLOCKED;
                 const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -5191,30 +5427,30 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
                   return BLOCKED;
               }
             } else {
-              // raftkvs.tla:106
+              // raftkvs.tla:109
               const members_4 = iface.readAt(frame.members, srvId);
               if (members_4 === undefined) return BLOCKED;
-              if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
-                equals(fieldOf(members_4, 'index', $106_38), 0, $106_38b) &&
-                equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
-                // raftkvs.tla:94
-                if (asBoolean(exploreFail(iface), $94_7)) {
-                  // raftkvs.tla:94
+              if (memberOf(to(), fieldOf(known, 'old', $109_25), $109_18) &&
+                equals(fieldOf(members_4, 'index', $109_38), 0, $109_38b) &&
+                equals(fieldOf(plain(), 'mtype', $109_66), appendEntriesResponse(iface), $109_66b)) {
+                // raftkvs.tla:97
+                if (asBoolean(exploreFail(iface), $97_7)) {
+                  // raftkvs.tla:97
                   switch (iface.choose(5, 2)) {
                     case 0: {
-                      // raftkvs.tla:94
+                      // raftkvs.tla:97
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                       break;
                     }
                     default: {
-                      // raftkvs.tla:94
+                      // raftkvs.tla:97
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $94_66)) return BLOCKED;
+                      if (!asBoolean(fd, $97_66)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                 }
               }
@@ -5223,8 +5459,8 @@ function AServerRequestVote_requestVoteLoop(iface: ArchetypeInterface, frame: AS
         }
       }
     }
-    // raftkvs.tla:229
-    idx = add(idx, 1, $229_14);
+    // raftkvs.tla:262
+    idx = add(idx, 1, $262_14);
     frame.idx = idx;
     return label$AServerRequestVote_requestVoteLoop;
   }
@@ -5269,14 +5505,14 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
   frame: AServerBecomeLeaderFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:294
+  // raftkvs.tla:327
   const signal = iface.readAt(frame.becomeLeaderCh, srvId);
   if (signal === undefined) return BLOCKED;
   {
@@ -5284,54 +5520,54 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
     if (config === undefined) return BLOCKED;
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
-    // raftkvs.tla:296
+    // raftkvs.tla:329
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
     const votesGranted = iface.readAt(frame.votesGranted, srvId);
     if (votesGranted === undefined) return BLOCKED;
     const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
     if (learnerVotes === undefined) return BLOCKED;
-    if (asBoolean(signal, $296_11) && equals(state, candidate(iface), $296_21) &&
+    if (asBoolean(signal, $329_11) && equals(state, candidate(iface), $329_21) &&
       winsElection(iface, config, votesGranted, learnerVotes)) {
-      // raftkvs.tla:297
+      // raftkvs.tla:330
       if (!iface.writeAt(
         frame.nextIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $297_43), $297_36),
-          () => add(lastIndex(iface, xlog), 1, $297_62),
-          $297_29
+          domain(fieldOf(config, 'servers', $330_43), $330_36),
+          () => add(lastIndex(iface, xlog), 1, $330_62),
+          $330_29
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:298
+      // raftkvs.tla:331
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
         makeFunction(
-          domain(fieldOf(config, 'servers', $298_44), $298_37),
-          (j) => equals(j, srvId, $298_66) ? lastIndex(iface, xlog) : 0,
-          $298_30
+          domain(fieldOf(config, 'servers', $331_44), $331_37),
+          (j) => equals(j, srvId, $331_66) ? lastIndex(iface, xlog) : 0,
+          $331_30
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:299
+      // raftkvs.tla:332
       if (!iface.writeAt(frame.state, srvId, leader(iface))) return BLOCKED;
-      // raftkvs.tla:300
+      // raftkvs.tla:333
       if (!iface.writeAt(frame.leader, srvId, srvId)) return BLOCKED;
-      // raftkvs.tla:301
+      // raftkvs.tla:334
       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-      // raftkvs.tla:302
+      // raftkvs.tla:335
       if (!iface.writeAt(frame.joining, srvId, emptyTuple)) return BLOCKED;
-      // raftkvs.tla:302
+      // raftkvs.tla:335
       if (!iface.writeAt(frame.heard, srvId, emptySet)) return BLOCKED;
-      // raftkvs.tla:302
-      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $302_75))) return BLOCKED;
-      // raftkvs.tla:303
+      // raftkvs.tla:335
+      if (!iface.writeAt(frame.reachable, srvId, fieldOf(config, 'voters', $335_75))) return BLOCKED;
+      // raftkvs.tla:336
       if (!iface.write(frame.quorumTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-      // raftkvs.tla:305
-      if (greaterThan(fieldOf(config, 'index', $305_13), 0, $305_13b)) {
-        // raftkvs.tla:305
+      // raftkvs.tla:338
+      if (greaterThan(fieldOf(config, 'index', $338_13), 0, $338_13b)) {
+        // raftkvs.tla:338
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -5341,11 +5577,11 @@ function AServerBecomeLeader_serverBecomeLeaderLoop(
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:306
+      // raftkvs.tla:339
       if (!iface.writeAt(frame.appendEntriesCh, srvId, true)) return BLOCKED;
-      // raftkvs.tla:88
-      if (asBoolean(debug(iface), $88_22)) {
-        // raftkvs.tla:88
+      // raftkvs.tla:91
+      if (asBoolean(debug(iface), $91_22)) {
+        // raftkvs.tla:91
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         iface.print(makeTuple('leader', srvId, currentTerm));
@@ -5393,11 +5629,11 @@ class AServerAppendEntriesFrame extends Frame {
 }
 
 function AServerAppendEntries_preAmble(_iface: ArchetypeInterface, frame: AServerAppendEntriesFrame): void {
-  // raftkvs.tla:365
+  // raftkvs.tla:398
   frame.isOwing = false;
-  // raftkvs.tla:366
+  // raftkvs.tla:399
   frame.inBulk = false;
-  // raftkvs.tla:367
+  // raftkvs.tla:400
   frame.heartbeat = false;
 }
 
@@ -5410,49 +5646,49 @@ function AServerAppendEntries_serverAppendEntriesLoop(
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:372
+  // raftkvs.tla:405
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $372_11)) return BLOCKED;
-  // raftkvs.tla:373
-  if (asBoolean(isOwing, $373_9)) {
-    // raftkvs.tla:373
+  if (!equals(state, leader(iface), $405_11)) return BLOCKED;
+  // raftkvs.tla:406
+  if (asBoolean(isOwing, $406_9)) {
+    // raftkvs.tla:406
     const bulkTimeout = iface.read(frame.bulkTimeout);
     if (bulkTimeout === undefined) return BLOCKED;
     inBulk = bulkTimeout;
   }
-  // raftkvs.tla:374
-  if (asBoolean(inBulk, $374_9)) {
-    // raftkvs.tla:374
+  // raftkvs.tla:407
+  if (asBoolean(inBulk, $407_9)) {
+    // raftkvs.tla:407
     isOwing = false;
   } else {
-    // raftkvs.tla:374
+    // raftkvs.tla:407
     const appendEntriesCh = iface.readAt(frame.appendEntriesCh, srvId);
     if (appendEntriesCh === undefined) return BLOCKED;
     heartbeat = appendEntriesCh;
   }
-  // raftkvs.tla:376
-  if (!asBoolean(heartbeat, $376_10) && !asBoolean(inBulk, $376_24)) {
-    // raftkvs.tla:376
+  // raftkvs.tla:409
+  if (!asBoolean(heartbeat, $409_10) && !asBoolean(inBulk, $409_24)) {
+    // raftkvs.tla:409
     const arrived = iface.readAt(frame.netLen, srvId);
     if (arrived === undefined) return BLOCKED;
-    // raftkvs.tla:377
+    // raftkvs.tla:410
     const log = iface.readAt(frame.log, srvId);
     if (log === undefined) return BLOCKED;
     const commitIndex = iface.readAt(frame.commitIndex, srvId);
     if (commitIndex === undefined) return BLOCKED;
-    if (!(equals(arrived, 0, $377_13) ||
-      greaterOrEqual(subtract(lastIndex(iface, log), commitIndex, $377_28), maxAppendEntries(iface), $377_28b)))
+    if (!(equals(arrived, 0, $410_13) ||
+      greaterOrEqual(subtract(lastIndex(iface, log), commitIndex, $410_28), maxAppendEntries(iface), $410_28b)))
       return BLOCKED;
   }
-  // raftkvs.tla:379
+  // raftkvs.tla:412
   idx = 1;
   frame.idx = idx;
   frame.isOwing = isOwing;
@@ -5467,34 +5703,34 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
   let isOwing = frame.isOwing;
   let inBulk = frame.inBulk;
   let heartbeat = frame.heartbeat;
-  // raftkvs.tla:381
+  // raftkvs.tla:414
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(idx, len(matchIndex, $381_19), $381_12)) {
-    // raftkvs.tla:90
-    if (asBoolean(exploreFail(iface), $90_29)) {
-      // raftkvs.tla:90
+  if (lessOrEqual(idx, len(matchIndex, $414_19), $414_12)) {
+    // raftkvs.tla:93
+    if (asBoolean(exploreFail(iface), $93_29)) {
+      // raftkvs.tla:93
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:383
+    // raftkvs.tla:416
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (!(equals(idx, srvId, $383_11) || notEquals(state, leader(iface), $383_26))) {
-      // raftkvs.tla:385
+    if (!(equals(idx, srvId, $416_11) || notEquals(state, leader(iface), $416_26))) {
+      // raftkvs.tla:418
       const spare = iface.readAt(frame.spare, srvId);
       if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $385_18) && !asBoolean(heartbeat, $385_43) && !asBoolean(inBulk, $385_57)) {
-        // raftkvs.tla:387
-        if (!asBoolean(isOwing, $387_14)) {
-          // raftkvs.tla:387
+      if (memberOf(idx, spare, $418_18) && !asBoolean(heartbeat, $418_43) && !asBoolean(inBulk, $418_57)) {
+        // raftkvs.tla:420
+        if (!asBoolean(isOwing, $420_14)) {
+          // raftkvs.tla:420
           isOwing = true;
-          // raftkvs.tla:387
+          // raftkvs.tla:420
           if (!iface.write(frame.bulkTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:329
+        // raftkvs.tla:362
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         const name = iface.readAt(frame.cluster, srvId);
@@ -5505,22 +5741,22 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         if (xlog === undefined) return BLOCKED;
         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex_2 === undefined) return BLOCKED;
-        const match = lazy(() => applyFunction(matchIndex_2, idx, $330_17));
+        const match = lazy(() => applyFunction(matchIndex_2, idx, $363_17));
         const next = iface.readAt(frame.nextIndex, srvId);
         if (next === undefined) return BLOCKED;
-        const prev = lazy(() => subtract(applyFunction(next, idx, $330_71), 1, $330_71b));
-        // raftkvs.tla:332
+        const prev = lazy(() => subtract(applyFunction(next, idx, $363_71), 1, $363_71b));
+        // raftkvs.tla:365
         if (isMember(iface, config, idx) ||
-          (memberOf(idx, fieldOf(config, 'leaving', $332_39), $332_33) &&
-            lessThan(match(), fieldOf(config, 'index', $332_65), $332_57))) {
-          // raftkvs.tla:334
-          if (asBoolean(heartbeat, $334_11) && asBoolean(sendPulses(iface), $334_24)) {
-            // raftkvs.tla:94
-            if (asBoolean(exploreFail(iface), $94_7)) {
-              // raftkvs.tla:94
+          (memberOf(idx, fieldOf(config, 'leaving', $365_39), $365_33) &&
+            lessThan(match(), fieldOf(config, 'index', $365_65), $365_57))) {
+          // raftkvs.tla:367
+          if (asBoolean(heartbeat, $367_11) && asBoolean(sendPulses(iface), $367_24)) {
+            // raftkvs.tla:97
+            if (asBoolean(exploreFail(iface), $97_7)) {
+              // raftkvs.tla:97
               switch (iface.choose(0, 2)) {
                 case 0: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -5530,14 +5766,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $94_66)) return BLOCKED;
+                  if (!asBoolean(fd, $97_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:94
+              // raftkvs.tla:97
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -5546,33 +5782,33 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                 return BLOCKED;
             }
           }
-          // raftkvs.tla:335
-          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $335_19), $335_11)) {
-            // raftkvs.tla:337
-            const entries = equals(match(), prev(), $337_28) ? nextBatch(iface, xlog, prev()) : emptyTuple;
-            // raftkvs.tla:338
-            if (notEquals(entries, emptyTuple, $338_15)) {
-              // raftkvs.tla:338
+          // raftkvs.tla:368
+          if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $368_19), $368_11)) {
+            // raftkvs.tla:370
+            const entries = equals(match(), prev(), $370_28) ? nextBatch(iface, xlog, prev()) : emptyTuple;
+            // raftkvs.tla:371
+            if (notEquals(entries, emptyTuple, $371_15)) {
+              // raftkvs.tla:371
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
                 except(
                   next,
                   idx,
-                  () => add(add(prev(), len(entries, $338_80), $338_73), 1, $338_73b),
-                  $338_53
+                  () => add(add(prev(), len(entries, $371_80), $371_73), 1, $371_73b),
+                  $371_53
                 )
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:339
-            if (asBoolean(heartbeat, $339_15) || notEquals(entries, emptyTuple, $339_28)) {
-              // raftkvs.tla:94
-              if (asBoolean(exploreFail(iface), $94_7)) {
-                // raftkvs.tla:94
+            // raftkvs.tla:372
+            if (asBoolean(heartbeat, $372_15) || notEquals(entries, emptyTuple, $372_28)) {
+              // raftkvs.tla:97
+              if (asBoolean(exploreFail(iface), $97_7)) {
+                // raftkvs.tla:97
                 switch (iface.choose(1, 2)) {
                   case 0: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const commitIndex = iface.readAt(frame.commitIndex, srvId);
                     if (commitIndex === undefined) return BLOCKED;
                     if (!iface.writeAt(
@@ -5589,14 +5825,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                     break;
                   }
                   default: {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const fd = iface.readAt(frame.fd, idx);
                     if (fd === undefined) return BLOCKED;
-                    if (!asBoolean(fd, $94_66)) return BLOCKED;
+                    if (!asBoolean(fd, $97_66)) return BLOCKED;
                   }
                 }
               } else {
-                // raftkvs.tla:94
+                // raftkvs.tla:97
                 const commitIndex = iface.readAt(frame.commitIndex, srvId);
                 if (commitIndex === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -5612,24 +5848,24 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   return BLOCKED;
               }
             }
-          } else if (asBoolean(heartbeat, $344_18)) {
-            // raftkvs.tla:344
-            // raftkvs.tla:346
+          } else if (asBoolean(heartbeat, $377_18)) {
+            // raftkvs.tla:377
+            // raftkvs.tla:379
             const active = iface.readAt(frame.transfers, srvId);
             if (active === undefined) return BLOCKED;
             const snapshot = iface.readAt(frame.snapshot, srvId);
             if (snapshot === undefined) return BLOCKED;
             const sent_2 = lazy(
-              () => inDomain(idx, active, $347_31, $347_25)
-                ? applyFunction(active, idx, $347_50)
+              () => inDomain(idx, active, $380_31, $380_25)
+                ? applyFunction(active, idx, $380_50)
                 : newTransfer(iface, snapshot)
             );
-            // raftkvs.tla:94
-            if (asBoolean(exploreFail(iface), $94_7)) {
-              // raftkvs.tla:94
+            // raftkvs.tla:97
+            if (asBoolean(exploreFail(iface), $97_7)) {
+              // raftkvs.tla:97
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   if (!iface.writeAt(
                     frame.net,
                     idx,
@@ -5638,8 +5874,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                       installSnapshot(
                         iface,
                         term,
-                        fieldOf(sent_2(), 'snapshot', $348_54),
-                        fieldOf(sent_2(), 'part', $348_69),
+                        fieldOf(sent_2(), 'snapshot', $381_54),
+                        fieldOf(sent_2(), 'part', $381_69),
                         emptyTuple,
                         srvId,
                         idx
@@ -5652,14 +5888,14 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   break;
                 }
                 default: {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const fd = iface.readAt(frame.fd, idx);
                   if (fd === undefined) return BLOCKED;
-                  if (!asBoolean(fd, $94_66)) return BLOCKED;
+                  if (!asBoolean(fd, $97_66)) return BLOCKED;
                 }
               }
             } else {
-              // raftkvs.tla:94
+              // raftkvs.tla:97
               if (!iface.writeAt(
                 frame.net,
                 idx,
@@ -5668,8 +5904,8 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
                   installSnapshot(
                     iface,
                     term,
-                    fieldOf(sent_2(), 'snapshot', $348_54),
-                    fieldOf(sent_2(), 'part', $348_69),
+                    fieldOf(sent_2(), 'snapshot', $381_54),
+                    fieldOf(sent_2(), 'part', $381_69),
                     emptyTuple,
                     srvId,
                     idx
@@ -5684,39 +5920,39 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
         }
       }
     }
-    // raftkvs.tla:391
-    idx = add(idx, 1, $391_14);
+    // raftkvs.tla:424
+    idx = add(idx, 1, $424_14);
     frame.idx = idx;
     frame.isOwing = isOwing;
     return label$AServerAppendEntries_appendEntriesLoop;
   }
-  // raftkvs.tla:393
+  // raftkvs.tla:426
   heartbeat = false;
-  // raftkvs.tla:393
+  // raftkvs.tla:426
   inBulk = false;
-  // raftkvs.tla:394
+  // raftkvs.tla:427
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $394_9)) {
-    // raftkvs.tla:394
+  if (equals(state, leader(iface), $427_9)) {
+    // raftkvs.tla:427
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const matched = iface.readAt(frame.matchIndex, srvId);
     if (matched === undefined) return BLOCKED;
-    // raftkvs.tla:395
-    if (lessThan(applyFunction(matched, srvId, $395_11), lastIndex(iface, xlog), $395_11b)) {
-      // raftkvs.tla:396
+    // raftkvs.tla:428
+    if (lessThan(applyFunction(matched, srvId, $428_11), lastIndex(iface, xlog), $428_11b)) {
+      // raftkvs.tla:429
       const isAnswering = iface.readAt(frame.isAnswering, srvId);
       if (isAnswering === undefined) return BLOCKED;
-      if (!!asBoolean(isAnswering, $396_16)) return BLOCKED;
-      // raftkvs.tla:397
-      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, applyFunction(matched, srvId, $397_43))))
+      if (!!asBoolean(isAnswering, $429_16)) return BLOCKED;
+      // raftkvs.tla:430
+      if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, applyFunction(matched, srvId, $430_43))))
         return BLOCKED;
-      // raftkvs.tla:398
+      // raftkvs.tla:431
       if (!iface.writeAt(
         frame.matchIndex,
         srvId,
-        except(matched, srvId, () => lastIndex(iface, xlog), $398_30)
+        except(matched, srvId, () => lastIndex(iface, xlog), $431_30)
       ))
         return BLOCKED;
     }
@@ -5758,7 +5994,7 @@ class AServerAdvanceCommitIndexFrame extends Frame {
 }
 
 function AServerAdvanceCommitIndex_preAmble(_iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): void {
-  // raftkvs.tla:483
+  // raftkvs.tla:516
   frame.newCommitIndex = 0;
 }
 
@@ -5768,18 +6004,18 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 ): number {
   const srvId = frame.srvId;
   let newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:488
+  // raftkvs.tla:521
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $488_11)) return BLOCKED;
-  // raftkvs.tla:489
+  if (!equals(state, leader(iface), $521_11)) return BLOCKED;
+  // raftkvs.tla:522
   const committed = iface.readAt(frame.commitIndex, srvId);
   if (committed === undefined) return BLOCKED;
   {
@@ -5789,53 +6025,53 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     if (matchIndex === undefined) return BLOCKED;
     const joining = iface.readAt(frame.joining, srvId);
     if (joining === undefined) return BLOCKED;
-    const matched = voterMatchIndex(iface, fieldOf(members_2, 'voters', $490_37), matchIndex, joining);
-    // raftkvs.tla:492
+    const matched = voterMatchIndex(iface, fieldOf(members_2, 'voters', $523_37), matchIndex, joining);
+    // raftkvs.tla:525
     if (!greaterOrEqual(
       multiply(
         countWhere(
-          domain(matched, $492_32),
-          (k) => greaterThan(applyFunction(matched, k, $492_49), committed, $492_49b),
-          $492_25,
-          $492_13
+          domain(matched, $525_32),
+          (k) => greaterThan(applyFunction(matched, k, $525_49), committed, $525_49b),
+          $525_25,
+          $525_13
         ),
         2,
-        $492_13b
+        $525_13b
       ),
-      cardinality(domain(matched, $492_93), $492_81),
-      $492_13c
+      cardinality(domain(matched, $525_93), $525_81),
+      $525_13c
     ))
       return BLOCKED;
-    // raftkvs.tla:493
+    // raftkvs.tla:526
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     const agreed = findMaxAgreeIndex(iface, xlog, srvId, matched);
-    // raftkvs.tla:494
-    if (!greaterThan(agreed, committed, $494_15)) return BLOCKED;
-    // raftkvs.tla:496
+    // raftkvs.tla:527
+    if (!greaterThan(agreed, committed, $527_15)) return BLOCKED;
+    // raftkvs.tla:529
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
-    if (!equals(termAt(iface, xlog, agreed), currentTerm, $496_15)) return BLOCKED;
-    // raftkvs.tla:497
+    if (!equals(termAt(iface, xlog, agreed), currentTerm, $529_15)) return BLOCKED;
+    // raftkvs.tla:530
     newCommitIndex = agreed;
-    // raftkvs.tla:498
-    if (asBoolean(thrifty(iface), $498_13)) {
-      // raftkvs.tla:499
+    // raftkvs.tla:531
+    if (asBoolean(thrifty(iface), $531_13)) {
+      // raftkvs.tla:532
       if (!iface.writeAt(
         frame.spare,
         srvId,
         setFilter(
-          domain(matched, $499_34),
-          (k) => lessThan(applyFunction(matched, k, $499_51), agreed, $499_51b),
-          $499_27
+          domain(matched, $532_34),
+          (k) => lessThan(applyFunction(matched, k, $532_51), agreed, $532_51b),
+          $532_27
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:500
+      // raftkvs.tla:533
       if (!iface.writeAt(
         frame.isAnswering,
         srvId,
-        lessOrEqual(subtract(agreed, committed, $500_33), maxAppendEntries(iface), $500_33b)
+        lessOrEqual(subtract(agreed, committed, $533_33), maxAppendEntries(iface), $533_33b)
       ))
         return BLOCKED;
     }
@@ -5847,74 +6083,74 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
 function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: AServerAdvanceCommitIndexFrame): number {
   const srvId = frame.srvId;
   const newCommitIndex = frame.newCommitIndex;
-  // raftkvs.tla:505
+  // raftkvs.tla:538
   const commitIndex = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex === undefined) return BLOCKED;
-  if (lessThan(commitIndex, newCommitIndex, $505_12)) {
-    // raftkvs.tla:90
-    if (asBoolean(exploreFail(iface), $90_29)) {
-      // raftkvs.tla:90
+  if (lessThan(commitIndex, newCommitIndex, $538_12)) {
+    // raftkvs.tla:93
+    if (asBoolean(exploreFail(iface), $93_29)) {
+      // raftkvs.tla:93
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:508
+    // raftkvs.tla:541
     const xlog = iface.readAt(frame.log, srvId);
     if (xlog === undefined) return BLOCKED;
     {
       const ownTerm = lazy(() => termAt(iface, xlog, newCommitIndex));
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
-      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $509_42)));
+      const far = lazy(() => lesser(iface, newCommitIndex, add(from_, maxApply(iface), $542_42)));
       const to = lazy(
-        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $509_68) ? far() : add(from_, 1, $509_110)
+        () => lessThan(termAt(iface, xlog, far()), ownTerm(), $542_68) ? far() : add(from_, 1, $542_110)
       );
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
-      const applied = applyLog(iface, xlog, add(from_, 1, $510_38), to(), sm, smDomain);
+      const applied = applyLog(iface, xlog, add(from_, 1, $543_38), to(), sm, smDomain);
       const entry = lazy(() => entryAt(iface, xlog, to()));
-      // raftkvs.tla:474
-      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $474_47))) return BLOCKED;
-      // raftkvs.tla:474
-      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $474_78))) return BLOCKED;
-      // raftkvs.tla:474
+      // raftkvs.tla:507
+      if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $507_47))) return BLOCKED;
+      // raftkvs.tla:507
+      if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $507_78))) return BLOCKED;
+      // raftkvs.tla:507
       if (!iface.writeAt(frame.commitIndex, srvId, to())) return BLOCKED;
-      // raftkvs.tla:512
-      if (equals(fieldOf(entry(), 'term', $512_13), ownTerm(), $512_13b)) {
-        // raftkvs.tla:512
+      // raftkvs.tla:545
+      if (equals(fieldOf(entry(), 'term', $545_13), ownTerm(), $545_13b)) {
+        // raftkvs.tla:545
         const answer_2 = appliedResponse$lazy(
           iface,
           entry(),
-          lazy(() => applyFunction(applied, 1, $512_73)),
-          lazy(() => applyFunction(applied, 2, $512_85)),
+          lazy(() => applyFunction(applied, 1, $545_73)),
+          lazy(() => applyFunction(applied, 2, $545_85)),
           () => srvId
         );
-        // raftkvs.tla:513
-        if (greaterThan(len(answer_2, $513_15), 0, $513_15b)) {
-          // raftkvs.tla:514
+        // raftkvs.tla:546
+        if (greaterThan(len(answer_2, $546_15), 0, $546_15b)) {
+          // raftkvs.tla:547
           if (equals(
-            fieldOf(fieldOf(entry(), 'cmd', $514_17), 'type', $514_17b),
+            fieldOf(fieldOf(entry(), 'cmd', $547_17), 'type', $547_17b),
             openSession(iface),
-            $514_17c
+            $547_17c
           ) ||
-            equals(fieldOf(fieldOf(entry(), 'cmd', $514_49), 'type', $514_49b), changeServer(iface), $514_49c)) {
-            // raftkvs.tla:515
+            equals(fieldOf(fieldOf(entry(), 'cmd', $547_49), 'type', $547_49b), changeServer(iface), $547_49c)) {
+            // raftkvs.tla:548
             const members_2 = iface.readAt(frame.members, srvId);
             if (members_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $515_19),
-              withServers(iface, applyFunction(answer_2, 1, $515_48), members_2)
+              fieldOf(entry(), 'client', $548_19),
+              withServers(iface, applyFunction(answer_2, 1, $548_48), members_2)
             ))
               return BLOCKED;
           } else {
-            // raftkvs.tla:516
+            // raftkvs.tla:549
             if (!iface.writeAt(
               frame.net,
-              fieldOf(entry(), 'client', $516_26),
-              applyFunction(answer_2, 1, $516_43)
+              fieldOf(entry(), 'client', $549_26),
+              applyFunction(answer_2, 1, $549_43)
             ))
               return BLOCKED;
           }
@@ -5923,9 +6159,9 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
     }
     return label$AServerAdvanceCommitIndex_applyLoop;
   }
-  // raftkvs.tla:521
+  // raftkvs.tla:554
   if (!iface.writeAt(frame.isAnswering, srvId, false)) return BLOCKED;
-  // raftkvs.tla:523
+  // raftkvs.tla:556
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const members_2 = iface.readAt(frame.members, srvId);
@@ -5934,15 +6170,15 @@ function AServerAdvanceCommitIndex_applyLoop(iface: ArchetypeInterface, frame: A
   if (members_3 === undefined) return BLOCKED;
   const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
   if (commitIndex_2 === undefined) return BLOCKED;
-  if (equals(state, leader(iface), $523_9) && isRemoved(iface, members_2, srvId) &&
-    lessOrEqual(fieldOf(members_3, 'index', $523_70), commitIndex_2, $523_70b)) {
-    // raftkvs.tla:144
+  if (equals(state, leader(iface), $556_9) && isRemoved(iface, members_2, srvId) &&
+    lessOrEqual(fieldOf(members_3, 'index', $556_70), commitIndex_2, $556_70b)) {
+    // raftkvs.tla:147
     const currentTerm = iface.readAt(frame.currentTerm, srvId);
     if (currentTerm === undefined) return BLOCKED;
     if (!iface.writeAt(
       frame.net,
       srvId,
-      requestVoteReply(iface, add(currentTerm, 1, $144_51), false, srvId, srvId)
+      requestVoteReply(iface, add(currentTerm, 1, $147_51), false, srvId, srvId)
     ))
       return BLOCKED;
   }
@@ -5969,25 +6205,25 @@ class AClientFrame extends Frame {
 }
 
 function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void {
-  // raftkvs.tla:598
+  // raftkvs.tla:631
   frame.leader = nil(iface);
-  // raftkvs.tla:599
+  // raftkvs.tla:632
   frame.reqIdx = 0;
-  // raftkvs.tla:600
+  // raftkvs.tla:633
   frame.isInDoubt = false;
-  // raftkvs.tla:601
+  // raftkvs.tla:634
   frame.session = nil(iface);
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
   let req = frame.req;
   let reqIdx = frame.reqIdx;
-  // raftkvs.tla:605
+  // raftkvs.tla:638
   const reqCh = iface.read(frame.reqCh);
   if (reqCh === undefined) return BLOCKED;
   req = reqCh;
-  // raftkvs.tla:606
-  reqIdx = add(reqIdx, 1, $606_15);
+  // raftkvs.tla:639
+  reqIdx = add(reqIdx, 1, $639_15);
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -5999,82 +6235,82 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:608
+  // raftkvs.tla:641
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $608_9)) {
-    // raftkvs.tla:590
+  if (asBoolean(isAbandoned, $641_9)) {
+    // raftkvs.tla:623
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
-    // raftkvs.tla:590
+    // raftkvs.tla:623
     req = nil(iface);
-    // raftkvs.tla:590
+    // raftkvs.tla:623
     isInDoubt = false;
-    // raftkvs.tla:610
+    // raftkvs.tla:643
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:611
+    // raftkvs.tla:644
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:612
-    if (equals(leader_2, nil(iface), $612_11)) {
-      // raftkvs.tla:612
+    // raftkvs.tla:645
+    if (equals(leader_2, nil(iface), $645_11)) {
+      // raftkvs.tla:645
       const i_set = iface.choices.recall() ?? iface.choices.keep(
         setFilter(
-          domain(known, $612_44),
-          (j) => fieldOf(applyFunction(known, j, $612_59), 'isMember', $612_59b),
-          $612_37
+          domain(known, $645_44),
+          (j) => fieldOf(applyFunction(known, j, $645_59), 'isMember', $645_59b),
+          $645_37
         )
       );
-      const i_count = elementCount(i_set, $612_37);
+      const i_count = elementCount(i_set, $645_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $612_37);
-      // raftkvs.tla:613
+      const i = elementAt(i_set, iface.choose(0, i_count), $645_37);
+      // raftkvs.tla:646
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:613
+          // raftkvs.tla:646
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $613_25)) return BLOCKED;
+          if (!!asBoolean(fd, $646_25)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:613
+          // raftkvs.tla:646
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $613_45)) return BLOCKED;
+          if (!asBoolean(timeout, $646_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:614
+      // raftkvs.tla:647
       leader_2 = i;
     }
-    // raftkvs.tla:616
-    if (equals(session, nil(iface), $616_11) && inDomain(leader_2, known, $616_39, $616_28) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $616_55), 'isOld', $616_55b), $616_55b)) {
-      // raftkvs.tla:616
-      session = fieldOf(req, 'session', $616_89);
+    // raftkvs.tla:649
+    if (equals(session, nil(iface), $649_11) && inDomain(leader_2, known, $649_39, $649_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $649_55), 'isOld', $649_55b), $649_55b)) {
+      // raftkvs.tla:649
+      session = fieldOf(req, 'session', $649_89);
     }
-    // raftkvs.tla:617
-    if (inDomain(leader_2, known, $617_22, $617_11) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $617_39), 'isOld', $617_39b), $617_39b) ||
-        notEquals(session, nil(iface), $617_62) && isVersion1Command(iface, req))) {
-      // raftkvs.tla:94
-      if (asBoolean(exploreFail(iface), $94_7)) {
-        // raftkvs.tla:94
+    // raftkvs.tla:650
+    if (inDomain(leader_2, known, $650_22, $650_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $650_39), 'isOld', $650_39b), $650_39b) ||
+        notEquals(session, nil(iface), $650_62) && isVersion1Command(iface, req))) {
+      // raftkvs.tla:97
+      if (asBoolean(exploreFail(iface), $97_7)) {
+        // raftkvs.tla:97
         switch (iface.choose(2, 2)) {
           case 0: {
-            // raftkvs.tla:94
+            // raftkvs.tla:97
             if (!iface.writeAt(
               frame.net,
               leader_2,
               clientRequest(
                 iface,
-                equals(session, nil(iface), $618_39) ? openSessionCommand(iface, req) : req,
+                equals(session, nil(iface), $651_39) ? openSessionCommand(iface, req) : req,
                 session,
-                equals(session, nil(iface), $619_39) ? fieldOf(req, 'nonce', $619_58) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $619_81), 'cluster', $619_81b),
+                equals(session, nil(iface), $652_39) ? fieldOf(req, 'nonce', $652_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $652_81), 'cluster', $652_81b),
                 iface.self,
                 leader_2
               )
@@ -6083,44 +6319,44 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
             break;
           }
           default: {
-            // raftkvs.tla:94
+            // raftkvs.tla:97
             const fd = iface.readAt(frame.fd, leader_2);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $94_66)) return BLOCKED;
+            if (!asBoolean(fd, $97_66)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:94
+        // raftkvs.tla:97
         if (!iface.writeAt(
           frame.net,
           leader_2,
           clientRequest(
             iface,
-            equals(session, nil(iface), $618_39) ? openSessionCommand(iface, req) : req,
+            equals(session, nil(iface), $651_39) ? openSessionCommand(iface, req) : req,
             session,
-            equals(session, nil(iface), $619_39) ? fieldOf(req, 'nonce', $619_58) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $619_81), 'cluster', $619_81b),
+            equals(session, nil(iface), $652_39) ? fieldOf(req, 'nonce', $652_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $652_81), 'cluster', $652_81b),
             iface.self,
             leader_2
           )
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:620
+      // raftkvs.tla:653
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:622
+      // raftkvs.tla:655
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $622_15)) return BLOCKED;
-      // raftkvs.tla:623
+      if (!asBoolean(timeout, $655_15)) return BLOCKED;
+      // raftkvs.tla:656
       if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:623
+      // raftkvs.tla:656
       leader_2 = nil(iface);
-      // raftkvs.tla:624
+      // raftkvs.tla:657
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6135,84 +6371,84 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:628
+  // raftkvs.tla:661
   switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:629
+      // raftkvs.tla:662
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:630
+      // raftkvs.tla:663
       const message = resp;
-      const result = fieldOf(message, 'mresponse', $630_38);
-      // raftkvs.tla:631
+      const result = fieldOf(message, 'mresponse', $663_38);
+      // raftkvs.tla:664
       resp = nil(iface);
-      // raftkvs.tla:632
-      if (notEquals(fieldOf(result, 'session', $632_13), session, $632_13b) ||
+      // raftkvs.tla:665
+      if (notEquals(fieldOf(result, 'session', $665_13), session, $665_13b) ||
         notEquals(
-          fieldOf(result, 'idx', $632_41),
-          equals(session, nil(iface), $632_58) ? fieldOf(req, 'nonce', $632_77) : reqIdx,
-          $632_41b
+          fieldOf(result, 'idx', $665_41),
+          equals(session, nil(iface), $665_58) ? fieldOf(req, 'nonce', $665_77) : reqIdx,
+          $665_41b
         )) {
-        // raftkvs.tla:633
+        // raftkvs.tla:666
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $634_21), $634_21) &&
-        memberOf(fieldOf(result, 'value', $634_41), refusals(iface), $634_41b)) {
-        // raftkvs.tla:634
-        // raftkvs.tla:590
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $667_21), $667_21) &&
+        memberOf(fieldOf(result, 'value', $667_41), refusals(iface), $667_41b)) {
+        // raftkvs.tla:667
+        // raftkvs.tla:623
         if (!iface.write(
           frame.respCh,
-          failure(iface, iface.self, reqIdx, fieldOf(result, 'value', $635_40), isInDoubt)
+          failure(iface, iface.self, reqIdx, fieldOf(result, 'value', $668_40), isInDoubt)
         ))
           return BLOCKED;
-        // raftkvs.tla:590
+        // raftkvs.tla:623
         req = nil(iface);
-        // raftkvs.tla:590
+        // raftkvs.tla:623
         isInDoubt = false;
         frame.req = req;
         frame.resp = resp;
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:637
-        leader_2 = fieldOf(message, 'mleaderHint', $637_21);
-        // raftkvs.tla:638
-        if (!asBoolean(fieldOf(message, 'msuccess', $638_16), $638_16) &&
-          (notEquals(leader_2, nil(iface), $638_37) || equals(session, nil(iface), $638_53))) {
-          // raftkvs.tla:639
+        // raftkvs.tla:670
+        leader_2 = fieldOf(message, 'mleaderHint', $670_21);
+        // raftkvs.tla:671
+        if (!asBoolean(fieldOf(message, 'msuccess', $671_16), $671_16) &&
+          (notEquals(leader_2, nil(iface), $671_37) || equals(session, nil(iface), $671_53))) {
+          // raftkvs.tla:672
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $640_22)) {
-          // raftkvs.tla:640
-          // raftkvs.tla:641
-          session = equals(fieldOf(result, 'opened', $641_27), nil(iface), $641_27b)
-            ? fieldOf(req, 'session', $641_52)
-            : fieldOf(result, 'opened', $641_69);
-          // raftkvs.tla:642
+        } else if (equals(session, nil(iface), $673_22)) {
+          // raftkvs.tla:673
+          // raftkvs.tla:674
+          session = equals(fieldOf(result, 'opened', $674_27), nil(iface), $674_27b)
+            ? fieldOf(req, 'session', $674_52)
+            : fieldOf(result, 'opened', $674_69);
+          // raftkvs.tla:675
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:643
-          if (asBoolean(fieldOf(message, 'msuccess', $643_22), $643_22)) {
-            // raftkvs.tla:590
+          // raftkvs.tla:676
+          if (asBoolean(fieldOf(message, 'msuccess', $676_22), $676_22)) {
+            // raftkvs.tla:623
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
-            // raftkvs.tla:590
+            // raftkvs.tla:623
             req = nil(iface);
-            // raftkvs.tla:590
+            // raftkvs.tla:623
             isInDoubt = false;
           } else {
-            // raftkvs.tla:590
+            // raftkvs.tla:623
             if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, sessionEnded(iface), isInDoubt)))
               return BLOCKED;
-            // raftkvs.tla:590
+            // raftkvs.tla:623
             req = nil(iface);
-            // raftkvs.tla:590
+            // raftkvs.tla:623
             isInDoubt = false;
-            // raftkvs.tla:647
+            // raftkvs.tla:680
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -6225,26 +6461,26 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     default: {
-      // raftkvs.tla:652
+      // raftkvs.tla:685
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $652_12) && !asBoolean(isAbandoned, $652_24)) {
-        // raftkvs.tla:652
+      if (!asBoolean(timeout, $685_12) && !asBoolean(isAbandoned, $685_24)) {
+        // raftkvs.tla:685
         const fd = iface.readAt(frame.fd, leader_2);
         if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $652_45)) return BLOCKED;
-        // raftkvs.tla:652
+        if (!asBoolean(fd, $685_45)) return BLOCKED;
+        // raftkvs.tla:685
         const netLen = iface.readAt(frame.netLen, iface.self);
         if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $652_64)) return BLOCKED;
+        if (!equals(netLen, 0, $685_64)) return BLOCKED;
       }
-      // raftkvs.tla:653
-      isInDoubt = notEquals(session, nil(iface), $653_20);
-      // raftkvs.tla:654
+      // raftkvs.tla:686
+      isInDoubt = notEquals(session, nil(iface), $686_20);
+      // raftkvs.tla:687
       leader_2 = nil(iface);
-      // raftkvs.tla:655
+      // raftkvs.tla:688
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -6275,22 +6511,22 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
   frame: AServerTakeSnapshotFrame
 ): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:670
+  // raftkvs.tla:703
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:671
-    if (!greaterThan(fieldOf(config, 'index', $671_13), 0, $671_13b)) return BLOCKED;
-    // raftkvs.tla:672
+    // raftkvs.tla:704
+    if (!greaterThan(fieldOf(config, 'index', $704_13), 0, $704_13b)) return BLOCKED;
+    // raftkvs.tla:705
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6298,7 +6534,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $673_26) ? applyFunction(matchIndex, srvId, $673_53) : committed
+      () => equals(state, leader(iface), $706_26) ? applyFunction(matchIndex, srvId, $706_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6307,34 +6543,34 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:676
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $676_23), $676_15) &&
-      greaterOrEqual(written(), committed, $676_37) &&
-      lessOrEqual(fieldOf(config, 'index', $676_61), committed, $676_61b)))
+    // raftkvs.tla:709
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $709_23), $709_15) &&
+      greaterOrEqual(written(), committed, $709_37) &&
+      lessOrEqual(fieldOf(config, 'index', $709_61), committed, $709_61b)))
       return BLOCKED;
-    // raftkvs.tla:677
+    // raftkvs.tla:710
     if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
       return BLOCKED;
-    // raftkvs.tla:678
+    // raftkvs.tla:711
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$48(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $678_58), $678_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $711_58), $711_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:679
+    // raftkvs.tla:712
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $679_13) &&
+    if (equals(state_2, leader(iface), $712_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $679_57), $679_50), $679_38),
+        cardinality(domain(fieldOf(now, 'sessions', $712_57), $712_50), $712_38),
         maxSessions(iface),
-        $679_38b
+        $712_38b
       )) {
-      // raftkvs.tla:681
+      // raftkvs.tla:714
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6347,16 +6583,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $682_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $715_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:683
+      // raftkvs.tla:716
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:684
+      // raftkvs.tla:717
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6387,57 +6623,57 @@ class AServerReconfigureFrame extends Frame {
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:763
+  // raftkvs.tla:796
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $763_20));
-    // raftkvs.tla:764
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $796_20));
+    // raftkvs.tla:797
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $764_11)) {
-      // raftkvs.tla:765
+    if (notEquals(state, leader(iface), $797_11)) {
+      // raftkvs.tla:798
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $765_15), nil(iface), $765_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $766_18), 0, $766_18b)) {
-      // raftkvs.tla:766
-      // raftkvs.tla:769
+      if (!notEquals(fieldOf(changesCh, 'msource', $798_15), nil(iface), $798_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $799_18), 0, $799_18b)) {
+      // raftkvs.tla:799
+      // raftkvs.tla:802
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:770
-        if (!equals(fieldOf(known, 'old', $770_17), emptySet, $770_17b)) return BLOCKED;
-        // raftkvs.tla:771
-        if (notEquals(fieldOf(known, 'new', $771_15), founders(iface), $771_15b)) {
-          // raftkvs.tla:771
+        // raftkvs.tla:803
+        if (!equals(fieldOf(known, 'old', $803_17), emptySet, $803_17b)) return BLOCKED;
+        // raftkvs.tla:804
+        if (notEquals(fieldOf(known, 'new', $804_15), founders(iface), $804_15b)) {
+          // raftkvs.tla:804
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $771_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $804_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:745
+      // raftkvs.tla:778
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $773_23),
+          except(config(), 'cluster', incarnation, $806_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $745_63),
-          $745_38
+          () => add(lastIndex(iface, xlog), 1, $778_63),
+          $778_38
         );
-        // raftkvs.tla:746
+        // raftkvs.tla:779
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:747
+        // raftkvs.tla:780
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -6453,57 +6689,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$46(/* members: */ indexed),
-                  $748_46
+                  $781_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:749
+        // raftkvs.tla:782
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:750
+        // raftkvs.tla:783
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:752
+      // raftkvs.tla:785
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:774
+      // raftkvs.tla:807
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:776
+          // raftkvs.tla:809
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $776_49));
-          // raftkvs.tla:739
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $809_49));
+          // raftkvs.tla:772
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
             return BLOCKED;
-          // raftkvs.tla:740
+          // raftkvs.tla:773
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
-          // raftkvs.tla:778
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
+          // raftkvs.tla:811
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -6515,30 +6751,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $779_53), srvId, $779_53b)
+              unionWith(union(reachable, heard, $812_53), srvId, $812_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $780_43),
-              lazy(() => fieldOf(cmd(), 'value', $780_55)),
+              fieldOf(cmd(), 'server', $813_43),
+              lazy(() => fieldOf(cmd(), 'value', $813_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $781_25) &&
+            () => equals(refusal_2(), noValue(iface), $814_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $781_64),
-                fieldOf(sm, 'sessions', $781_81)
+                fieldOf(request, 'msource', $814_64),
+                fieldOf(sm, 'sessions', $814_81)
               )
           );
-          // raftkvs.tla:745
+          // raftkvs.tla:778
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -6547,17 +6783,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $782_60)),
-                  fieldOf(cmd(), 'value', $782_72)
+                  lazy(() => fieldOf(cmd(), 'server', $815_60)),
+                  fieldOf(cmd(), 'value', $815_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $745_63),
-              $745_38
+              () => add(lastIndex(iface, xlog), 1, $778_63),
+              $778_38
             );
-            // raftkvs.tla:746
+            // raftkvs.tla:779
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:747
+            // raftkvs.tla:780
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6569,105 +6805,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $783_27),
+                    /* client: */ fieldOf(request, 'msource', $816_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $783_44),
+                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $816_44),
                       record$46(/* members: */ indexed),
-                      $748_46
+                      $781_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:749
+            // raftkvs.tla:782
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:750
+            // raftkvs.tla:783
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:752
+          // raftkvs.tla:785
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:788
+          // raftkvs.tla:821
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $788_21));
-          const j_count = elementCount(j_set, $788_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $821_21));
+          const j_count = elementCount(j_set, $821_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $788_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $821_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $788_51), 'name', $788_51b));
-          // raftkvs.tla:789
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $821_51), 'name', $821_51b));
+          // raftkvs.tla:822
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:791
+          // raftkvs.tla:824
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $791_15), j, $791_15b), 'name', $791_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $824_15), j, $824_15b), 'name', $824_15c),
             name(),
-            $791_15d
+            $824_15d
           )) {
-            // raftkvs.tla:792
+            // raftkvs.tla:825
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $792_28), $792_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $825_28), $825_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $792_45), 'since', $792_45b),
+                fieldOf(applyFunction(joining_3, j, $825_45), 'since', $825_45b),
                 lastIndex(iface, log),
-                $792_45c
+                $825_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:739
+          // raftkvs.tla:772
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
             return BLOCKED;
-          // raftkvs.tla:740
+          // raftkvs.tla:773
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
-          // raftkvs.tla:795
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
+          // raftkvs.tla:828
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $795_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $828_54))
           );
-          // raftkvs.tla:745
+          // raftkvs.tla:778
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $796_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $829_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $745_63),
-              $745_38
+              () => add(lastIndex(iface, xlog), 1, $778_63),
+              $778_38
             );
-            // raftkvs.tla:746
+            // raftkvs.tla:779
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:747
+            // raftkvs.tla:780
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6683,102 +6919,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $748_46
+                      $781_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:749
+            // raftkvs.tla:782
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:750
+            // raftkvs.tla:783
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:752
+          // raftkvs.tla:785
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:801
+          // raftkvs.tla:834
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $801_35), $801_28),
-                fieldOf(config(), 'voters', $801_52),
-                $801_28b
+                domain(fieldOf(config(), 'servers', $834_35), $834_28),
+                fieldOf(config(), 'voters', $834_52),
+                $834_28b
               ),
               (k) => isMember(iface, config(), k),
-              $801_21
+              $834_21
             )
           );
-          const j_count = elementCount(j_set, $801_21);
+          const j_count = elementCount(j_set, $834_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $801_21);
-          // raftkvs.tla:739
+          const j = elementAt(j_set, iface.choose(2, j_count), $834_21);
+          // raftkvs.tla:772
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $739_9), 0, $739_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $739_29), commitIndex, $739_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
             return BLOCKED;
-          // raftkvs.tla:740
+          // raftkvs.tla:773
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $740_9)) return BLOCKED;
-          // raftkvs.tla:803
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
+          // raftkvs.tla:836
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $803_26, $803_17)) return BLOCKED;
-          // raftkvs.tla:804
+          if (!!inDomain(j, joining, $836_26, $836_17)) return BLOCKED;
+          // raftkvs.tla:837
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $804_17),
+            applyFunction(matchIndex, j, $837_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $804_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $804_63)
+              fieldOf(config(), 'index', $837_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $837_63)
             ),
-            $804_17b
+            $837_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:805
+          // raftkvs.tla:838
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $805_27))) return BLOCKED;
-          // raftkvs.tla:745
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $838_27))) return BLOCKED;
+          // raftkvs.tla:778
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $806_51), $806_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $839_51), $839_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $745_63),
-              $745_38
+              () => add(lastIndex(iface, xlog), 1, $778_63),
+              $778_38
             );
-            // raftkvs.tla:746
+            // raftkvs.tla:779
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:747
+            // raftkvs.tla:780
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6794,39 +7030,64 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $748_46
+                      $781_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:749
+            // raftkvs.tla:782
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $749_56), $749_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:750
+            // raftkvs.tla:783
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $750_54), $750_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:752
+          // raftkvs.tla:785
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
     }
   }
   return label$AServerReconfigure_serverReconfigureLoop;
+}
+
+// -------- archetype ARestore --------
+
+class ARestoreFrame extends Frame {
+  name: Value = defaultInitValue;
+  data: Value = defaultInitValue;
+  currentTerm!: Resource;
+  plog!: Resource;
+  snapshot!: Resource;
+  cluster!: Resource;
+}
+
+function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): number {
+  const name = frame.name;
+  const data = frame.data;
+  // raftkvs.tla:919
+  if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
+  // raftkvs.tla:919
+  if (!iface.write(frame.cluster, name)) return BLOCKED;
+  // raftkvs.tla:920
+  if (!iface.write(frame.plog, record$50(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  // raftkvs.tla:921
+  if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, data))) return BLOCKED;
+  return DONE;
 }
 
 // -------- archetype AServerJoin --------
@@ -6857,120 +7118,120 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:887
+  // raftkvs.tla:929
   frame.greeted = emptySet;
 }
 
 function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoinFrame): number {
   const srvId = frame.srvId;
   let greeted = frame.greeted;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:892
+  // raftkvs.tla:934
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:893
+    // raftkvs.tla:935
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:894
+        // raftkvs.tla:936
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $894_15) &&
-          notEquals(fieldOf(config, 'cluster', $894_43), unknown_(iface), $894_43b)))
+        if (!(equals(cluster, unknown_(iface), $936_15) &&
+          notEquals(fieldOf(config, 'cluster', $936_43), unknown_(iface), $936_43b)))
           return BLOCKED;
-        // raftkvs.tla:895
+        // raftkvs.tla:937
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $895_37), $895_15)) return BLOCKED;
-        // raftkvs.tla:896
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $896_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $937_37), $937_15)) return BLOCKED;
+        // raftkvs.tla:938
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $938_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:898
+        // raftkvs.tla:940
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $898_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $898_52), $898_45, $898_35)))
+        if (!(asBoolean(isLearner, $940_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $940_52), $940_45, $940_35)))
           return BLOCKED;
-        // raftkvs.tla:899
+        // raftkvs.tla:941
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $899_15), srvId, $899_15b), 'name', $899_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $941_15), srvId, $941_15b), 'name', $941_15c),
           incarnation,
-          $899_15d
+          $941_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:900
+        // raftkvs.tla:942
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $900_37), srvId, $900_37b), 'index', $900_37c),
-          $900_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $942_37), srvId, $942_37b), 'index', $942_37c),
+          $942_15
         ))
           return BLOCKED;
-        // raftkvs.tla:147
+        // raftkvs.tla:150
         if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-        // raftkvs.tla:147
+        // raftkvs.tla:150
         if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         break;
       }
       case 2: {
-        // raftkvs.tla:903
+        // raftkvs.tla:945
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $903_15) && asBoolean(isVouchedFor, $903_35))) return BLOCKED;
-        // raftkvs.tla:904
+        if (!(asBoolean(isLearner, $945_15) && asBoolean(isVouchedFor, $945_35))) return BLOCKED;
+        // raftkvs.tla:946
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:905
-        if (equals(fieldOf(config, 'index', $905_15), 0, $905_15b) ||
+        // raftkvs.tla:947
+        if (equals(fieldOf(config, 'index', $947_15), 0, $947_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $905_60),
-                  (j) => notEquals(applyFunction(known, j, $905_75), 'new', $905_75b),
-                  $905_53
+                  domain(known, $947_60),
+                  (j) => notEquals(applyFunction(known, j, $947_75), 'new', $947_75b),
+                  $947_53
                 ),
                 srvId,
-                $905_53b
+                $947_53b
               )
             )
           )) {
-          // raftkvs.tla:147
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:147
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:907
+          // raftkvs.tla:949
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:908
+              // raftkvs.tla:950
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $908_55),
-                  (j) => notEquals(applyFunction(known, j, $908_70), 'data', $908_70b),
-                  $908_46
+                  domain(known, $950_55),
+                  (j) => notEquals(applyFunction(known, j, $950_70), 'data', $950_70b),
+                  $950_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:909
+              // raftkvs.tla:951
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $909_19)) return BLOCKED;
-              // raftkvs.tla:873
+              if (!asBoolean(foundingTimeout, $951_19)) return BLOCKED;
+              // raftkvs.tla:906
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -6986,8 +7247,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $874_34),
-                  fieldOf(last(), 'index', $874_58),
+                  add(commitIndex, 1, $907_34),
+                  fieldOf(last(), 'index', $907_58),
                   sm,
                   smDomain
                 )
@@ -6997,27 +7258,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $875_17),
+                    except(config, 'cluster', incarnation, $908_17),
                     'voters',
-                    () => makeSet([srvId], $875_75),
-                    $875_17
+                    () => makeSet([srvId], $908_75),
+                    $908_17
                   ),
                   'leaving',
                   emptySet,
-                  $875_17
+                  $908_17
                 )
               );
-              // raftkvs.tla:692
+              // raftkvs.tla:725
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $692_49))
+                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $725_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:693
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$12, $693_17)))
+              // raftkvs.tla:726
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $726_17)))
                 return BLOCKED;
-              // raftkvs.tla:694
+              // raftkvs.tla:727
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -7026,70 +7287,70 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$51(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $876_26)
+                    /* sm: */ applyFunction(applied(), 1, $909_26)
                   ),
-                  $694_22
+                  $727_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:695
+              // raftkvs.tla:728
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:696
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $876_26))) return BLOCKED;
-              // raftkvs.tla:696
+              // raftkvs.tla:729
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $909_26))) return BLOCKED;
+              // raftkvs.tla:729
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $876_26), 'data', $696_48), $696_41)
+                domain(fieldOf(applyFunction(applied(), 1, $909_26), 'data', $729_48), $729_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:696
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $696_81))) return BLOCKED;
-              // raftkvs.tla:877
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $877_23))) return BLOCKED;
-              // raftkvs.tla:147
+              // raftkvs.tla:729
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $729_81))) return BLOCKED;
+              // raftkvs.tla:910
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $910_23))) return BLOCKED;
+              // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:147
+              // raftkvs.tla:150
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:859
+              // raftkvs.tla:892
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:859
+                  // raftkvs.tla:892
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $911_49), srvId, $911_49b),
-                        $911_27
+                        unionWith(domain(known, $953_49), srvId, $953_49b),
+                        $953_27
                       ),
                       greeted,
-                      $859_22
+                      $892_22
                     )
                   );
-                  const j_count = elementCount(j_set, $859_22);
+                  const j_count = elementCount(j_set, $892_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $859_22);
-                  // raftkvs.tla:860
+                  const j = elementAt(j_set, iface.choose(3, j_count), $892_22);
+                  // raftkvs.tla:893
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:100
+                  // raftkvs.tla:103
                   {
                     const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
-                    // raftkvs.tla:101
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
+                    // raftkvs.tla:104
                     const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                     if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $101_10)) {
-                      // raftkvs.tla:94
-                      if (asBoolean(exploreFail(iface), $94_7)) {
-                        // raftkvs.tla:94
+                    if (!asBoolean(isLearner_2, $104_10)) {
+                      // raftkvs.tla:97
+                      if (asBoolean(exploreFail(iface), $97_7)) {
+                        // raftkvs.tla:97
                         switch (iface.choose(4, 2)) {
                           case 0: {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             const cluster = iface.readAt(frame.cluster, srvId);
                             if (cluster === undefined) return BLOCKED;
                             if (!iface.writeAt(
@@ -7101,14 +7362,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             break;
                           }
                           default: {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $94_66)) return BLOCKED;
+                            if (!asBoolean(fd, $97_66)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:94
+                        // raftkvs.tla:97
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -7119,17 +7380,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           return BLOCKED;
                       }
                     } else {
-                      // raftkvs.tla:103
+                      // raftkvs.tla:106
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:104
+                      // raftkvs.tla:107
                       if (isUpgraded(iface, known_2, to())) {
-                        // raftkvs.tla:94
-                        if (asBoolean(exploreFail(iface), $94_7)) {
-                          // raftkvs.tla:94
+                        // raftkvs.tla:97
+                        if (asBoolean(exploreFail(iface), $97_7)) {
+                          // raftkvs.tla:97
                           switch (iface.choose(5, 2)) {
                             case 0: {
-                              // raftkvs.tla:94
+                              // raftkvs.tla:97
                               const cluster = iface.readAt(frame.cluster, srvId);
                               if (cluster === undefined) return BLOCKED;
                               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7143,14 +7404,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                               break;
                             }
                             default: {
-                              // raftkvs.tla:94
+                              // raftkvs.tla:97
                               const fd = iface.readAt(frame.fd, to());
                               if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $94_66)) return BLOCKED;
+                              if (!asBoolean(fd, $97_66)) return BLOCKED;
                             }
                           }
                         } else {
-                          // raftkvs.tla:94
+                          // raftkvs.tla:97
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7163,49 +7424,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             return BLOCKED;
                         }
                       } else {
-                        // raftkvs.tla:106
+                        // raftkvs.tla:109
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $106_25), $106_18) &&
-                          equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
-                          equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
-                          // raftkvs.tla:94
-                          if (asBoolean(exploreFail(iface), $94_7)) {
-                            // raftkvs.tla:94
+                        if (memberOf(to(), fieldOf(known_2, 'old', $109_25), $109_18) &&
+                          equals(fieldOf(members_2, 'index', $109_38), 0, $109_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $109_66), appendEntriesResponse(iface), $109_66b)) {
+                          // raftkvs.tla:97
+                          if (asBoolean(exploreFail(iface), $97_7)) {
+                            // raftkvs.tla:97
                             switch (iface.choose(6, 2)) {
                               case 0: {
-                                // raftkvs.tla:94
+                                // raftkvs.tla:97
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                                 break;
                               }
                               default: {
-                                // raftkvs.tla:94
+                                // raftkvs.tla:97
                                 const fd = iface.readAt(frame.fd, to());
                                 if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $94_66)) return BLOCKED;
+                                if (!asBoolean(fd, $97_66)) return BLOCKED;
                               }
                             }
                           } else {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           }
                         }
                       }
                     }
                   }
-                  // raftkvs.tla:862
-                  greeted = unionWith(greeted, j, $862_16);
-                  // raftkvs.tla:863
+                  // raftkvs.tla:895
+                  greeted = unionWith(greeted, j, $895_16);
+                  // raftkvs.tla:896
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:865
+                  // raftkvs.tla:898
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $865_11) && asBoolean(joinTimeout, $865_27)))
+                  if (!(notEquals(greeted, emptySet, $898_11) && asBoolean(joinTimeout, $898_27)))
                     return BLOCKED;
-                  // raftkvs.tla:866
+                  // raftkvs.tla:899
                   greeted = emptySet;
                 }
               }
@@ -7215,98 +7476,98 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:914
+        // raftkvs.tla:956
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $914_15) && memberOf(srvId, founders(iface), $914_35))) return BLOCKED;
-        // raftkvs.tla:915
+        if (!(asBoolean(isLearner, $956_15) && memberOf(srvId, founders(iface), $956_35))) return BLOCKED;
+        // raftkvs.tla:957
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $915_15)) return BLOCKED;
-        // raftkvs.tla:916
+        if (!equals(lastIndex(iface, log), 0, $957_15)) return BLOCKED;
+        // raftkvs.tla:958
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $916_23);
-        // raftkvs.tla:917
+        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $958_23);
+        // raftkvs.tla:959
         if (!forAll(
-          domain(known, $917_26),
-          (j) => notEquals(applyFunction(known, j, $917_41), 'data', $917_41b),
-          $917_17
+          domain(known, $959_26),
+          (j) => notEquals(applyFunction(known, j, $959_41), 'data', $959_41b),
+          $959_17
         ))
           return BLOCKED;
-        // raftkvs.tla:918
-        if (equals(contacts(iface), makeSet([srvId], $918_26), $918_15)) {
-          // raftkvs.tla:919
+        // raftkvs.tla:960
+        if (equals(contacts(iface), makeSet([srvId], $960_26), $960_15)) {
+          // raftkvs.tla:961
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $919_19)) return BLOCKED;
-          // raftkvs.tla:147
+          if (!asBoolean(foundingTimeout, $961_19)) return BLOCKED;
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:147
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $921_41), $921_22)) {
-          // raftkvs.tla:921
-          // raftkvs.tla:147
+        } else if (subsetOf(contacts(iface), domain(known, $963_41), $963_22)) {
+          // raftkvs.tla:963
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:147
+          // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:922
+          // raftkvs.tla:964
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:923
+          // raftkvs.tla:965
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:924
+              // raftkvs.tla:966
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $924_35),
-                  (j) => equals(applyFunction(known, j, $924_50), 'new', $924_50b),
-                  $924_28
+                  domain(known, $966_35),
+                  (j) => equals(applyFunction(known, j, $966_50), 'new', $966_50b),
+                  $966_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:925
+              // raftkvs.tla:967
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $925_19)) return BLOCKED;
-              // raftkvs.tla:147
+              if (!asBoolean(foundingTimeout, $967_19)) return BLOCKED;
+              // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-              // raftkvs.tla:147
+              // raftkvs.tla:150
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:926
+              // raftkvs.tla:968
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:859
+              // raftkvs.tla:892
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:859
+                  // raftkvs.tla:892
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $927_38), $927_27), greeted, $859_22)
+                    difference(difference(contacts(iface), domain(known, $969_38), $969_27), greeted, $892_22)
                   );
-                  const j_count = elementCount(j_set, $859_22);
+                  const j_count = elementCount(j_set, $892_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $859_22);
-                  // raftkvs.tla:860
+                  const j = elementAt(j_set, iface.choose(9, j_count), $892_22);
+                  // raftkvs.tla:893
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
-                  // raftkvs.tla:100
+                  // raftkvs.tla:103
                   {
                     const plain = lazy(() => join(iface, srvId, j));
-                    const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
-                    // raftkvs.tla:101
+                    const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
+                    // raftkvs.tla:104
                     const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                     if (isLearner_2 === undefined) return BLOCKED;
-                    if (!asBoolean(isLearner_2, $101_10)) {
-                      // raftkvs.tla:94
-                      if (asBoolean(exploreFail(iface), $94_7)) {
-                        // raftkvs.tla:94
+                    if (!asBoolean(isLearner_2, $104_10)) {
+                      // raftkvs.tla:97
+                      if (asBoolean(exploreFail(iface), $97_7)) {
+                        // raftkvs.tla:97
                         switch (iface.choose(10, 2)) {
                           case 0: {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             const cluster = iface.readAt(frame.cluster, srvId);
                             if (cluster === undefined) return BLOCKED;
                             if (!iface.writeAt(
@@ -7318,14 +7579,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             break;
                           }
                           default: {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             const fd = iface.readAt(frame.fd, to());
                             if (fd === undefined) return BLOCKED;
-                            if (!asBoolean(fd, $94_66)) return BLOCKED;
+                            if (!asBoolean(fd, $97_66)) return BLOCKED;
                           }
                         }
                       } else {
-                        // raftkvs.tla:94
+                        // raftkvs.tla:97
                         const cluster = iface.readAt(frame.cluster, srvId);
                         if (cluster === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -7336,17 +7597,17 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                           return BLOCKED;
                       }
                     } else {
-                      // raftkvs.tla:103
+                      // raftkvs.tla:106
                       const known_2 = iface.read(frame.versions);
                       if (known_2 === undefined) return BLOCKED;
-                      // raftkvs.tla:104
+                      // raftkvs.tla:107
                       if (isUpgraded(iface, known_2, to())) {
-                        // raftkvs.tla:94
-                        if (asBoolean(exploreFail(iface), $94_7)) {
-                          // raftkvs.tla:94
+                        // raftkvs.tla:97
+                        if (asBoolean(exploreFail(iface), $97_7)) {
+                          // raftkvs.tla:97
                           switch (iface.choose(11, 2)) {
                             case 0: {
-                              // raftkvs.tla:94
+                              // raftkvs.tla:97
                               const cluster = iface.readAt(frame.cluster, srvId);
                               if (cluster === undefined) return BLOCKED;
                               const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7360,14 +7621,14 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                               break;
                             }
                             default: {
-                              // raftkvs.tla:94
+                              // raftkvs.tla:97
                               const fd = iface.readAt(frame.fd, to());
                               if (fd === undefined) return BLOCKED;
-                              if (!asBoolean(fd, $94_66)) return BLOCKED;
+                              if (!asBoolean(fd, $97_66)) return BLOCKED;
                             }
                           }
                         } else {
-                          // raftkvs.tla:94
+                          // raftkvs.tla:97
                           const cluster = iface.readAt(frame.cluster, srvId);
                           if (cluster === undefined) return BLOCKED;
                           const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -7380,49 +7641,49 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                             return BLOCKED;
                         }
                       } else {
-                        // raftkvs.tla:106
+                        // raftkvs.tla:109
                         const members_2 = iface.readAt(frame.members, srvId);
                         if (members_2 === undefined) return BLOCKED;
-                        if (memberOf(to(), fieldOf(known_2, 'old', $106_25), $106_18) &&
-                          equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
-                          equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
-                          // raftkvs.tla:94
-                          if (asBoolean(exploreFail(iface), $94_7)) {
-                            // raftkvs.tla:94
+                        if (memberOf(to(), fieldOf(known_2, 'old', $109_25), $109_18) &&
+                          equals(fieldOf(members_2, 'index', $109_38), 0, $109_38b) &&
+                          equals(fieldOf(plain(), 'mtype', $109_66), appendEntriesResponse(iface), $109_66b)) {
+                          // raftkvs.tla:97
+                          if (asBoolean(exploreFail(iface), $97_7)) {
+                            // raftkvs.tla:97
                             switch (iface.choose(12, 2)) {
                               case 0: {
-                                // raftkvs.tla:94
+                                // raftkvs.tla:97
                                 if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                                 break;
                               }
                               default: {
-                                // raftkvs.tla:94
+                                // raftkvs.tla:97
                                 const fd = iface.readAt(frame.fd, to());
                                 if (fd === undefined) return BLOCKED;
-                                if (!asBoolean(fd, $94_66)) return BLOCKED;
+                                if (!asBoolean(fd, $97_66)) return BLOCKED;
                               }
                             }
                           } else {
-                            // raftkvs.tla:94
+                            // raftkvs.tla:97
                             if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           }
                         }
                       }
                     }
                   }
-                  // raftkvs.tla:862
-                  greeted = unionWith(greeted, j, $862_16);
-                  // raftkvs.tla:863
+                  // raftkvs.tla:895
+                  greeted = unionWith(greeted, j, $895_16);
+                  // raftkvs.tla:896
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:865
+                  // raftkvs.tla:898
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $865_11) && asBoolean(joinTimeout, $865_27)))
+                  if (!(notEquals(greeted, emptySet, $898_11) && asBoolean(joinTimeout, $898_27)))
                     return BLOCKED;
-                  // raftkvs.tla:866
+                  // raftkvs.tla:899
                   greeted = emptySet;
                 }
               }
@@ -7476,6 +7737,8 @@ class AServerFrame extends Frame {
   preVotes!: Resource;
   learnerVotes!: Resource;
   isFull!: Resource;
+  isHandingOver!: Resource;
+  nomination!: Resource;
   idx: Value = defaultInitValue;
   m: Value = defaultInitValue;
   reply: Value = defaultInitValue;
@@ -7485,25 +7748,28 @@ class AServerFrame extends Frame {
   round: Value = defaultInitValue;
   confirmed: Value = defaultInitValue;
   next: Value = defaultInitValue;
+  successor: Value = defaultInitValue;
   incoming: Value = defaultInitValue;
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:985
+  // raftkvs.tla:1030
   frame.idx = 1;
-  // raftkvs.tla:986
+  // raftkvs.tla:1031
   frame.reply = emptyTuple;
-  // raftkvs.tla:987
+  // raftkvs.tla:1032
   frame.waiting = emptySet;
-  // raftkvs.tla:988
+  // raftkvs.tla:1033
   frame.reads = emptyTuple;
-  // raftkvs.tla:989
+  // raftkvs.tla:1034
   frame.asked = emptyTuple;
-  // raftkvs.tla:989
+  // raftkvs.tla:1034
   frame.round = 0;
-  // raftkvs.tla:990
+  // raftkvs.tla:1035
   frame.confirmed = emptySet;
-  // raftkvs.tla:991
+  // raftkvs.tla:1036
+  frame.successor = nil(iface);
+  // raftkvs.tla:1037
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -7518,203 +7784,206 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let round = frame.round;
   let confirmed = frame.confirmed;
   let next = frame.next;
+  let successor = frame.successor;
   let incoming = frame.incoming;
-  // raftkvs.tla:90
-  if (asBoolean(exploreFail(iface), $90_29)) {
-    // raftkvs.tla:90
+  // raftkvs.tla:93
+  if (asBoolean(exploreFail(iface), $93_29)) {
+    // raftkvs.tla:93
     const netEnabled = iface.readAt(frame.netEnabled, srvId);
     if (netEnabled === undefined) return BLOCKED;
-    if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+    if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:996
+  // raftkvs.tla:1042
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:997
+      // raftkvs.tla:1043
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:998
-      if (memberOf(fieldOf(m, 'mtype', $998_11), clientRequests(iface), $998_11b)) {
-        // raftkvs.tla:998
+      // raftkvs.tla:1044
+      if (memberOf(fieldOf(m, 'mtype', $1044_11), clientRequests(iface), $1044_11b)) {
+        // raftkvs.tla:1044
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
-        // raftkvs.tla:544
+        // raftkvs.tla:577
         const state = iface.readAt(frame.state, srvId);
         if (state === undefined) return BLOCKED;
-        if (notEquals(state, leader(iface), $544_7)) {
-          // raftkvs.tla:545
-          if (lessOrEqual(cardinality(waiting, $545_9), maxSessions(iface), $545_9b)) {
-            // raftkvs.tla:545
-            waiting = unionWith(waiting, m, $545_59);
+        const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+        if (isHandingOver === undefined) return BLOCKED;
+        if (notEquals(state, leader(iface), $577_7) || asBoolean(isHandingOver, $577_32)) {
+          // raftkvs.tla:578
+          if (lessOrEqual(cardinality(waiting, $578_9), maxSessions(iface), $578_9b)) {
+            // raftkvs.tla:578
+            waiting = unionWith(waiting, m, $578_59);
           }
         } else {
-          // raftkvs.tla:546
-          if (!(inDomain('mcluster', m, $546_29, $546_14) &&
-            notEquals(fieldOf(m, 'mcluster', $546_41), fieldOf(config, 'cluster', $546_54), $546_41b))) {
-            // raftkvs.tla:548
-            if (equals(fieldOf(m, 'mtype', $548_14), clientCommandRequest(iface), $548_14b) &&
-              equals(fieldOf(config, 'index', $548_48), 0, $548_48b)) {
-              // raftkvs.tla:550
+          // raftkvs.tla:579
+          if (!(inDomain('mcluster', m, $579_29, $579_14) &&
+            notEquals(fieldOf(m, 'mcluster', $579_41), fieldOf(config, 'cluster', $579_54), $579_41b))) {
+            // raftkvs.tla:581
+            if (equals(fieldOf(m, 'mtype', $581_14), clientCommandRequest(iface), $581_14b) &&
+              equals(fieldOf(config, 'index', $581_48), 0, $581_48b)) {
+              // raftkvs.tla:583
               const known = iface.read(frame.versions);
               if (known === undefined) return BLOCKED;
-              // raftkvs.tla:551
-              if (equals(fieldOf(fieldOf(m, 'mcmd', $551_11), 'type', $551_11b), openSession(iface), $551_11c) &&
-                notEquals(fieldOf(fieldOf(m, 'mcmd', $551_40), 'value', $551_40b), 'guest', $551_40c) &&
-                notEquals(fieldOf(known, 'new', $551_66), founders(iface), $551_66b)) {
-                // raftkvs.tla:552
+              // raftkvs.tla:584
+              if (equals(fieldOf(fieldOf(m, 'mcmd', $584_11), 'type', $584_11b), openSession(iface), $584_11c) &&
+                notEquals(fieldOf(fieldOf(m, 'mcmd', $584_40), 'value', $584_40b), 'guest', $584_40c) &&
+                notEquals(fieldOf(known, 'new', $584_66), founders(iface), $584_66b)) {
+                // raftkvs.tla:585
                 if (!iface.writeAt(
                   frame.net,
-                  fieldOf(m, 'msource', $552_13),
+                  fieldOf(m, 'msource', $585_13),
                   openedResponse(
                     iface,
-                    fieldOf(m, 'mcmd', $552_42),
+                    fieldOf(m, 'mcmd', $585_42),
                     nil(iface),
                     srvId,
-                    fieldOf(m, 'msource', $552_62)
+                    fieldOf(m, 'msource', $585_62)
                   )
                 ))
                   return BLOCKED;
               }
             } else if (equals(
-              fieldOf(fieldOf(m, 'mcmd', $555_14), 'type', $555_14b),
+              fieldOf(fieldOf(m, 'mcmd', $588_14), 'type', $588_14b),
               changeServer(iface),
-              $555_14c
+              $588_14c
             )) {
-              // raftkvs.tla:555
-              // raftkvs.tla:556
+              // raftkvs.tla:588
+              // raftkvs.tla:589
               if (!iface.writeAt(frame.changesCh, srvId, m)) return BLOCKED;
             } else {
-              // raftkvs.tla:557
+              // raftkvs.tla:590
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const committed = iface.readAt(frame.commitIndex, srvId);
               if (committed === undefined) return BLOCKED;
               const term = iface.readAt(frame.currentTerm, srvId);
               if (term === undefined) return BLOCKED;
-              // raftkvs.tla:558
-              if (isRead(iface, fieldOf(m, 'mcmd', $558_16)) &&
-                equals(termAt(iface, xlog, committed), term, $558_27)) {
-                // raftkvs.tla:560
-                reads = append(reads, m, $560_16);
+              // raftkvs.tla:591
+              if (isRead(iface, fieldOf(m, 'mcmd', $591_16)) &&
+                equals(termAt(iface, xlog, committed), term, $591_27)) {
+                // raftkvs.tla:593
+                reads = append(reads, m, $593_16);
               } else {
-                // raftkvs.tla:561
+                // raftkvs.tla:594
                 const isFull = iface.readAt(frame.isFull, srvId);
                 if (isFull === undefined) return BLOCKED;
                 const sm = iface.readAt(frame.sm, srvId);
                 if (sm === undefined) return BLOCKED;
-                if (asBoolean(isFull, $561_16) &&
+                if (asBoolean(isFull, $594_16) &&
                   needsRoom$lazy(
                     iface,
-                    fieldOf(m, 'mcmd', $561_43),
-                    lazy(() => fieldOf(m, 'msource', $561_51)),
+                    fieldOf(m, 'mcmd', $594_43),
+                    lazy(() => fieldOf(m, 'msource', $594_51)),
                     () => sm
                   )) {
-                  // raftkvs.tla:563
+                  // raftkvs.tla:596
                   const sm_2 = iface.readAt(frame.sm, srvId);
                   if (sm_2 === undefined) return BLOCKED;
-                  if (notEquals(clusterOf(iface, m), unknown_(iface), $563_11) ||
+                  if (notEquals(clusterOf(iface, m), unknown_(iface), $596_11) ||
                     lessOrEqual(
-                      fieldOf(fieldOf(m, 'mcmd', $563_37), 'session', $563_37b),
-                      fieldOf(sm_2, 'opened', $563_55),
-                      $563_37c
+                      fieldOf(fieldOf(m, 'mcmd', $596_37), 'session', $596_37b),
+                      fieldOf(sm_2, 'opened', $596_55),
+                      $596_37c
                     )) {
-                    // raftkvs.tla:564
+                    // raftkvs.tla:597
                     if (!iface.writeAt(
                       frame.net,
-                      fieldOf(m, 'msource', $564_13),
+                      fieldOf(m, 'msource', $597_13),
                       failureResponse(
                         iface,
-                        fieldOf(m, 'mcmd', $564_43),
+                        fieldOf(m, 'mcmd', $597_43),
                         storeFull(iface),
                         srvId,
-                        fieldOf(m, 'msource', $564_69)
+                        fieldOf(m, 'msource', $597_69)
                       )
                     ))
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:566
+                  // raftkvs.tla:599
                   const sm_2 = iface.readAt(frame.sm, srvId);
                   if (sm_2 === undefined) return BLOCKED;
-                  if (isKeyed(iface, fieldOf(m, 'mcmd', $566_24)) && !hasReceipts(iface, sm_2)) {
-                    // raftkvs.tla:566
+                  if (isKeyed(iface, fieldOf(m, 'mcmd', $599_24)) && !hasReceipts(iface, sm_2)) {
+                    // raftkvs.tla:599
                     const known = iface.read(frame.versions);
                     if (known === undefined) return BLOCKED;
-                    // raftkvs.tla:568
+                    // raftkvs.tla:601
                     if (allAreCurrent(iface, known, config)) {
-                      // raftkvs.tla:317
+                      // raftkvs.tla:350
                       const entry = lazy(
                         () => record$2(
                           /* term: */ term,
-                          /* client: */ fieldOf(m, 'msource', $317_44),
-                          /* cmd: */ fieldOf(m, 'mcmd', $317_63)
+                          /* client: */ fieldOf(m, 'msource', $350_44),
+                          /* cmd: */ fieldOf(m, 'mcmd', $350_63)
                         )
                       );
                       const matched = iface.readAt(frame.matchIndex, srvId);
                       if (matched === undefined) return BLOCKED;
                       const isOnlyVoter = lazy(
-                        () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
+                        () => equals(cardinality(fieldOf(config, 'voters', $351_64), $351_52), 1, $351_52b)
                       );
-                      // raftkvs.tla:319
+                      // raftkvs.tla:352
                       if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry)))
                         return BLOCKED;
-                      // raftkvs.tla:321
+                      // raftkvs.tla:354
                       if (exists(
-                        interval(1, len(matched, $321_21), $321_18),
-                        (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
-                          (notEquals(j, srvId, $321_69) || isOnlyVoter()),
-                        $321_9
+                        interval(1, len(matched, $354_21), $354_18),
+                        (j) => equals(applyFunction(matched, j, $354_36), lastIndex(iface, xlog), $354_36b) &&
+                          (notEquals(j, srvId, $354_69) || isOnlyVoter()),
+                        $354_9
                       )) {
-                        // raftkvs.tla:322
+                        // raftkvs.tla:355
                         if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                       }
-                    } else if (equals(termAt(iface, xlog, committed), term, $569_16)) {
-                      // raftkvs.tla:569
-                      // raftkvs.tla:570
+                    } else if (equals(termAt(iface, xlog, committed), term, $602_16)) {
+                      // raftkvs.tla:602
+                      // raftkvs.tla:603
                       if (!iface.writeAt(
                         frame.net,
-                        fieldOf(m, 'msource', $570_13),
+                        fieldOf(m, 'msource', $603_13),
                         failureResponse(
                           iface,
-                          fieldOf(m, 'mcmd', $570_43),
+                          fieldOf(m, 'mcmd', $603_43),
                           notUpgraded(iface),
                           srvId,
-                          fieldOf(m, 'msource', $570_71)
+                          fieldOf(m, 'msource', $603_71)
                         )
                       ))
                         return BLOCKED;
                     }
                   } else if (lessThan(
-                    len(fieldOf(fieldOf(m, 'mcmd', $572_20), 'value', $572_20b), $572_16),
+                    len(fieldOf(fieldOf(m, 'mcmd', $605_20), 'value', $605_20b), $605_16),
                     longValue(iface),
-                    $572_16b
+                    $605_16b
                   ) ||
                     !isPending(iface, m, xlog, committed, term)) {
-                    // raftkvs.tla:572
-                    // raftkvs.tla:317
+                    // raftkvs.tla:605
+                    // raftkvs.tla:350
                     const entry = lazy(
                       () => record$2(
                         /* term: */ term,
-                        /* client: */ fieldOf(m, 'msource', $317_44),
-                        /* cmd: */ fieldOf(m, 'mcmd', $317_63)
+                        /* client: */ fieldOf(m, 'msource', $350_44),
+                        /* cmd: */ fieldOf(m, 'mcmd', $350_63)
                       )
                     );
                     const matched = iface.readAt(frame.matchIndex, srvId);
                     if (matched === undefined) return BLOCKED;
                     const isOnlyVoter = lazy(
-                      () => equals(cardinality(fieldOf(config, 'voters', $318_64), $318_52), 1, $318_52b)
+                      () => equals(cardinality(fieldOf(config, 'voters', $351_64), $351_52), 1, $351_52b)
                     );
-                    // raftkvs.tla:319
+                    // raftkvs.tla:352
                     if (!iface.writeAt(frame.log, srvId, appendToLog$lazy(iface, xlog, entry)))
                       return BLOCKED;
-                    // raftkvs.tla:321
+                    // raftkvs.tla:354
                     if (exists(
-                      interval(1, len(matched, $321_21), $321_18),
-                      (j) => equals(applyFunction(matched, j, $321_36), lastIndex(iface, xlog), $321_36b) &&
-                        (notEquals(j, srvId, $321_69) || isOnlyVoter()),
-                      $321_9
+                      interval(1, len(matched, $354_21), $354_18),
+                      (j) => equals(applyFunction(matched, j, $354_36), lastIndex(iface, xlog), $354_36b) &&
+                        (notEquals(j, srvId, $354_69) || isOnlyVoter()),
+                      $354_9
                     )) {
-                      // raftkvs.tla:322
+                      // raftkvs.tla:355
                       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
                     }
                   }
@@ -7724,165 +7993,165 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:999
+        // raftkvs.tla:1045
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:842
+          // raftkvs.tla:875
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $842_29) && notEquals(clusterOf(iface, m), unknown_(iface), $842_49)) {
-            // raftkvs.tla:835
+          if (asBoolean(isLearner, $875_29) && notEquals(clusterOf(iface, m), unknown_(iface), $875_49)) {
+            // raftkvs.tla:868
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
-              (equals('data', 'data', $835_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69), 'data', $835_69b))) {
-              // raftkvs.tla:836
+            if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
+              (equals('data', 'data', $868_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69), 'data', $868_69b))) {
+              // raftkvs.tla:869
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $836_24), 'data'), origins_3, $836_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $869_24), 'data'), origins_3, $869_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:837
+              // raftkvs.tla:870
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:842
+          // raftkvs.tla:875
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $842_29) && notEquals(clusterOf(iface, m), unknown_(iface), $842_49)) {
-            // raftkvs.tla:835
+          if (asBoolean(isLearner, $875_29) && notEquals(clusterOf(iface, m), unknown_(iface), $875_49)) {
+            // raftkvs.tla:868
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
-              (equals('data', 'data', $835_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69), 'data', $835_69b))) {
-              // raftkvs.tla:836
+            if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
+              (equals('data', 'data', $868_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69), 'data', $868_69b))) {
+              // raftkvs.tla:869
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $836_24), 'data'), origins_3, $836_23)
+                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $869_24), 'data'), origins_3, $869_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:837
+              // raftkvs.tla:870
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:961
-          if (notEquals(fieldOf(m, 'mtype', $961_7), preVoteRequest(iface), $961_7b)) {
-            // raftkvs.tla:115
+          // raftkvs.tla:1006
+          if (notEquals(fieldOf(m, 'mtype', $1006_7), preVoteRequest(iface), $1006_7b)) {
+            // raftkvs.tla:118
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $961_46), currentTerm, $115_7)) {
-              // raftkvs.tla:116
+            if (greaterThan(fieldOf(m, 'mterm', $1006_46), currentTerm, $118_7)) {
+              // raftkvs.tla:119
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (equals(state, leader(iface), $116_9)) {
-                // raftkvs.tla:117
+              if (equals(state, leader(iface), $119_9)) {
+                // raftkvs.tla:120
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-                // raftkvs.tla:119
+                // raftkvs.tla:122
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
                 {
                   const matchIndex = iface.readAt(frame.matchIndex, srvId);
                   if (matchIndex === undefined) return BLOCKED;
-                  const written = applyFunction(matchIndex, srvId, $119_42);
-                  // raftkvs.tla:120
-                  if (lessThan(written, lastIndex(iface, xlog), $120_13)) {
-                    // raftkvs.tla:120
+                  const written = applyFunction(matchIndex, srvId, $122_42);
+                  // raftkvs.tla:123
+                  if (lessThan(written, lastIndex(iface, xlog), $123_13)) {
+                    // raftkvs.tla:123
                     if (!iface.writeAt(frame.plog, srvId, persistAfter(iface, xlog, written))) return BLOCKED;
                   }
                 }
-                // raftkvs.tla:123
+                // raftkvs.tla:126
                 const reads_2 = reads;
                 const asked_2 = asked;
                 waiting = union(
                   union(
                     waiting,
                     setMap(
-                      interval(1, len(reads_2, $123_52), $123_49),
-                      (k) => applyFunction(reads_2, k, $123_32),
-                      $123_31
+                      interval(1, len(reads_2, $126_52), $126_49),
+                      (k) => applyFunction(reads_2, k, $126_32),
+                      $126_31
                     ),
-                    $123_18
+                    $126_18
                   ),
                   setMap(
-                    interval(1, len(asked_2, $123_90), $123_87),
-                    (k) => applyFunction(asked_2, k, $123_70),
-                    $123_69
+                    interval(1, len(asked_2, $126_90), $126_87),
+                    (k) => applyFunction(asked_2, k, $126_70),
+                    $126_69
                   ),
-                  $123_18b
+                  $126_18b
                 );
-                // raftkvs.tla:124
+                // raftkvs.tla:127
                 reads = emptyTuple;
-                // raftkvs.tla:124
+                // raftkvs.tla:127
                 asked = emptyTuple;
-                // raftkvs.tla:124
+                // raftkvs.tla:127
                 if (!iface.writeAt(frame.transfers, srvId, emptyTuple)) return BLOCKED;
-                // raftkvs.tla:88
-                if (asBoolean(debug(iface), $88_22)) {
-                  // raftkvs.tla:88
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $961_46)));
+                // raftkvs.tla:91
+                if (asBoolean(debug(iface), $91_22)) {
+                  // raftkvs.tla:91
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1006_46)));
                 }
               }
-              // raftkvs.tla:127
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $961_46))) return BLOCKED;
-              // raftkvs.tla:128
-              if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
-              // raftkvs.tla:129
-              if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               // raftkvs.tla:130
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1006_46))) return BLOCKED;
+              // raftkvs.tla:131
+              if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
+              // raftkvs.tla:132
+              if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
+              // raftkvs.tla:133
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:962
-          if (memberOf(fieldOf(m, 'mtype', $962_7), followerResponses(iface), $962_7b)) {
-            // raftkvs.tla:950
+          // raftkvs.tla:1007
+          if (memberOf(fieldOf(m, 'mtype', $1007_7), followerResponses(iface), $1007_7b)) {
+            // raftkvs.tla:993
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $950_7), currentTerm, $950_7b) &&
-              equals(state, leader(iface), $950_39) &&
-              inDomain(fieldOf(m, 'msource', $950_64), matchIndex, $950_78, $950_64b)) {
-              // raftkvs.tla:951
-              if (equals(fieldOf(m, 'mtype', $951_9), appendEntriesResponse(iface), $951_9b)) {
-                // raftkvs.tla:952
+            if (equals(fieldOf(m, 'mterm', $993_7), currentTerm, $993_7b) &&
+              equals(state, leader(iface), $993_39) &&
+              inDomain(fieldOf(m, 'msource', $993_64), matchIndex, $993_78, $993_64b)) {
+              // raftkvs.tla:994
+              if (equals(fieldOf(m, 'mtype', $994_9), appendEntriesResponse(iface), $994_9b)) {
+                // raftkvs.tla:995
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $952_11), lastIndex(iface, log), $952_11b)) {
-                  // raftkvs.tla:821
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $995_11), lastIndex(iface, log), $995_11b)) {
+                  // raftkvs.tla:854
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:822
-                    if (notEquals(name(), unknown_(iface), $822_9)) {
-                      // raftkvs.tla:823
-                      if (!inDomain(fieldOf(m, 'msource', $952_66), learners, $823_17, $823_11) ||
+                    // raftkvs.tla:855
+                    if (notEquals(name(), unknown_(iface), $855_9)) {
+                      // raftkvs.tla:856
+                      if (!inDomain(fieldOf(m, 'msource', $996_22), learners, $856_17, $856_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $952_66), $823_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $996_22), $856_36),
                             'name',
-                            $823_36b
+                            $856_36b
                           ),
                           name(),
-                          $823_36c
+                          $856_36c
                         )) {
-                        // raftkvs.tla:824
+                        // raftkvs.tla:857
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
@@ -7890,395 +8159,439 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                           srvId,
                           mergeFunctions(
                             singletonFunction(
-                              fieldOf(m, 'msource', $952_66),
+                              fieldOf(m, 'msource', $996_22),
                               record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
                             ),
                             learners,
-                            $824_27
+                            $857_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:825
+                        // raftkvs.tla:858
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $952_66), 0, $825_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $996_22), 0, $858_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $952_66), learners, $827_22, $827_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $827_41), $827_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $996_22), learners, $860_22, $860_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $860_41), $860_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $827_55),
+                        fieldOf(m, 'mmatchIndex', $860_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $952_66), $827_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $996_22), $860_71),
                           'since',
-                          $827_71b
+                          $860_71b
                         ),
-                        $827_55b
+                        $860_55b
                       )) {
-                      // raftkvs.tla:827
-                      // raftkvs.tla:828
+                      // raftkvs.tla:860
+                      // raftkvs.tla:861
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $952_66))
+                        without(iface, learners, fieldOf(m, 'msource', $996_22))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:441
-                  const j = lazy(() => fieldOf(m, 'msource', $441_13));
-                  const xlog = iface.readAt(frame.log, srvId);
-                  if (xlog === undefined) return BLOCKED;
-                  const next_2 = iface.readAt(frame.nextIndex, srvId);
-                  if (next_2 === undefined) return BLOCKED;
-                  const matched = iface.readAt(frame.matchIndex, srvId);
-                  if (matched === undefined) return BLOCKED;
-                  // raftkvs.tla:442
-                  if (asBoolean(fieldOf(m, 'msuccess', $442_9), $442_9)) {
-                    // raftkvs.tla:443
-                    const active = iface.readAt(frame.transfers, srvId);
-                    if (active === undefined) return BLOCKED;
-                    {
-                      // raftkvs.tla:444
-                      if (inDomain(j(), active, $444_19, $444_13) &&
-                        greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $444_36),
-                          lesser(
-                            iface,
-                            fieldOf(
-                              fieldOf(applyFunction(active, j(), $444_60), 'snapshot', $444_60b),
-                              'index',
-                              $444_60c
+                  // raftkvs.tla:474
+                  {
+                    const j = lazy(() => fieldOf(m, 'msource', $474_13));
+                    const xlog = iface.readAt(frame.log, srvId);
+                    if (xlog === undefined) return BLOCKED;
+                    const next_2 = iface.readAt(frame.nextIndex, srvId);
+                    if (next_2 === undefined) return BLOCKED;
+                    const matched = iface.readAt(frame.matchIndex, srvId);
+                    if (matched === undefined) return BLOCKED;
+                    // raftkvs.tla:475
+                    if (asBoolean(fieldOf(m, 'msuccess', $475_9), $475_9)) {
+                      // raftkvs.tla:476
+                      const active = iface.readAt(frame.transfers, srvId);
+                      if (active === undefined) return BLOCKED;
+                      {
+                        // raftkvs.tla:477
+                        if (inDomain(j(), active, $477_19, $477_13) &&
+                          greaterOrEqual(
+                            fieldOf(m, 'mmatchIndex', $477_36),
+                            lesser(
+                              iface,
+                              fieldOf(
+                                fieldOf(applyFunction(active, j(), $477_60), 'snapshot', $477_60b),
+                                'index',
+                                $477_60c
+                              ),
+                              fieldOf(xlog, 'index', $477_86)
                             ),
-                            fieldOf(xlog, 'index', $444_86)
-                          ),
-                          $444_36b
-                        )) {
-                        // raftkvs.tla:445
-                        if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
-                          return BLOCKED;
-                      }
-                    }
-                    // raftkvs.tla:448
-                    if (greaterThan(
-                      fieldOf(m, 'mmatchIndex', $448_11),
-                      applyFunction(matched, j(), $448_27),
-                      $448_11b
-                    )) {
-                      // raftkvs.tla:449
-                      if (!iface.writeAt(
-                        frame.matchIndex,
-                        srvId,
-                        except(matched, j(), () => fieldOf(m, 'mmatchIndex', $449_53), $449_30)
-                      ))
-                        return BLOCKED;
-                      // raftkvs.tla:450
-                      if (greaterOrEqual(
-                        fieldOf(m, 'mmatchIndex', $450_13),
-                        subtract(applyFunction(next_2, j(), $450_30), 1, $450_30b),
-                        $450_13b
-                      )) {
-                        // raftkvs.tla:451
-                        if (greaterOrEqual(
-                          fieldOf(m, 'mmatchIndex', $451_15),
-                          applyFunction(next_2, j(), $451_32),
-                          $451_15b
-                        )) {
-                          // raftkvs.tla:451
-                          if (!iface.writeAt(
-                            frame.nextIndex,
-                            srvId,
-                            except(
-                              next_2,
-                              j(),
-                              () => add(fieldOf(m, 'mmatchIndex', $451_83), 1, $451_83b),
-                              $451_63
-                            )
-                          ))
+                            $477_36b
+                          )) {
+                          // raftkvs.tla:478
+                          if (!iface.writeAt(frame.transfers, srvId, without(iface, active, j())))
                             return BLOCKED;
                         }
-                        // raftkvs.tla:452
-                        if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $452_33), $452_15)) {
-                          // raftkvs.tla:452
-                          if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
-                        }
                       }
-                    } else if (notEquals(asked, emptyTuple, $454_18) && notMemberOf(j(), confirmed, $454_34)) {
-                      // raftkvs.tla:454
-                      // raftkvs.tla:455
-                      reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $455_30), round, srvId, j()));
-                    }
-                  } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $457_16), 0, $457_16b)) {
-                    // raftkvs.tla:457
-                    // raftkvs.tla:459
-                    const known = greaterThan(
-                      fieldOf(m, 'mprevLogIndex', $459_24),
-                      applyFunction(matched, j(), $459_42),
-                      $459_24b
-                    )
-                      ? applyFunction(matched, j(), $459_58)
-                      : 0;
-                    const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $459_92), known));
-                    const entries = lazy(
-                      () => lessThan(prev(), fieldOf(xlog, 'index', $460_33), $460_26)
-                        ? emptyTuple
-                        : nextBatch(iface, xlog, prev())
-                    );
-                    // raftkvs.tla:461
-                    if (lessThan(known, applyFunction(matched, j(), $461_21), $461_13)) {
-                      // raftkvs.tla:461
-                      if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $461_56)))
-                        return BLOCKED;
-                    }
-                    // raftkvs.tla:462
-                    if (!iface.writeAt(
-                      frame.nextIndex,
-                      srvId,
-                      except(
-                        next_2,
-                        j(),
-                        () => add(add(prev(), len(entries(), $462_56), $462_49), 1, $462_49b),
-                        $462_29
-                      )
-                    ))
-                      return BLOCKED;
-                    // raftkvs.tla:463
-                    if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $463_21), $463_13)) {
-                      // raftkvs.tla:464
-                      const commitIndex = iface.readAt(frame.commitIndex, srvId);
-                      if (commitIndex === undefined) return BLOCKED;
-                      reply = makeTuple(
-                        appendEntries(
-                          iface,
-                          fieldOf(m, 'mterm', $464_36),
-                          xlog,
-                          prev(),
-                          entries(),
-                          commitIndex,
+                      // raftkvs.tla:481
+                      if (greaterThan(
+                        fieldOf(m, 'mmatchIndex', $481_11),
+                        applyFunction(matched, j(), $481_27),
+                        $481_11b
+                      )) {
+                        // raftkvs.tla:482
+                        if (!iface.writeAt(
+                          frame.matchIndex,
                           srvId,
-                          j()
-                        )
+                          except(matched, j(), () => fieldOf(m, 'mmatchIndex', $482_53), $482_30)
+                        ))
+                          return BLOCKED;
+                        // raftkvs.tla:483
+                        if (greaterOrEqual(
+                          fieldOf(m, 'mmatchIndex', $483_13),
+                          subtract(applyFunction(next_2, j(), $483_30), 1, $483_30b),
+                          $483_13b
+                        )) {
+                          // raftkvs.tla:484
+                          if (greaterOrEqual(
+                            fieldOf(m, 'mmatchIndex', $484_15),
+                            applyFunction(next_2, j(), $484_32),
+                            $484_15b
+                          )) {
+                            // raftkvs.tla:484
+                            if (!iface.writeAt(
+                              frame.nextIndex,
+                              srvId,
+                              except(
+                                next_2,
+                                j(),
+                                () => add(fieldOf(m, 'mmatchIndex', $484_83), 1, $484_83b),
+                                $484_63
+                              )
+                            ))
+                              return BLOCKED;
+                          }
+                          // raftkvs.tla:485
+                          if (greaterThan(lastIndex(iface, xlog), fieldOf(m, 'mmatchIndex', $485_33), $485_15)) {
+                            // raftkvs.tla:485
+                            if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+                          }
+                        }
+                      } else if (notEquals(asked, emptyTuple, $487_18) && notMemberOf(j(), confirmed, $487_34)) {
+                        // raftkvs.tla:487
+                        // raftkvs.tla:488
+                        reply = makeTuple(readIndex(iface, fieldOf(m, 'mterm', $488_30), round, srvId, j()));
+                      }
+                    } else if (greaterThan(fieldOf(m, 'mprevLogIndex', $490_16), 0, $490_16b)) {
+                      // raftkvs.tla:490
+                      // raftkvs.tla:492
+                      const known = greaterThan(
+                        fieldOf(m, 'mprevLogIndex', $492_24),
+                        applyFunction(matched, j(), $492_42),
+                        $492_24b
+                      )
+                        ? applyFunction(matched, j(), $492_58)
+                        : 0;
+                      const prev = lazy(() => greater(iface, fieldOf(m, 'mmatchIndex', $492_92), known));
+                      const entries = lazy(
+                        () => lessThan(prev(), fieldOf(xlog, 'index', $493_33), $493_26)
+                          ? emptyTuple
+                          : nextBatch(iface, xlog, prev())
                       );
-                    } else {
-                      // raftkvs.tla:465
-                      const transfers = iface.readAt(frame.transfers, srvId);
-                      if (transfers === undefined) return BLOCKED;
-                      if (!inDomain(j(), transfers, $465_29, $465_20)) {
-                        // raftkvs.tla:466
-                        const snapshot = iface.readAt(frame.snapshot, srvId);
-                        if (snapshot === undefined) return BLOCKED;
+                      // raftkvs.tla:494
+                      if (lessThan(known, applyFunction(matched, j(), $494_21), $494_13)) {
+                        // raftkvs.tla:494
+                        if (!iface.writeAt(frame.matchIndex, srvId, except(matched, j(), known, $494_56)))
+                          return BLOCKED;
+                      }
+                      // raftkvs.tla:495
+                      if (!iface.writeAt(
+                        frame.nextIndex,
+                        srvId,
+                        except(
+                          next_2,
+                          j(),
+                          () => add(add(prev(), len(entries(), $495_56), $495_49), 1, $495_49b),
+                          $495_29
+                        )
+                      ))
+                        return BLOCKED;
+                      // raftkvs.tla:496
+                      if (greaterOrEqual(prev(), fieldOf(xlog, 'index', $496_21), $496_13)) {
+                        // raftkvs.tla:497
+                        const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                        if (commitIndex === undefined) return BLOCKED;
                         reply = makeTuple(
-                          installSnapshot(
+                          appendEntries(
                             iface,
-                            fieldOf(m, 'mterm', $466_38),
-                            snapshot,
-                            0,
-                            emptyTuple,
+                            fieldOf(m, 'mterm', $497_36),
+                            xlog,
+                            prev(),
+                            entries(),
+                            commitIndex,
                             srvId,
                             j()
                           )
                         );
+                      } else {
+                        // raftkvs.tla:498
+                        const transfers = iface.readAt(frame.transfers, srvId);
+                        if (transfers === undefined) return BLOCKED;
+                        if (!inDomain(j(), transfers, $498_29, $498_20)) {
+                          // raftkvs.tla:499
+                          const snapshot = iface.readAt(frame.snapshot, srvId);
+                          if (snapshot === undefined) return BLOCKED;
+                          reply = makeTuple(
+                            installSnapshot(
+                              iface,
+                              fieldOf(m, 'mterm', $499_38),
+                              snapshot,
+                              0,
+                              emptyTuple,
+                              srvId,
+                              j()
+                            )
+                          );
+                        }
                       }
                     }
                   }
+                  // raftkvs.tla:177
+                  const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+                  if (isHandingOver === undefined) return BLOCKED;
+                  if (!asBoolean(isHandingOver, $177_8)) {
+                    // raftkvs.tla:177
+                    successor = nil(iface);
+                  } else {
+                    // raftkvs.tla:178
+                    const config = iface.readAt(frame.members, srvId);
+                    if (config === undefined) return BLOCKED;
+                    const log_2 = iface.readAt(frame.log, srvId);
+                    if (log_2 === undefined) return BLOCKED;
+                    const last = lazy(() => lastIndex(iface, log_2));
+                    // raftkvs.tla:179
+                    const commitIndex = iface.readAt(frame.commitIndex, srvId);
+                    if (commitIndex === undefined) return BLOCKED;
+                    const versions = iface.read(frame.versions);
+                    if (versions === undefined) return BLOCKED;
+                    if (asBoolean(fieldOf(m, 'msuccess', $179_12), $179_12) &&
+                      equals(fieldOf(m, 'mmatchIndex', $179_26), last(), $179_26b) &&
+                      equals(commitIndex, last(), $179_50) &&
+                      memberOf(
+                        successor,
+                        makeSet([nil(iface), fieldOf(m, 'msource', $996_72)], $179_93),
+                        $179_79
+                      ) &&
+                      (greaterThan(fieldOf(config, 'index', $180_12), 0, $180_12b) &&
+                        memberOf(fieldOf(m, 'msource', $996_72), fieldOf(config, 'voters', $180_38), $180_32) &&
+                        equals(learnerOf(iface, m), unknown_(iface), $180_55) &&
+                        memberOf(
+                          fieldOf(m, 'msource', $996_72),
+                          fieldOf(versions, 'current', $180_87),
+                          $180_81
+                        ))) {
+                      // raftkvs.tla:181
+                      successor = fieldOf(m, 'msource', $996_72);
+                      // raftkvs.tla:182
+                      reply = makeTuple(
+                        timeoutNow(iface, fieldOf(m, 'mterm', $182_29), srvId, fieldOf(m, 'msource', $996_72))
+                      );
+                    }
+                  }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $954_14), installSnapshotResponse(iface), $954_14b)) {
-                // raftkvs.tla:954
-                // raftkvs.tla:722
-                const j = lazy(() => fieldOf(m, 'msource', $722_13));
+              } else if (equals(fieldOf(m, 'mtype', $999_14), installSnapshotResponse(iface), $999_14b)) {
+                // raftkvs.tla:999
+                // raftkvs.tla:755
+                const j = lazy(() => fieldOf(m, 'msource', $755_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $723_24, $723_18)
-                    ? applyFunction(active, j(), $723_43)
+                  () => inDomain(j(), active, $756_24, $756_18)
+                    ? applyFunction(active, j(), $756_43)
                     : fresh()
                 );
-                // raftkvs.tla:724
+                // raftkvs.tla:757
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $724_9),
-                  fieldOf(log, 'index', $724_32),
-                  $724_9b
+                  applyFunction(nextIndex, j(), $757_9),
+                  fieldOf(log, 'index', $757_32),
+                  $757_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $724_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $724_63), 'index', $724_63b),
-                    $724_52b
+                    fieldOf(m, 'mindex', $757_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $757_63), 'index', $757_63b),
+                    $757_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $724_85), fieldOf(was(), 'part', $724_96), $724_85b)) {
-                  // raftkvs.tla:725
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $725_39), fresh);
+                  equals(fieldOf(m, 'masked', $757_85), fieldOf(was(), 'part', $757_96), $757_85b)) {
+                  // raftkvs.tla:758
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $758_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $725_79), 'sm', $725_79b),
-                      fieldOf(acked, 'to', $725_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $758_79), 'sm', $758_79b),
+                      fieldOf(acked, 'to', $758_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:727
+                  // raftkvs.tla:760
                   if (!iface.writeAt(
                     frame.transfers,
                     srvId,
-                    mergeFunctions(singletonFunction(j(), sent_2), active, $727_29)
+                    mergeFunctions(singletonFunction(j(), sent_2), active, $760_29)
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:728
+                  // raftkvs.tla:761
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $728_36),
-                      fieldOf(sent_2, 'snapshot', $728_45),
-                      fieldOf(sent_2, 'part', $728_60),
+                      fieldOf(m, 'mterm', $761_36),
+                      fieldOf(sent_2, 'snapshot', $761_45),
+                      fieldOf(sent_2, 'part', $761_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $955_14), 0, $955_14b)) {
-                // raftkvs.tla:955
-                // raftkvs.tla:955
+              } else if (equals(fieldOf(m, 'mround', $1000_14), 0, $1000_14b)) {
+                // raftkvs.tla:1000
+                // raftkvs.tla:1000
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $955_65), $955_46)
+                  unionWith(heard, fieldOf(m, 'msource', $1000_65), $1000_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $956_14), round, $956_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $956_34)) {
-                // raftkvs.tla:956
-                // raftkvs.tla:956
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $956_89), $956_73);
+              } else if (equals(fieldOf(m, 'mround', $1001_14), round, $1001_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1001_34)) {
+                // raftkvs.tla:1001
+                // raftkvs.tla:1001
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1001_89), $1001_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $963_12), leaderRequests(iface), $963_12b)) {
-            // raftkvs.tla:963
-            // raftkvs.tla:937
+          } else if (memberOf(fieldOf(m, 'mtype', $1008_12), leaderRequests(iface), $1008_12b)) {
+            // raftkvs.tla:1008
+            // raftkvs.tla:979
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $937_7), currentTerm, $937_7b)) {
-              // raftkvs.tla:939
+            if (lessThan(fieldOf(m, 'mterm', $979_7), currentTerm, $979_7b)) {
+              // raftkvs.tla:981
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $939_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $981_75))
               );
             } else {
-              // raftkvs.tla:136
+              // raftkvs.tla:139
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
-              if (!notEquals(state, leader(iface), $136_10))
-                failAssertion('assertion failed: state[srvId] # Leader', [state], $136_10);
-              // raftkvs.tla:137
+              if (!notEquals(state, leader(iface), $139_10))
+                failAssertion('assertion failed: state[srvId] # Leader', [state], $139_10);
+              // raftkvs.tla:140
               const state_2 = iface.readAt(frame.state, srvId);
               if (state_2 === undefined) return BLOCKED;
-              if (equals(state_2, candidate(iface), $137_7)) {
-                // raftkvs.tla:137
+              if (equals(state_2, candidate(iface), $140_7)) {
+                // raftkvs.tla:140
                 if (!iface.writeAt(frame.state, srvId, follower(iface))) return BLOCKED;
               }
-              // raftkvs.tla:138
+              // raftkvs.tla:141
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $941_18), $138_7)) {
-                // raftkvs.tla:138
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $941_18))) return BLOCKED;
+              if (notEquals(leader_2, fieldOf(m, 'msource', $983_18), $141_7)) {
+                // raftkvs.tla:141
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $983_18))) return BLOCKED;
               }
-              // raftkvs.tla:139
+              // raftkvs.tla:142
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:140
+              // raftkvs.tla:143
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:942
-              if (equals(fieldOf(m, 'mtype', $942_9), appendEntriesRequest(iface), $942_9b)) {
-                // raftkvs.tla:406
+              // raftkvs.tla:984
+              if (equals(fieldOf(m, 'mtype', $984_9), appendEntriesRequest(iface), $984_9b)) {
+                // raftkvs.tla:439
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
-                const prev = fieldOf(m, 'mprevLogIndex', $406_35);
-                const entries = lazy(() => fieldOf(m, 'mentries', $406_62));
-                // raftkvs.tla:407
-                if (!hasEntry$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $407_31)))) {
-                  // raftkvs.tla:409
+                const prev = fieldOf(m, 'mprevLogIndex', $439_35);
+                const entries = lazy(() => fieldOf(m, 'mentries', $439_62));
+                // raftkvs.tla:440
+                if (!hasEntry$lazy(iface, xlog, prev, lazy(() => fieldOf(m, 'mprevLogTerm', $440_31)))) {
+                  // raftkvs.tla:442
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   reply = makeTuple(
                     appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $409_37),
+                      fieldOf(m, 'mterm', $442_37),
                       false,
                       rejectHint(iface, xlog, prev, commitIndex),
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $410_44)
+                      fieldOf(m, 'msource', $443_44)
                     )
                   );
                 } else {
-                  // raftkvs.tla:411
-                  const last = add(prev, len(entries(), $411_32), $411_25);
+                  // raftkvs.tla:444
+                  const last = add(prev, len(entries(), $444_32), $444_25);
                   const agreed = lastMatchingIndex(iface, xlog, prev, entries(), 0);
-                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $412_37), last));
-                  // raftkvs.tla:413
-                  if (lessThan(agreed, last, $413_11)) {
-                    // raftkvs.tla:413
+                  const committed = lazy(() => lesser(iface, fieldOf(m, 'mcommitIndex', $445_37), last));
+                  // raftkvs.tla:446
+                  if (lessThan(agreed, last, $446_11)) {
+                    // raftkvs.tla:446
                     const new_ = lazy(
                       () => subSeq(
                         entries(),
-                        add(subtract(agreed, prev, $413_54), 1, $413_54b),
-                        len(entries(), $413_73),
-                        $413_38
+                        add(subtract(agreed, prev, $446_54), 1, $446_54b),
+                        len(entries(), $446_73),
+                        $446_38
                       )
                     );
                     const newLog = lazy(() => truncateAndAppend$lazy(iface, xlog, () => agreed, new_));
-                    // raftkvs.tla:416
-                    if (lessThan(agreed, lastIndex(iface, xlog), $416_13)) {
-                      // raftkvs.tla:416
+                    // raftkvs.tla:449
+                    if (lessThan(agreed, lastIndex(iface, xlog), $449_13)) {
+                      // raftkvs.tla:449
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
                         record$48(
                           /* cmd: */ logPop(iface),
-                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $416_81)
+                          /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $449_81)
                         )
                       ))
                         return BLOCKED;
                     }
-                    // raftkvs.tla:418
+                    // raftkvs.tla:451
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
                       record$15(/* cmd: */ logConcat(iface), /* entries: */ new_())
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:419
+                    // raftkvs.tla:452
                     if (!iface.writeAt(frame.log, srvId, newLog())) return BLOCKED;
-                    // raftkvs.tla:421
+                    // raftkvs.tla:454
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
-                    if (greaterThan(fieldOf(members_2, 'index', $421_13), agreed, $421_13b) ||
+                    if (greaterThan(fieldOf(members_2, 'index', $454_13), agreed, $454_13b) ||
                       hasMembers(iface, new_())) {
-                      // raftkvs.tla:422
+                      // raftkvs.tla:455
                       const snapshot = iface.readAt(frame.snapshot, srvId);
                       if (snapshot === undefined) return BLOCKED;
                       if (!iface.writeAt(
                         frame.members,
                         srvId,
-                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $422_49)))
+                        lastMembers$lazy(iface, newLog(), lazy(() => fieldOf(snapshot, 'members', $455_49)))
                       ))
                         return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:426
+                  // raftkvs.tla:459
                   const commitIndex = iface.readAt(frame.commitIndex, srvId);
                   if (commitIndex === undefined) return BLOCKED;
                   if (greaterOrEqual(
@@ -8288,143 +8601,148 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       idx,
                       add(
                         commitIndex,
-                        equals(len(entries(), $426_61), 0, $426_61b) ? 1 : maxApply(iface),
-                        $426_37
+                        equals(len(entries(), $459_61), 0, $459_61b) ? 1 : maxApply(iface),
+                        $459_37
                       )
                     ),
-                    $426_11
+                    $459_11
                   )) {
-                    // raftkvs.tla:427
-                    idx = add(committed(), 1, $427_16);
+                    // raftkvs.tla:460
+                    idx = add(committed(), 1, $460_16);
                   }
-                  // raftkvs.tla:430
+                  // raftkvs.tla:463
                   const isLearner_2 = iface.readAt(frame.isLearner, srvId);
                   if (isLearner_2 === undefined) return BLOCKED;
-                  if (asBoolean(isLearner_2, $430_11)) {
-                    // raftkvs.tla:431
+                  if (asBoolean(isLearner_2, $463_11)) {
+                    // raftkvs.tla:464
                     const versions = iface.read(frame.versions);
                     if (versions === undefined) return BLOCKED;
                     const members_2 = iface.readAt(frame.members, srvId);
                     if (members_2 === undefined) return BLOCKED;
                     const log = iface.readAt(frame.log, srvId);
                     if (log === undefined) return BLOCKED;
-                    if (notEquals(fieldOf(versions, 'old', $431_16), emptySet, $431_16b) &&
-                      equals(fieldOf(members_2, 'index', $431_37), 0, $431_37b) &&
-                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $431_73), $431_65) &&
-                      (equals(last, 0, $432_16) ||
-                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $432_51), $432_28))) {
-                      // raftkvs.tla:147
+                    if (notEquals(fieldOf(versions, 'old', $464_16), emptySet, $464_16b) &&
+                      equals(fieldOf(members_2, 'index', $464_37), 0, $464_37b) &&
+                      greaterOrEqual(last, fieldOf(m, 'mcommitIndex', $464_73), $464_65) &&
+                      (equals(last, 0, $465_16) ||
+                        equals(lastTerm(iface, log), fieldOf(m, 'mterm', $465_51), $465_28))) {
+                      // raftkvs.tla:150
                       if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-                      // raftkvs.tla:147
+                      // raftkvs.tla:150
                       if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
                     }
                   }
-                  // raftkvs.tla:434
+                  // raftkvs.tla:467
                   reply = makeTuple(
                     appendEntriesReply(
                       iface,
-                      fieldOf(m, 'mterm', $434_37),
+                      fieldOf(m, 'mterm', $467_37),
                       true,
                       last,
                       prev,
                       srvId,
-                      fieldOf(m, 'msource', $434_71)
+                      fieldOf(m, 'msource', $467_71)
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $943_14), readIndexRequest(iface), $943_14b)) {
-                // raftkvs.tla:943
-                // raftkvs.tla:943
+              } else if (equals(fieldOf(m, 'mtype', $985_14), readIndexRequest(iface), $985_14b)) {
+                // raftkvs.tla:985
+                // raftkvs.tla:985
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $943_70),
-                    fieldOf(m, 'mround', $943_79),
+                    fieldOf(m, 'mterm', $985_70),
+                    fieldOf(m, 'mround', $985_79),
                     srvId,
-                    fieldOf(m, 'msource', $943_96)
+                    fieldOf(m, 'msource', $985_96)
                   )
                 );
+              } else if (equals(fieldOf(m, 'mtype', $986_14), timeoutNowRequest(iface), $986_14b)) {
+                // raftkvs.tla:986
+                // raftkvs.tla:187
+                if (!iface.writeAt(frame.nomination, srvId, add(fieldOf(m, 'mterm', $187_45), 1, $187_45b)))
+                  return BLOCKED;
               } else {
-                // raftkvs.tla:701
+                // raftkvs.tla:734
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $701_66),
+                    fieldOf(m, 'mterm', $734_66),
                     true,
-                    fieldOf(m, 'mindex', $701_81),
-                    fieldOf(m, 'mindex', $701_91),
+                    fieldOf(m, 'mindex', $734_81),
+                    fieldOf(m, 'mindex', $734_91),
                     srvId,
-                    fieldOf(m, 'msource', $701_108)
+                    fieldOf(m, 'msource', $734_108)
                   )
                 );
-                // raftkvs.tla:702
+                // raftkvs.tla:735
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $702_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $702_40))
+                  fieldOf(m, 'mindex', $735_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $735_40))
                 )) {
-                  // raftkvs.tla:703
+                  // raftkvs.tla:736
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $704_16), emptyTuple, $704_16b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $737_16), emptyTuple, $737_16b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $704_37),
-                    add(fieldOf(had(), 'part', $704_47), 1, $704_47b),
-                    $704_37b
+                    fieldOf(m, 'mpart', $737_37),
+                    add(fieldOf(had(), 'part', $737_47), 1, $737_47b),
+                    $737_37b
                   )) {
-                  // raftkvs.tla:704
-                  // raftkvs.tla:705
+                  // raftkvs.tla:737
+                  // raftkvs.tla:738
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $705_39),
+                      fieldOf(m, 'mterm', $738_39),
                       m,
-                      fieldOf(had(), 'part', $705_51)
+                      fieldOf(had(), 'part', $738_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:706
-                  const content = applyFunction(fieldOf(m, 'mcontent', $706_28), 1, $706_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $706_72)));
+                  // raftkvs.tla:739
+                  const content = applyFunction(fieldOf(m, 'mcontent', $739_28), 1, $739_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $739_72)));
                   const last = lazy(
                     () => record$24(
-                      /* index: */ fieldOf(m, 'mindex', $707_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $707_55)
+                      /* index: */ fieldOf(m, 'mindex', $740_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $740_55)
                     )
                   );
-                  // raftkvs.tla:708
-                  if (!asBoolean(fieldOf(content, 'isLast', $708_12), $708_12)) {
-                    // raftkvs.tla:709
+                  // raftkvs.tla:741
+                  if (!asBoolean(fieldOf(content, 'isLast', $741_12), $741_12)) {
+                    // raftkvs.tla:742
                     incoming = mergeFunctions(
                       new_(),
-                      except(had(), 'part', () => fieldOf(m, 'mpart', $709_49), $709_28),
-                      $709_21
+                      except(had(), 'part', () => fieldOf(m, 'mpart', $742_49), $742_28),
+                      $742_21
                     );
-                    // raftkvs.tla:710
+                    // raftkvs.tla:743
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $710_41),
+                        fieldOf(m, 'mterm', $743_41),
                         m,
-                        fieldOf(m, 'mpart', $710_53)
+                        fieldOf(m, 'mpart', $743_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:692
+                    // raftkvs.tla:725
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $692_49))
+                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $725_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:693
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$12, $693_17)))
+                    // raftkvs.tla:726
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $726_17)))
                       return BLOCKED;
-                    // raftkvs.tla:694
+                    // raftkvs.tla:727
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -8432,40 +8750,40 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         last(),
                         record$51(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $712_23),
+                          /* members: */ fieldOf(m, 'mmembers', $745_23),
                           /* sm: */ new_()
                         ),
-                        $694_22
+                        $727_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:695
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $712_23))) return BLOCKED;
-                    // raftkvs.tla:696
+                    // raftkvs.tla:728
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $745_23))) return BLOCKED;
+                    // raftkvs.tla:729
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:696
+                    // raftkvs.tla:729
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $696_48), $696_41)
+                      domain(fieldOf(new_(), 'data', $729_48), $729_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:696
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $696_81)))
+                    // raftkvs.tla:729
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $729_81)))
                       return BLOCKED;
-                    // raftkvs.tla:713
+                    // raftkvs.tla:746
                     idx = 1;
-                    // raftkvs.tla:713
+                    // raftkvs.tla:746
                     incoming = noParts(iface, 0, 0);
-                    // raftkvs.tla:714
+                    // raftkvs.tla:747
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $964_12), requestVoteRequest(iface), $964_12b)) {
-            // raftkvs.tla:964
-            // raftkvs.tla:236
+          } else if (equals(fieldOf(m, 'mtype', $1009_12), requestVoteRequest(iface), $1009_12b)) {
+            // raftkvs.tla:1009
+            // raftkvs.tla:269
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const votedFor = iface.readAt(frame.votedFor, srvId);
@@ -8473,48 +8791,48 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
             {
-              const grant = equals(fieldOf(m, 'mterm', $236_20), currentTerm, $236_20b) &&
-                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $237_46)], $237_40), $237_20) &&
+              const grant = equals(fieldOf(m, 'mterm', $269_20), currentTerm, $269_20b) &&
+                memberOf(votedFor, makeSet([nil(iface), fieldOf(m, 'msource', $270_46)], $270_40), $270_20) &&
                 isUpToDate(iface, m, log);
-              // raftkvs.tla:239
+              // raftkvs.tla:272
               if (grant) {
-                // raftkvs.tla:240
-                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $240_26))) return BLOCKED;
-                // raftkvs.tla:241
+                // raftkvs.tla:273
+                if (!iface.writeAt(frame.votedFor, srvId, fieldOf(m, 'msource', $273_26))) return BLOCKED;
+                // raftkvs.tla:274
                 if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
-              // raftkvs.tla:243
+              // raftkvs.tla:276
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $243_67))
+                requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $276_67))
               );
             }
-            // raftkvs.tla:846
+            // raftkvs.tla:879
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $846_7)) {
-              // raftkvs.tla:847
+            if (asBoolean(isLearner_2, $879_7)) {
+              // raftkvs.tla:880
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $847_9), fieldOf(versions, 'old', $847_23), $847_9b)) {
-                // raftkvs.tla:835
+              if (memberOf(fieldOf(m, 'msource', $880_9), fieldOf(versions, 'old', $880_23), $880_9b)) {
+                // raftkvs.tla:868
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $847_55), 0, $847_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data',
                     'data',
-                    $835_50
+                    $868_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69),
                       'data',
-                      $835_69b
+                      $868_69b
                     ))) {
-                  // raftkvs.tla:836
+                  // raftkvs.tla:869
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -8522,71 +8840,71 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     srvId,
                     mergeFunctions(
                       singletonFunction(
-                        fieldOf(m, 'msource', $836_24),
-                        equals(fieldOf(m, 'mlastLogIndex', $847_55), 0, $847_55b) ? 'new' : 'data'
+                        fieldOf(m, 'msource', $869_24),
+                        equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data'
                       ),
                       origins_3,
-                      $836_23
+                      $869_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:837
+                  // raftkvs.tla:870
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $965_12), requestVoteResponse(iface), $965_12b)) {
-            // raftkvs.tla:965
-            // raftkvs.tla:253
+          } else if (equals(fieldOf(m, 'mtype', $1010_12), requestVoteResponse(iface), $1010_12b)) {
+            // raftkvs.tla:1010
+            // raftkvs.tla:286
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $253_7), currentTerm, $253_7b) &&
-              equals(state, candidate(iface), $253_39)) {
-              // raftkvs.tla:254
+            if (equals(fieldOf(m, 'mterm', $286_7), currentTerm, $286_7b) &&
+              equals(state, candidate(iface), $286_39)) {
+              // raftkvs.tla:287
               const votesResponded = iface.readAt(frame.votesResponded, srvId);
               if (votesResponded === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.votesResponded,
                 srvId,
-                unionWith(votesResponded, fieldOf(m, 'msource', $254_58), $254_30)
+                unionWith(votesResponded, fieldOf(m, 'msource', $287_58), $287_30)
               ))
                 return BLOCKED;
-              // raftkvs.tla:255
-              if (asBoolean(fieldOf(m, 'mvoteGranted', $255_9), $255_9)) {
-                // raftkvs.tla:248
-                if (notEquals(learnerOf(iface, m), unknown_(iface), $248_7)) {
-                  // raftkvs.tla:248
+              // raftkvs.tla:288
+              if (asBoolean(fieldOf(m, 'mvoteGranted', $288_9), $288_9)) {
+                // raftkvs.tla:281
+                if (notEquals(learnerOf(iface, m), unknown_(iface), $281_7)) {
+                  // raftkvs.tla:281
                   const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                   if (learnerVotes === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.learnerVotes,
                     srvId,
-                    unionWith(learnerVotes, fieldOf(m, 'msource', $248_82), $248_56)
+                    unionWith(learnerVotes, fieldOf(m, 'msource', $281_82), $281_56)
                   ))
                     return BLOCKED;
                 }
-                // raftkvs.tla:257
+                // raftkvs.tla:290
                 const votesGranted = iface.readAt(frame.votesGranted, srvId);
                 if (votesGranted === undefined) return BLOCKED;
-                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $257_49), $257_23);
-                // raftkvs.tla:258
+                const granted = unionWith(votesGranted, fieldOf(m, 'msource', $290_49), $290_23);
+                // raftkvs.tla:291
                 if (!iface.writeAt(frame.votesGranted, srvId, granted)) return BLOCKED;
-                // raftkvs.tla:259
+                // raftkvs.tla:292
                 const members_2 = iface.readAt(frame.members, srvId);
                 if (members_2 === undefined) return BLOCKED;
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (winsElection(iface, members_2, granted, learnerVotes)) {
-                  // raftkvs.tla:259
+                  // raftkvs.tla:292
                   if (!iface.writeAt(frame.becomeLeaderCh, srvId, true)) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $966_12), preVoteRequest(iface), $966_12b)) {
-            // raftkvs.tla:966
-            // raftkvs.tla:267
+          } else if (equals(fieldOf(m, 'mtype', $1011_12), preVoteRequest(iface), $1011_12b)) {
+            // raftkvs.tla:1011
+            // raftkvs.tla:300
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const leader_2 = iface.readAt(frame.leader, srvId);
@@ -8594,68 +8912,68 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
             const leaseTimeout = iface.read(frame.leaseTimeout);
             if (leaseTimeout === undefined) return BLOCKED;
             const isFree = lazy(
-              () => notEquals(state, leader(iface), $267_18) &&
-                (equals(leader_2, nil(iface), $267_44) || asBoolean(leaseTimeout, $267_67))
+              () => notEquals(state, leader(iface), $300_18) &&
+                (equals(leader_2, nil(iface), $300_44) || asBoolean(leaseTimeout, $300_67))
             );
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $268_27), currentTerm, $268_27b) &&
+            const grant = isFree() && greaterThan(fieldOf(m, 'mterm', $301_27), currentTerm, $301_27b) &&
               isUpToDate(iface, m, log);
-            // raftkvs.tla:270
-            if (grant && lessThan(fieldOf(m, 'msource', $270_18), srvId, $270_18b)) {
-              // raftkvs.tla:270
+            // raftkvs.tla:303
+            if (grant && lessThan(fieldOf(m, 'msource', $303_18), srvId, $303_18b)) {
+              // raftkvs.tla:303
               if (!iface.writeAt(frame.preVotes, srvId, emptySet)) return BLOCKED;
             }
-            // raftkvs.tla:271
+            // raftkvs.tla:304
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             reply = makeTuple(
               preVoteReply(
                 iface,
                 currentTerm_2,
-                fieldOf(m, 'mterm', $271_49),
+                fieldOf(m, 'mterm', $304_49),
                 grant,
                 srvId,
-                fieldOf(m, 'msource', $271_72)
+                fieldOf(m, 'msource', $304_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $967_12), preVoteResponse(iface), $967_12b)) {
-            // raftkvs.tla:967
-            // raftkvs.tla:276
+          } else if (equals(fieldOf(m, 'mtype', $1012_12), preVoteResponse(iface), $1012_12b)) {
+            // raftkvs.tla:1012
+            // raftkvs.tla:309
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const preVotes = iface.readAt(frame.preVotes, srvId);
             if (preVotes === undefined) return BLOCKED;
-            if (asBoolean(fieldOf(m, 'mvoteGranted', $276_7), $276_7) &&
-              equals(fieldOf(m, 'masked', $276_25), add(currentTerm, 1, $276_36), $276_25b) &&
-              notEquals(preVotes, emptySet, $276_62)) {
-              // raftkvs.tla:248
-              if (notEquals(learnerOf(iface, m), unknown_(iface), $248_7)) {
-                // raftkvs.tla:248
+            if (asBoolean(fieldOf(m, 'mvoteGranted', $309_7), $309_7) &&
+              equals(fieldOf(m, 'masked', $309_25), add(currentTerm, 1, $309_36), $309_25b) &&
+              notEquals(preVotes, emptySet, $309_62)) {
+              // raftkvs.tla:281
+              if (notEquals(learnerOf(iface, m), unknown_(iface), $281_7)) {
+                // raftkvs.tla:281
                 const learnerVotes = iface.readAt(frame.learnerVotes, srvId);
                 if (learnerVotes === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.learnerVotes,
                   srvId,
-                  unionWith(learnerVotes, fieldOf(m, 'msource', $248_82), $248_56)
+                  unionWith(learnerVotes, fieldOf(m, 'msource', $281_82), $281_56)
                 ))
                   return BLOCKED;
               }
-              // raftkvs.tla:278
+              // raftkvs.tla:311
               const preVotes_2 = iface.readAt(frame.preVotes, srvId);
               if (preVotes_2 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.preVotes,
                 srvId,
-                unionWith(preVotes_2, fieldOf(m, 'msource', $278_46), $278_24)
+                unionWith(preVotes_2, fieldOf(m, 'msource', $311_46), $311_24)
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $968_12), joinRequest(iface), $968_12b)) {
-            // raftkvs.tla:968
-            // raftkvs.tla:969
+          } else if (equals(fieldOf(m, 'mtype', $1013_12), joinRequest(iface), $1013_12b)) {
+            // raftkvs.tla:1013
+            // raftkvs.tla:1014
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -8665,38 +8983,38 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $969_60),
+                equals(lastIndex(iface, log), 0, $1014_60),
                 srvId,
-                fieldOf(m, 'msource', $969_94)
+                fieldOf(m, 'msource', $1014_94)
               )
             );
           } else {
-            // raftkvs.tla:852
+            // raftkvs.tla:885
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $852_7) &&
-              equals(fieldOf(m, 'mincarnation', $852_27), incarnation, $852_27b)) {
-              // raftkvs.tla:835
+            if (asBoolean(isLearner_2, $885_7) &&
+              equals(fieldOf(m, 'mincarnation', $885_27), incarnation, $885_27b)) {
+              // raftkvs.tla:868
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $835_7), origins, $835_24, $835_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $853_22), $853_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $853_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new',
                   'data',
-                  $835_50
+                  $868_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $835_84), $835_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69),
                     'data',
-                    $835_69b
+                    $868_69b
                   ))) {
-                // raftkvs.tla:836
+                // raftkvs.tla:869
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
@@ -8704,37 +9022,37 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   srvId,
                   mergeFunctions(
                     singletonFunction(
-                      fieldOf(m, 'msource', $836_24),
-                      !asBoolean(fieldOf(m, 'misEmpty', $853_22), $853_22)
+                      fieldOf(m, 'msource', $869_24),
+                      !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
                         ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $853_53) ? 'empty' : 'new'
+                        : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new'
                     ),
                     origins_3,
-                    $836_23
+                    $869_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:837
+                // raftkvs.tla:870
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:973
-          if (greaterThan(len(reply, $973_7), 0, $973_7b)) {
-            // raftkvs.tla:100
+          // raftkvs.tla:1018
+          if (greaterThan(len(reply, $1018_7), 0, $1018_7b)) {
+            // raftkvs.tla:103
             {
-              const plain = lazy(() => applyFunction(reply, 1, $973_36));
-              const to = lazy(() => fieldOf(plain(), 'mdest', $100_31));
-              // raftkvs.tla:101
+              const plain = lazy(() => applyFunction(reply, 1, $1018_36));
+              const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
+              // raftkvs.tla:104
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
               if (isLearner_2 === undefined) return BLOCKED;
-              if (!asBoolean(isLearner_2, $101_10)) {
-                // raftkvs.tla:94
-                if (asBoolean(exploreFail(iface), $94_7)) {
-                  // raftkvs.tla:94
+              if (!asBoolean(isLearner_2, $104_10)) {
+                // raftkvs.tla:97
+                if (asBoolean(exploreFail(iface), $97_7)) {
+                  // raftkvs.tla:97
                   switch (iface.choose(1, 2)) {
                     case 0: {
-                      // raftkvs.tla:94
+                      // raftkvs.tla:97
                       const cluster_2 = iface.readAt(frame.cluster, srvId);
                       if (cluster_2 === undefined) return BLOCKED;
                       if (!iface.writeAt(
@@ -8746,14 +9064,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       break;
                     }
                     default: {
-                      // raftkvs.tla:94
+                      // raftkvs.tla:97
                       const fd = iface.readAt(frame.fd, to());
                       if (fd === undefined) return BLOCKED;
-                      if (!asBoolean(fd, $94_66)) return BLOCKED;
+                      if (!asBoolean(fd, $97_66)) return BLOCKED;
                     }
                   }
                 } else {
-                  // raftkvs.tla:94
+                  // raftkvs.tla:97
                   const cluster_2 = iface.readAt(frame.cluster, srvId);
                   if (cluster_2 === undefined) return BLOCKED;
                   if (!iface.writeAt(
@@ -8764,17 +9082,17 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     return BLOCKED;
                 }
               } else {
-                // raftkvs.tla:103
+                // raftkvs.tla:106
                 const known = iface.read(frame.versions);
                 if (known === undefined) return BLOCKED;
-                // raftkvs.tla:104
+                // raftkvs.tla:107
                 if (isUpgraded(iface, known, to())) {
-                  // raftkvs.tla:94
-                  if (asBoolean(exploreFail(iface), $94_7)) {
-                    // raftkvs.tla:94
+                  // raftkvs.tla:97
+                  if (asBoolean(exploreFail(iface), $97_7)) {
+                    // raftkvs.tla:97
                     switch (iface.choose(2, 2)) {
                       case 0: {
-                        // raftkvs.tla:94
+                        // raftkvs.tla:97
                         const cluster_2 = iface.readAt(frame.cluster, srvId);
                         if (cluster_2 === undefined) return BLOCKED;
                         const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -8788,14 +9106,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         break;
                       }
                       default: {
-                        // raftkvs.tla:94
+                        // raftkvs.tla:97
                         const fd = iface.readAt(frame.fd, to());
                         if (fd === undefined) return BLOCKED;
-                        if (!asBoolean(fd, $94_66)) return BLOCKED;
+                        if (!asBoolean(fd, $97_66)) return BLOCKED;
                       }
                     }
                   } else {
-                    // raftkvs.tla:94
+                    // raftkvs.tla:97
                     const cluster_2 = iface.readAt(frame.cluster, srvId);
                     if (cluster_2 === undefined) return BLOCKED;
                     const incarnation = iface.readAt(frame.incarnation, srvId);
@@ -8804,42 +9122,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       return BLOCKED;
                   }
                 } else {
-                  // raftkvs.tla:106
+                  // raftkvs.tla:109
                   const members_2 = iface.readAt(frame.members, srvId);
                   if (members_2 === undefined) return BLOCKED;
-                  if (memberOf(to(), fieldOf(known, 'old', $106_25), $106_18) &&
-                    equals(fieldOf(members_2, 'index', $106_38), 0, $106_38b) &&
-                    equals(fieldOf(plain(), 'mtype', $106_66), appendEntriesResponse(iface), $106_66b)) {
-                    // raftkvs.tla:94
-                    if (asBoolean(exploreFail(iface), $94_7)) {
-                      // raftkvs.tla:94
+                  if (memberOf(to(), fieldOf(known, 'old', $109_25), $109_18) &&
+                    equals(fieldOf(members_2, 'index', $109_38), 0, $109_38b) &&
+                    equals(fieldOf(plain(), 'mtype', $109_66), appendEntriesResponse(iface), $109_66b)) {
+                    // raftkvs.tla:97
+                    if (asBoolean(exploreFail(iface), $97_7)) {
+                      // raftkvs.tla:97
                       switch (iface.choose(3, 2)) {
                         case 0: {
-                          // raftkvs.tla:94
+                          // raftkvs.tla:97
                           if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                           break;
                         }
                         default: {
-                          // raftkvs.tla:94
+                          // raftkvs.tla:97
                           const fd = iface.readAt(frame.fd, to());
                           if (fd === undefined) return BLOCKED;
-                          if (!asBoolean(fd, $94_66)) return BLOCKED;
+                          if (!asBoolean(fd, $97_66)) return BLOCKED;
                         }
                       }
                     } else {
-                      // raftkvs.tla:94
+                      // raftkvs.tla:97
                       if (!iface.writeAt(frame.net, to(), plain())) return BLOCKED;
                     }
                   }
                 }
               }
             }
-            // raftkvs.tla:973
+            // raftkvs.tla:1018
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1001
+      // raftkvs.tla:1047
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -8848,13 +9166,14 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       frame.reads = reads;
       frame.asked = asked;
       frame.confirmed = confirmed;
+      frame.successor = successor;
       frame.incoming = incoming;
       return label$AServer_serverLoop;
     }
     case 1: {
-      // raftkvs.tla:580
-      if (!notEquals(waiting, emptySet, $580_9)) return BLOCKED;
-      // raftkvs.tla:581
+      // raftkvs.tla:613
+      if (!notEquals(waiting, emptySet, $613_9)) return BLOCKED;
+      // raftkvs.tla:614
       const config = iface.readAt(frame.members, srvId);
       if (config === undefined) return BLOCKED;
       {
@@ -8863,24 +9182,29 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
         const hint_set = iface.choices.recall() ?? iface.choices.keep(
           leaderHints(iface, srvId, leader_2, config)
         );
-        const hint_count = elementCount(hint_set, $581_43);
+        const hint_count = elementCount(hint_set, $614_43);
         if (hint_count === 0) return BLOCKED;
-        const hint = elementAt(hint_set, iface.choose(4, hint_count), $581_43);
-        // raftkvs.tla:582
-        if (notEquals(hint, srvId, $582_9)) {
-          // raftkvs.tla:582
+        const hint = elementAt(hint_set, iface.choose(4, hint_count), $614_43);
+        // raftkvs.tla:615
+        if (notEquals(hint, srvId, $615_9)) {
+          // raftkvs.tla:615
           const fd = iface.readAt(frame.fd, hint);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $582_32)) return BLOCKED;
+          if (!!asBoolean(fd, $615_32)) return BLOCKED;
+        } else {
+          // raftkvs.tla:615
+          const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+          if (isHandingOver === undefined) return BLOCKED;
+          if (!!asBoolean(isHandingOver, $615_58)) return BLOCKED;
         }
-        // raftkvs.tla:583
-        const request = choose(waiting, () => true, $583_21);
-        // raftkvs.tla:584
-        waiting = differenceWith(waiting, request, $584_18);
-        // raftkvs.tla:585
+        // raftkvs.tla:616
+        const request = choose(waiting, () => true, $616_21);
+        // raftkvs.tla:617
+        waiting = differenceWith(waiting, request, $617_18);
+        // raftkvs.tla:618
         if (!iface.writeAt(
           frame.net,
-          fieldOf(request, 'msource', $585_11),
+          fieldOf(request, 'msource', $618_11),
           redirection(iface, request, hint, config)
         ))
           return BLOCKED;
@@ -8889,26 +9213,26 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1006
-      if (!(notEquals(reads, emptyTuple, $1006_13) && equals(asked, emptyTuple, $1006_29))) return BLOCKED;
-      // raftkvs.tla:1007
+      // raftkvs.tla:1052
+      if (!(notEquals(reads, emptyTuple, $1052_13) && equals(asked, emptyTuple, $1052_29))) return BLOCKED;
+      // raftkvs.tla:1053
       const arrived = iface.readAt(frame.netLen, srvId);
       if (arrived === undefined) return BLOCKED;
       {
-        // raftkvs.tla:1007
-        if (!(equals(arrived, 0, $1007_46) ||
-          greaterOrEqual(len(reads, $1007_61), maxAppendEntries(iface), $1007_61b)))
+        // raftkvs.tla:1053
+        if (!(equals(arrived, 0, $1053_46) ||
+          greaterOrEqual(len(reads, $1053_61), maxAppendEntries(iface), $1053_61b)))
           return BLOCKED;
       }
-      // raftkvs.tla:1008
+      // raftkvs.tla:1054
       asked = reads;
-      // raftkvs.tla:1008
+      // raftkvs.tla:1054
       reads = emptyTuple;
-      // raftkvs.tla:1008
-      round = add(round, 1, $1008_49);
-      // raftkvs.tla:1009
-      confirmed = makeSet([srvId], $1009_20);
-      // raftkvs.tla:1010
+      // raftkvs.tla:1054
+      round = add(round, 1, $1054_49);
+      // raftkvs.tla:1055
+      confirmed = makeSet([srvId], $1055_20);
+      // raftkvs.tla:1056
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -8918,42 +9242,42 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1021
-      if (!notEquals(asked, emptyTuple, $1021_13)) return BLOCKED;
-      // raftkvs.tla:1022
+      // raftkvs.tla:1067
+      if (!notEquals(asked, emptyTuple, $1067_13)) return BLOCKED;
+      // raftkvs.tla:1068
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
       return label$AServer_answerLoop;
     }
     default: {
-      // raftkvs.tla:531
-      if (!greaterThan(idx, 1, $531_9)) return BLOCKED;
-      // raftkvs.tla:532
+      // raftkvs.tla:564
+      if (!greaterThan(idx, 1, $564_9)) return BLOCKED;
+      // raftkvs.tla:565
       const from_ = iface.readAt(frame.commitIndex, srvId);
       if (from_ === undefined) return BLOCKED;
       {
-        const to = lesser(iface, subtract(idx, 1, $532_48), add(from_, maxApply(iface), $532_57));
-        // raftkvs.tla:533
-        if (lessThan(from_, to, $533_9)) {
-          // raftkvs.tla:533
+        const to = lesser(iface, subtract(idx, 1, $565_48), add(from_, maxApply(iface), $565_57));
+        // raftkvs.tla:566
+        if (lessThan(from_, to, $566_9)) {
+          // raftkvs.tla:566
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const smDomain = iface.readAt(frame.smDomain, srvId);
           if (smDomain === undefined) return BLOCKED;
-          const applied = applyLog(iface, log, add(from_, 1, $533_57), to, sm, smDomain);
-          // raftkvs.tla:474
-          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $474_47))) return BLOCKED;
-          // raftkvs.tla:474
-          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $474_78))) return BLOCKED;
-          // raftkvs.tla:474
+          const applied = applyLog(iface, log, add(from_, 1, $566_57), to, sm, smDomain);
+          // raftkvs.tla:507
+          if (!iface.writeAt(frame.sm, srvId, applyFunction(applied, 1, $507_47))) return BLOCKED;
+          // raftkvs.tla:507
+          if (!iface.writeAt(frame.smDomain, srvId, applyFunction(applied, 2, $507_78))) return BLOCKED;
+          // raftkvs.tla:507
           if (!iface.writeAt(frame.commitIndex, srvId, to)) return BLOCKED;
         }
-        // raftkvs.tla:536
-        if (equals(to, subtract(idx, 1, $536_14), $536_9)) {
-          // raftkvs.tla:536
+        // raftkvs.tla:569
+        if (equals(to, subtract(idx, 1, $569_14), $569_9)) {
+          // raftkvs.tla:569
           idx = 1;
         }
       }
@@ -8967,27 +9291,27 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1012
+  // raftkvs.tla:1058
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1012_22), $1012_14)) {
-    // raftkvs.tla:90
-    if (asBoolean(exploreFail(iface), $90_29)) {
-      // raftkvs.tla:90
+  if (lessOrEqual(next, len(matchIndex, $1058_22), $1058_14)) {
+    // raftkvs.tla:93
+    if (asBoolean(exploreFail(iface), $93_29)) {
+      // raftkvs.tla:93
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1014
+    // raftkvs.tla:1060
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1014_13) && memberOf(next, fieldOf(members_2, 'voters', $1014_38), $1014_29)) {
-      // raftkvs.tla:94
-      if (asBoolean(exploreFail(iface), $94_7)) {
-        // raftkvs.tla:94
+    if (notEquals(next, srvId, $1060_13) && memberOf(next, fieldOf(members_2, 'voters', $1060_38), $1060_29)) {
+      // raftkvs.tla:97
+      if (asBoolean(exploreFail(iface), $97_7)) {
+        // raftkvs.tla:97
         switch (iface.choose(0, 2)) {
           case 0: {
-            // raftkvs.tla:94
+            // raftkvs.tla:97
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const cluster = iface.readAt(frame.cluster, srvId);
@@ -9001,14 +9325,14 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
             break;
           }
           default: {
-            // raftkvs.tla:94
+            // raftkvs.tla:97
             const fd = iface.readAt(frame.fd, next);
             if (fd === undefined) return BLOCKED;
-            if (!asBoolean(fd, $94_66)) return BLOCKED;
+            if (!asBoolean(fd, $97_66)) return BLOCKED;
           }
         }
       } else {
-        // raftkvs.tla:94
+        // raftkvs.tla:97
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         const cluster = iface.readAt(frame.cluster, srvId);
@@ -9021,8 +9345,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1017
-    next = add(next, 1, $1017_17);
+    // raftkvs.tla:1063
+    next = add(next, 1, $1063_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -9032,39 +9356,39 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1024
-  if (notEquals(asked, emptyTuple, $1024_14)) {
-    // raftkvs.tla:90
-    if (asBoolean(exploreFail(iface), $90_29)) {
-      // raftkvs.tla:90
+  // raftkvs.tla:1070
+  if (notEquals(asked, emptyTuple, $1070_14)) {
+    // raftkvs.tla:93
+    if (asBoolean(exploreFail(iface), $93_29)) {
+      // raftkvs.tla:93
       const netEnabled = iface.readAt(frame.netEnabled, srvId);
       if (netEnabled === undefined) return BLOCKED;
-      if (!asBoolean(netEnabled, $90_50)) return BLOCKED;
+      if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1026
+    // raftkvs.tla:1072
     {
-      const request = lazy(() => head(asked, $1026_25));
-      // raftkvs.tla:1027
+      const request = lazy(() => head(asked, $1072_25));
+      // raftkvs.tla:1073
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1027_15),
+        fieldOf(request(), 'msource', $1073_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1027_48),
+          fieldOf(request(), 'mcmd', $1073_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1027_97)
+          fieldOf(request(), 'msource', $1073_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1029
-    asked = tail(asked, $1029_18);
+    // raftkvs.tla:1075
+    asked = tail(asked, $1075_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -9081,37 +9405,38 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1115
+  // raftkvs.tla:1161
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1116
+  // raftkvs.tla:1162
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop, place: 'raftkvs.tla:183' },
-  { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop, place: 'raftkvs.tla:219' },
-  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: 'raftkvs.tla:291' },
-  { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop, place: 'raftkvs.tla:369' },
-  { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: 'raftkvs.tla:380' },
-  { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs.tla:485' },
-  { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs.tla:504' },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:603' },
-  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:607' },
-  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:627' },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:667' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:760' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:889' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:993' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1011' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1023' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1115' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1116' },
+  { name: 'AServerRequestVote.serverRequestVoteLoop', fairness: 'none', body: AServerRequestVote_serverRequestVoteLoop, place: 'raftkvs.tla:213' },
+  { name: 'AServerRequestVote.requestVoteLoop', fairness: 'none', body: AServerRequestVote_requestVoteLoop, place: 'raftkvs.tla:252' },
+  { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: 'raftkvs.tla:324' },
+  { name: 'AServerAppendEntries.serverAppendEntriesLoop', fairness: 'none', body: AServerAppendEntries_serverAppendEntriesLoop, place: 'raftkvs.tla:402' },
+  { name: 'AServerAppendEntries.appendEntriesLoop', fairness: 'none', body: AServerAppendEntries_appendEntriesLoop, place: 'raftkvs.tla:413' },
+  { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs.tla:518' },
+  { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs.tla:537' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:636' },
+  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:640' },
+  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:660' },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:700' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:793' },
+  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:918' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:931' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1039' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1057' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1069' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1161' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1162' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -9151,7 +9476,9 @@ export const AServerRequestVote: MPCalArchetype = {
     'AServerRequestVote.preVotes',
     'AServerRequestVote.learnerVotes',
     'AServerRequestVote.origins',
-    'AServerRequestVote.foundingTimeout'
+    'AServerRequestVote.foundingTimeout',
+    'AServerRequestVote.isHandingOver',
+    'AServerRequestVote.nomination'
   ],
   requiredValParams: ['AServerRequestVote.srvId'],
   module: mpcalModule,
@@ -9183,7 +9510,7 @@ export const AServerRequestVote: MPCalArchetype = {
   ],
   jumpTable,
   procTable,
-  locals: ['idx', 'term', 'isPreVote'],
+  locals: ['idx', 'term', 'isPreVote', 'sought'],
   newFrame: () => new AServerRequestVoteFrame(),
   preAmble: AServerRequestVote_preAmble,
 };
@@ -9553,6 +9880,49 @@ export const AServerReconfigure: MPCalArchetype = {
   preAmble: () => undefined,
 };
 
+export const ARestore: MPCalArchetype = {
+  name: 'ARestore',
+  label: 'ARestore.restore',
+  requiredRefParams: ['ARestore.currentTerm', 'ARestore.plog', 'ARestore.snapshot', 'ARestore.cluster'],
+  requiredValParams: ['ARestore.name', 'ARestore.data'],
+  module: mpcalModule,
+  optionalConstantNames: [
+    'NumClients',
+    'NumGuests',
+    'AddedServers',
+    'MaxAppendEntries',
+    'MaxApply',
+    'MaxSessions',
+    'SendPulses',
+    'Thrifty',
+    'ExploreFail',
+    'Debug',
+    'LeaderTimeoutReset',
+    'LogConcat',
+    'LogPop',
+    'LogDrop',
+    'PerfectDetector',
+    'NumRequests',
+    'RequestTypes',
+    'RequestKeys',
+    'MaxClientTimeouts',
+    'MaxElections',
+    'MaxTerm',
+    'MaxCommitIndex',
+    'MaxNodeFail',
+    'BufferSize',
+    'Fitting',
+    'SnapshotPart',
+    'Listing',
+    'WithoutKey'
+  ],
+  jumpTable,
+  procTable,
+  locals: [],
+  newFrame: () => new ARestoreFrame(),
+  preAmble: () => undefined,
+};
+
 export const AServerJoin: MPCalArchetype = {
   name: 'AServerJoin',
   label: 'AServerJoin.serverJoinLoop',
@@ -9652,7 +10022,9 @@ export const AServer: MPCalArchetype = {
     'AServer.transfers',
     'AServer.preVotes',
     'AServer.learnerVotes',
-    'AServer.isFull'
+    'AServer.isFull',
+    'AServer.isHandingOver',
+    'AServer.nomination'
   ],
   requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
@@ -9675,7 +10047,19 @@ export const AServer: MPCalArchetype = {
   ],
   jumpTable,
   procTable,
-  locals: ['idx', 'm', 'reply', 'waiting', 'reads', 'asked', 'round', 'confirmed', 'next', 'incoming'],
+  locals: [
+    'idx',
+    'm',
+    'reply',
+    'waiting',
+    'reads',
+    'asked',
+    'round',
+    'confirmed',
+    'next',
+    'successor',
+    'incoming'
+  ],
   newFrame: () => new AServerFrame(),
   preAmble: AServer_preAmble,
 };
@@ -9727,7 +10111,7 @@ export const AServerCrasher: MPCalArchetype = {
 
 // -------- types --------
 
-/** SimpleResult, RaftTypes.tla:116 */
+/** SimpleResult, RaftTypes.tla:118 */
 export type SimpleResult = {
   readonly session: number;
   readonly idx: number;
@@ -9735,7 +10119,7 @@ export type SimpleResult = {
   readonly value: string;
   readonly ok: boolean
 };
-/** SimpleResult, RaftTypes.tla:116 */
+/** SimpleResult, RaftTypes.tla:118 */
 export const SimpleResult: Schema<SimpleResult> = schema.record({
   session: schema.integer,
   idx: schema.natural,
@@ -9751,7 +10135,7 @@ export const SimpleResult: Schema<SimpleResult> = schema.record({
  */
 export type ServerId = number;
 
-/** CommandResult, RaftTypes.tla:118 */
+/** CommandResult, RaftTypes.tla:120 */
 export type CommandResult =
   | SimpleResult
   | {
@@ -9770,7 +10154,7 @@ export type CommandResult =
       readonly ok: boolean;
       readonly found: ReadonlyArray<readonly [string, string]>
     };
-/** CommandResult, RaftTypes.tla:118 */
+/** CommandResult, RaftTypes.tla:120 */
 export const CommandResult: Schema<CommandResult> = schema.union(
   SimpleResult,
   schema.record({
@@ -9792,7 +10176,7 @@ export const CommandResult: Schema<CommandResult> = schema.union(
 );
 
 /**
- * MessageToClient, RaftTypes.tla:133
+ * MessageToClient, RaftTypes.tla:135
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type MessageToClient =
@@ -9885,6 +10269,15 @@ export type ElectionMessage =
       readonly mdest: ServerId;
       readonly masked: number;
       readonly mvoteGranted: boolean;
+      readonly mcluster: string;
+      readonly mlearner: string
+    }
+  | { readonly mtype: 'tnq'; readonly mterm: number; readonly msource: ServerId; readonly mdest: ServerId }
+  | {
+      readonly mtype: 'tnq';
+      readonly mterm: number;
+      readonly msource: ServerId;
+      readonly mdest: ServerId;
       readonly mcluster: string;
       readonly mlearner: string
     };
@@ -10089,7 +10482,7 @@ export type LogEntry = {
 };
 
 /**
- * ReplicationMessage, RaftTypes.tla:73
+ * ReplicationMessage, RaftTypes.tla:75
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ReplicationMessage =
@@ -10193,7 +10586,7 @@ export type SnapshotContent =
     };
 
 /**
- * SnapshotMessage, RaftTypes.tla:87
+ * SnapshotMessage, RaftTypes.tla:89
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotMessage =
@@ -10245,7 +10638,7 @@ export type SnapshotMessage =
     };
 
 /**
- * JoinMessage, RaftTypes.tla:98
+ * JoinMessage, RaftTypes.tla:100
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type JoinMessage =
@@ -10297,7 +10690,7 @@ export const ChangeRequest: Schema<ChangeRequest> = schema.record({
 });
 
 /**
- * RequestMessage, RaftTypes.tla:111
+ * RequestMessage, RaftTypes.tla:113
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type RequestMessage =
@@ -10342,7 +10735,7 @@ export type RequestMessage =
     };
 
 /**
- * MessageToServer, RaftTypes.tla:129
+ * MessageToServer, RaftTypes.tla:131
  * A server sends itself a message only to step down.
  * It depends on constants, so its schema is in model(constants).schemas.
  */
@@ -10444,6 +10837,15 @@ function set$schemas(iface: ArchetypeInterface) {
       mdest: ServerId,
       masked: schema.natural,
       mvoteGranted: schema.boolean,
+      mcluster: schema.string,
+      mlearner: schema.string
+    }),
+    schema.record({ mtype: schema.oneOf('tnq'), mterm: schema.natural, msource: ServerId, mdest: ServerId }),
+    schema.record({
+      mtype: schema.oneOf('tnq'),
+      mterm: schema.natural,
+      msource: ServerId,
+      mdest: ServerId,
       mcluster: schema.string,
       mlearner: schema.string
     })
@@ -10719,11 +11121,11 @@ function set$schemas(iface: ArchetypeInterface) {
   const MessageToServer: Schema<MessageToServer> = schema.where(
     schema.union(ElectionMessage, ReplicationMessage, SnapshotMessage, JoinMessage, RequestMessage),
     (message) => notEquals(
-      fieldOf(message, 'msource', $RaftTypes_131_6),
-      fieldOf(message, 'mdest', $RaftTypes_131_24),
-      $RaftTypes_131_6b
+      fieldOf(message, 'msource', $RaftTypes_133_6),
+      fieldOf(message, 'mdest', $RaftTypes_133_24),
+      $RaftTypes_133_6b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_131_41), requestVoteResponse(iface), $RaftTypes_131_41b),
+      equals(fieldOf(message, 'mtype', $RaftTypes_133_41), requestVoteResponse(iface), $RaftTypes_133_41b),
     '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...'
   );
   return {
@@ -10811,7 +11213,7 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     readonly sm: Resource;
     readonly smDomain: Resource;
     readonly leaderTimeout: Readable & Writable;
-    readonly appendEntriesCh: Resource;
+    readonly appendEntriesCh: Indexed<never, Writable>;
     readonly becomeLeaderCh: Indexed<never, Writable>;
     readonly quorumTimeout: Readable & Writable;
     readonly cluster: Indexed<never, Readable>;
@@ -10825,6 +11227,8 @@ export interface AServerRequestVoteBindings<Data$ = Value> {
     readonly learnerVotes: Indexed<never, Readable & Writable>;
     readonly origins: Indexed<never, Readable>;
     readonly foundingTimeout: Readable;
+    readonly isHandingOver: Indexed<never, Readable>;
+    readonly nomination: Indexed<never, Readable>;
   };
 }
 
@@ -11061,6 +11465,27 @@ export function newAServerReconfigure(bindings: AServerReconfigureBindings<Plain
   return newBoundContext(AServerReconfigure, bindings, configs);
 }
 
+/** The labels of ARestore and of its procedures, as `currentLabel` gives them. */
+export type ARestoreLabel = 'ARestore.restore';
+
+export interface ARestoreBindings<Data$ = Value> {
+  readonly self: Data$;
+  readonly constants: Partial<Constants<Data$>> & Pick<Constants<Data$>, 'NumServers' | 'LogReset'>;
+  readonly params: {
+    readonly name: Data$;
+    readonly data: Data$;
+    readonly currentTerm: Writable;
+    readonly plog: Writable;
+    readonly snapshot: Writable;
+    readonly cluster: Writable;
+  };
+}
+
+/** Creates a context that runs ARestore. */
+export function newARestore(bindings: ARestoreBindings<Plain>, ...configs: MPCalContextConfig[]): MPCalContext {
+  return newBoundContext(ARestore, bindings, configs);
+}
+
 /** The labels of AServerJoin and of its procedures, as `currentLabel` gives them. */
 export type AServerJoinLabel = 'AServerJoin.serverJoinLoop';
 
@@ -11161,6 +11586,8 @@ export interface AServerBindings<Data$ = Value> {
     readonly preVotes: Indexed<never, Readable & Writable>;
     readonly learnerVotes: Indexed<never, Readable & Writable>;
     readonly isFull: Indexed<never, Readable>;
+    readonly isHandingOver: Indexed<never, Readable>;
+    readonly nomination: Indexed<never, Writable>;
   };
 }
 
@@ -11368,13 +11795,14 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       InstallSnapshotResponse: (): string => fromValue(installSnapshotResponse(iface)) as string,
       JoinRequest: (): string => fromValue(joinRequest(iface)) as string,
       JoinResponse: (): string => fromValue(joinResponse(iface)) as string,
+      TimeoutNowRequest: (): string => fromValue(timeoutNowRequest(iface)) as string,
       ClientRequests: (): ReadonlySet<'cpq' | 'cgq' | 'ccq'> =>
         schema.subset(schema.oneOf('cpq', 'cgq', 'ccq')).fromValue(
           clientRequests(iface),
           'the result of ClientRequests'
         ),
-      LeaderRequests: (): ReadonlySet<'apq' | 'riq' | 'isq'> =>
-        schema.subset(schema.oneOf('apq', 'riq', 'isq')).fromValue(
+      LeaderRequests: (): ReadonlySet<'apq' | 'riq' | 'isq' | 'tnq'> =>
+        schema.subset(schema.oneOf('apq', 'riq', 'isq', 'tnq')).fromValue(
           leaderRequests(iface),
           'the result of LeaderRequests'
         ),
@@ -11498,6 +11926,26 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
             toValue(dest, 'dest of PreVoteReply')
           ),
           'the result of PreVoteReply'
+        ),
+      TimeoutNow: (term: Plain, source: Plain, dest: Plain): {
+        readonly mtype: 'tnq';
+        readonly mterm: Plain;
+        readonly msource: Plain;
+        readonly mdest: Plain
+      } =>
+        schema.record({
+          mtype: schema.oneOf('tnq'),
+          mterm: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        }).fromValue(
+          timeoutNow(
+            iface,
+            toValue(term, 'term of TimeoutNow'),
+            toValue(source, 'source of TimeoutNow'),
+            toValue(dest, 'dest of TimeoutNow')
+          ),
+          'the result of TimeoutNow'
         ),
       AppendEntries: (
         term: Plain,
@@ -12090,6 +12538,27 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           }),
           sm: schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) })
         }).fromValue(emptySnapshot(iface), 'the result of EmptySnapshot'),
+      RestoredSnapshot: (name: Plain, data: Plain): {
+        readonly index: Plain;
+        readonly term: Plain;
+        readonly start: { readonly index: Plain; readonly term: Plain };
+        readonly members: Plain;
+        readonly sm: Plain
+      } =>
+        schema.record({
+          index: schema.any,
+          term: schema.any,
+          start: schema.record({ index: schema.any, term: schema.any }),
+          members: schema.any,
+          sm: schema.any
+        }).fromValue(
+          restoredSnapshot(
+            iface,
+            toValue(name, 'name of RestoredSnapshot'),
+            toValue(data, 'data of RestoredSnapshot')
+          ),
+          'the result of RestoredSnapshot'
+        ),
       NewTransfer: (snapshot: Plain): {
         readonly snapshot: Plain;
         readonly part: 0;
@@ -12378,6 +12847,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         schema.subset(schema.oneOf()).fromValue(emptiedServers(iface), 'the result of EmptiedServers'),
       IdempotencyKeys: (): ReadonlySet<never> =>
         schema.subset(schema.oneOf()).fromValue(idempotencyKeys(iface), 'the result of IdempotencyKeys'),
+      OperatorSet: (): ReadonlySet<never> =>
+        schema.subset(schema.oneOf()).fromValue(operatorSet(iface), 'the result of OperatorSet'),
+      OutdatedServers: (): ReadonlySet<never> =>
+        schema.subset(schema.oneOf()).fromValue(outdatedServers(iface), 'the result of OutdatedServers'),
       InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
       InitialLogs: (): Plain => fromValue(initialLogs(iface)),
       Always: (): boolean => fromValue(always(iface)) as boolean,
@@ -12385,8 +12858,12 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         schema.subset(schema.oneOf(1)).fromValue(firstServer(iface), 'the result of FirstServer'),
       SecondServer: (): ReadonlySet<2> =>
         schema.subset(schema.oneOf(2)).fromValue(secondServer(iface), 'the result of SecondServer'),
+      ThirdServer: (): ReadonlySet<3> =>
+        schema.subset(schema.oneOf(3)).fromValue(thirdServer(iface), 'the result of ThirdServer'),
       AllServers: (): ReadonlySet<number> =>
         schema.subset(schema.integer).fromValue(allServers(iface), 'the result of AllServers'),
+      OneOperator: (): ReadonlySet<0> =>
+        schema.subset(schema.oneOf(0)).fromValue(oneOperator(iface), 'the result of OneOperator'),
       TwoKeys: (): ReadonlySet<'a' | 'b'> =>
         schema.subset(schema.oneOf('a', 'b')).fromValue(twoKeys(iface), 'the result of TwoKeys'),
       OneReceipt: (): number => fromValue(oneReceipt(iface)) as number,
@@ -12459,6 +12936,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         )),
       DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
       DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
+      FoundedTerm: (): number => fromValue(foundedTerm(iface)) as number,
+      FoundedLogs: (): Plain => fromValue(foundedLogs(iface)),
       LogsAfterLoss: (): Plain => fromValue(logsAfterLoss(iface)),
       LogsAfterGrowth: (): Plain => fromValue(logsAfterGrowth(iface)),
       ValueOf: (key: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
@@ -12521,6 +13000,12 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get becomeLeaderCh(): Plain {
         return fromValue(perServer(iface, emptyTuple));
       },
+      get isHandingOver(): Plain {
+        return fromValue(perServer(iface, false));
+      },
+      get nomination(): Plain {
+        return fromValue(perServer(iface, 0));
+      },
       get appendEntriesCh(): Plain {
         return fromValue(perServer(iface, emptyTuple));
       },
@@ -12551,8 +13036,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get isLearner(): Plain {
         return fromValue(makeFunction(
           serverSet(iface),
-          (i) => memberOf(i, emptiedServers(iface), $75_42),
-          $75_21
+          (i) => memberOf(i, emptiedServers(iface), $78_42),
+          $78_21
         ));
       },
       get joining(): Plain {
@@ -12568,11 +13053,11 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         return fromValue(makeFunction(
           nodeSet(iface),
           () => record$53(/* bag: */ emptyBag, /* enabled: */ true),
-          $80_13
+          $83_13
         ));
       },
       get fd(): Plain {
-        return fromValue(makeFunction(nodeSet(iface), () => false, $80_77));
+        return fromValue(makeFunction(nodeSet(iface), () => false, $83_77));
       },
       get elections(): number {
         return fromValue(0) as number;
@@ -12674,6 +13159,7 @@ const $RaftReplication_16_13 = site('RaftReplication.tla', 16, 13, 'committed + 
 const $RaftTypes_16_45 = site('RaftTypes.tla', 16, 45, 'SUBSET ServerId');
 const $RaftStateMachine_16_14 = site('RaftStateMachine.tla', 16, 14, 'cmd.session');
 const $RaftStateMachine_16_14b = site('RaftStateMachine.tla', 16, 14, 'cmd.session = last.session');
+const $RaftSnapshots_16_15 = site('RaftSnapshots.tla', 16, 15, '[EmptyLog EXCEPT !.index = 1, !.term = 1]');
 const $RaftStateMachine_16_28 = site('RaftStateMachine.tla', 16, 28, 'last.session');
 const $RaftClients_19_22 = site('RaftClients.tla', 19, 22, 'req.type');
 const $RaftClients_19_22b = site('RaftClients.tla', 19, 22, 'req.type = Put');
@@ -12682,7 +13168,6 @@ const $RaftTypes_17_6b = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations) = Len
 const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
-const $RaftMessages_27_22 = site('RaftMessages.tla', 27, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
 const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
@@ -12693,6 +13178,7 @@ const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
 const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
 const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
+const $RaftSnapshots_17_15 = site('RaftSnapshots.tla', 17, 15, '[InitialMembers EXCEPT !.index = 1, !.cluster = name]');
 const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
 const $RaftClients_20_22 = site('RaftClients.tla', 20, 22, 'req.type');
 const $RaftClients_20_22b = site('RaftClients.tla', 20, 22, 'req.type = Get');
@@ -12702,9 +13188,10 @@ const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
-const $RaftMessages_28_22 = site('RaftMessages.tla', 28, 22, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}');
 const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
 const $RaftStateMachine_18_8b = site('RaftStateMachine.tla', 18, 8, 'cmd.session >= 0');
+const $RaftSnapshots_17_70 = site('RaftSnapshots.tla', 17, 70, '[EmptyStateMachine EXCEPT !.data = data]');
+const $RaftMessages_31_22 = site('RaftMessages.tla', 31, 22, '{ClientPutRequest, ClientGetRequest, ClientCommandRequest}');
 const $RaftBase_31_20 = site('RaftBase.tla', 31, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftReceipts_20_19 = site('RaftReceipts.tla', 20, 19, 'cmd.once');
 const $RaftReceipts_20_19b = site('RaftReceipts.tla', 20, 19, 'cmd.once.key');
@@ -12718,8 +13205,8 @@ const $RaftReceipts_21_17 = site('RaftReceipts.tla', 21, 17, 'DOMAIN receipts.re
 const $RaftReceipts_21_24 = site('RaftReceipts.tla', 21, 24, 'receipts.recent');
 const $RaftLog_22_17 = site('RaftLog.tla', 22, 17, '"once" \\in DOMAIN cmd');
 const $RaftTypes_21_25 = site('RaftTypes.tla', 21, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
-const $RaftMessages_29_22 = site('RaftMessages.tla', 29, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
 const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
+const $RaftMessages_32_22 = site('RaftMessages.tla', 32, 22, '{AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest, Time...');
 const $RaftLog_22_28 = site('RaftLog.tla', 22, 28, 'DOMAIN cmd');
 const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
 const $RaftMembership_20_54 = site('RaftMembership.tla', 20, 54, 'entry.cmd');
@@ -12751,42 +13238,31 @@ const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
 const $RaftMembership_22_66 = site('RaftMembership.tla', 22, 66, 'entries[k]');
 const $RaftLog_25_27 = site('RaftLog.tla', 25, 27, 'cmd.type');
 const $RaftLog_25_27b = site('RaftLog.tla', 25, 27, 'cmd.type = Get');
+const $RaftMessages_33_22 = site('RaftMessages.tla', 33, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
 const $RaftLog_25_46 = site('RaftLog.tla', 25, 46, 'cmd.type');
 const $RaftLog_25_46b = site('RaftLog.tla', 25, 46, 'cmd.type = Put');
 const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
 const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
-const $RaftSnapshots_22_6 = site('RaftSnapshots.tla', 22, 6, 'part >= transfer.part');
-const $RaftSnapshots_22_14 = site('RaftSnapshots.tla', 22, 14, 'transfer.part');
 const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
-const $RaftSnapshots_22_32 = site('RaftSnapshots.tla', 22, 32, 'transfer.isLast');
 const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_27_17 = site('RaftTypes.tla', 27, 17, '{Delete, OpenSession}');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
-const $RaftMessages_33_6 = site('RaftMessages.tla', 33, 6, 'cluster = Unknown');
-const $RaftSnapshots_23_11 = site('RaftSnapshots.tla', 23, 11, 'part = transfer.part - 1');
 const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
-const $RaftSnapshots_23_18 = site('RaftSnapshots.tla', 23, 18, 'transfer.part');
-const $RaftSnapshots_23_18b = site('RaftSnapshots.tla', 23, 18, 'transfer.part - 1');
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
 const $RaftTypes_28_15 = site('RaftTypes.tla', 28, 15, '{CompareAndSet}');
-const $RaftMessages_33_27 = site('RaftMessages.tla', 33, 27, 'learner = Unknown');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
 const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
-const $RaftSnapshots_23_39 = site('RaftSnapshots.tla', 23, 39, 'part > 0');
-const $RaftSnapshots_23_53 = site('RaftSnapshots.tla', 23, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
-const $RaftMessages_33_63 = site('RaftMessages.tla', 33, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
 const $RaftClients_27_8 = site('RaftClients.tla', 27, 8, 'type = Put');
-const $RaftSnapshots_23_92 = site('RaftSnapshots.tla', 23, 92, 'transfer.from');
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
@@ -12794,6 +13270,7 @@ const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftReplication_26_6 = site('RaftReplication.tla', 26, 6, 'known = Len(entries)');
 const $RaftClients_27_43 = site('RaftClients.tla', 27, 43, 'type = Get');
 const $RaftReplication_26_14 = site('RaftReplication.tla', 26, 14, 'Len(entries)');
+const $RaftMessages_37_6 = site('RaftMessages.tla', 37, 6, 'cluster = Unknown');
 const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
 const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
 const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
@@ -12801,33 +13278,27 @@ const $RaftStateMachine_26_39d = site('RaftStateMachine.tla', 26, 39, 'xsm.sessi
 const $RaftTypes_29_8 = site('RaftTypes.tla', 29, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
 const $RaftReplication_26_32 = site('RaftReplication.tla', 26, 32, 'prev + known');
 const $RaftTypes_29_15 = site('RaftTypes.tla', 29, 15, '{List}');
+const $RaftMessages_37_27 = site('RaftMessages.tla', 37, 27, 'learner = Unknown');
 const $RaftReplication_27_11 = site('RaftReplication.tla', 27, 11, 'prev + known');
 const $RaftReplication_27_11b = site('RaftReplication.tla', 27, 11, 'prev + known = LastIndex(xlog)');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
-const $RaftSnapshots_27_3 = site('RaftSnapshots.tla', 27, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
 const $RaftReceipts_29_21 = site('RaftReceipts.tla', 29, 21, 'had.count');
 const $RaftReceipts_29_21b = site('RaftReceipts.tla', 29, 21, 'had.count < MaxReceipts');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
-const $RaftSnapshots_27_29 = site('RaftSnapshots.tla', 27, 29, '@ + 1');
+const $RaftMessages_37_63 = site('RaftMessages.tla', 37, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftReplication_27_47 = site('RaftReplication.tla', 27, 47, 'prev + known');
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
-const $RaftSnapshots_27_45 = site('RaftSnapshots.tla', 27, 45, 'transfer.to');
 const $RaftReplication_28_11 = site('RaftReplication.tla', 28, 11, 'prev + known');
 const $RaftReplication_28_11b = site('RaftReplication.tla', 28, 11, 'prev + known >= xlog.index');
-const $RaftMessages_36_26 = site('RaftMessages.tla', 36, 26, '"mlearner" \\in DOMAIN message');
-const $RaftSnapshots_27_65 = site('RaftSnapshots.tla', 27, 65, 'content.last');
 const $RaftReplication_28_27 = site('RaftReplication.tla', 28, 27, 'xlog.index');
 const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
 const $RaftTypes_31_9 = site('RaftTypes.tla', 31, 9, '[key: STRING, digest: STRING]');
-const $RaftMessages_36_41 = site('RaftMessages.tla', 36, 41, 'DOMAIN message');
 const $RaftReplication_28_41 = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_28_41b = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftReceipts_29_102 = site('RaftReceipts.tla', 29, 102, 'had.recent');
-const $RaftSnapshots_27_90 = site('RaftSnapshots.tla', 27, 90, 'content.isLast');
-const $RaftMessages_36_61 = site('RaftMessages.tla', 36, 61, 'message.mlearner');
 const $RaftReplication_28_55 = site('RaftReplication.tla', 28, 55, 'prev + known');
 const $RaftReplication_28_55b = site('RaftReplication.tla', 28, 55, 'prev + known + 1');
 const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
@@ -12835,12 +13306,15 @@ const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessio
 const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
 const $RaftStateMachine_28_20c = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce');
 const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce = cmd.idx');
+const $RaftSnapshots_27_6 = site('RaftSnapshots.tla', 27, 6, 'part >= transfer.part');
+const $RaftSnapshots_27_14 = site('RaftSnapshots.tla', 27, 14, 'transfer.part');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
 const $RaftTypes_34_3 = site('RaftTypes.tla', 34, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_34_3b = site('RaftTypes.tla', 34, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftReplication_28_80 = site('RaftReplication.tla', 28, 80, 'entries[known + 1]');
 const $RaftReplication_28_80b = site('RaftReplication.tla', 28, 80, 'entries[known + 1].term');
+const $RaftSnapshots_27_32 = site('RaftSnapshots.tla', 27, 32, 'transfer.isLast');
 const $RaftReceipts_30_30 = site('RaftReceipts.tla', 30, 30, 'cmd.once');
 const $RaftTypes_34_10 = site('RaftTypes.tla', 34, 10, '{Put, Delete}');
 const $RaftReceipts_30_30b = site('RaftReceipts.tla', 30, 30, 'cmd.once.digest');
@@ -12849,17 +13323,21 @@ const $RaftReplication_28_88 = site('RaftReplication.tla', 28, 88, 'known + 1');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
-const $RaftMessages_38_26 = site('RaftMessages.tla', 38, 26, '"mcluster" \\in DOMAIN message');
 const $RaftReplication_29_8 = site('RaftReplication.tla', 29, 8, 'prev + known');
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
 const $RaftReceipts_31_6 = site('RaftReceipts.tla', 31, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
-const $RaftMessages_38_41 = site('RaftMessages.tla', 38, 41, 'DOMAIN message');
+const $RaftSnapshots_28_11 = site('RaftSnapshots.tla', 28, 11, 'part = transfer.part - 1');
+const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
+const $RaftSnapshots_28_18 = site('RaftSnapshots.tla', 28, 18, 'transfer.part');
+const $RaftSnapshots_28_18b = site('RaftSnapshots.tla', 28, 18, 'transfer.part - 1');
 const $RaftReceipts_31_20 = site('RaftReceipts.tla', 31, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
-const $RaftMessages_38_61 = site('RaftMessages.tla', 38, 61, 'message.mcluster');
+const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
+const $RaftSnapshots_28_39 = site('RaftSnapshots.tla', 28, 39, 'part > 0');
 const $RaftReceipts_31_43 = site('RaftReceipts.tla', 31, 43, '@ + 1');
-const $ModelEnvironment_50_26 = site('ModelEnvironment.tla', 50, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
+const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
 const $RaftClients_31_26 = site('RaftClients.tla', 31, 26, 'cmd.type');
+const $RaftSnapshots_28_53 = site('RaftSnapshots.tla', 28, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
 const $RaftReplication_30_47 = site('RaftReplication.tla', 30, 47, 'known + 1');
 const $RaftTypes_35_8 = site('RaftTypes.tla', 35, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
 const $RaftReceipts_31_61 = site('RaftReceipts.tla', 31, 61, '(cmd.once.key :> receipt) @@ @');
@@ -12867,90 +13345,90 @@ const $RaftReceipts_31_62 = site('RaftReceipts.tla', 31, 62, 'cmd.once');
 const $RaftReceipts_31_62b = site('RaftReceipts.tla', 31, 62, 'cmd.once.key');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftTypes_35_15 = site('RaftTypes.tla', 35, 15, '{CompareAndSet}');
-const $ModelEnvironment_50_60 = site('ModelEnvironment.tla', 50, 60, 'InitialLogs[i]');
-const $ModelEnvironment_50_60b = site('ModelEnvironment.tla', 50, 60, 'InitialLogs[i].index');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
+const $RaftSnapshots_28_92 = site('RaftSnapshots.tla', 28, 92, 'transfer.from');
 const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
+const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
 const $RaftLog_37_20 = site('RaftLog.tla', 37, 20, 'xlog.index');
 const $RaftLog_37_20b = site('RaftLog.tla', 37, 20, 'xlog.index + Len(xlog.entries)');
-const $ModelEnvironment_50_94 = site('ModelEnvironment.tla', 50, 94, 'InitialLogs[i]');
-const $ModelEnvironment_50_94b = site('ModelEnvironment.tla', 50, 94, 'InitialLogs[i].entries');
 const $RaftClients_32_31 = site('RaftClients.tla', 32, 31, 'cmd.session');
+const $RaftMessages_42_41 = site('RaftMessages.tla', 42, 41, 'DOMAIN message');
 const $RaftLog_37_33 = site('RaftLog.tla', 37, 33, 'Len(xlog.entries)');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
 const $RaftLog_37_37 = site('RaftLog.tla', 37, 37, 'xlog.entries');
-const $RaftMessages_42_3 = site('RaftMessages.tla', 42, 3, '"mcluster" \\in DOMAIN message');
 const $RaftClients_32_52 = site('RaftClients.tla', 32, 52, 'cmd.idx');
+const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
-const $RaftMessages_42_18 = site('RaftMessages.tla', 42, 18, 'DOMAIN message');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftClients_32_69 = site('RaftClients.tla', 32, 69, 'cmd.key');
+const $RaftSnapshots_32_3 = site('RaftSnapshots.tla', 32, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
 const $RaftLog_39_25 = site('RaftLog.tla', 39, 25, 'xlog.entries');
 const $RaftLog_39_25b = site('RaftLog.tla', 39, 25, 'xlog.entries[index - xlog.index]');
-const $ModelEnvironment_51_26 = site('ModelEnvironment.tla', 51, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
-const $RaftMessages_42_36 = site('RaftMessages.tla', 42, 36, 'message.mcluster');
-const $RaftMessages_42_36b = site('RaftMessages.tla', 42, 36, 'message.mcluster # cluster');
 const $RaftLog_39_38 = site('RaftLog.tla', 39, 38, 'index - xlog.index');
+const $RaftSnapshots_32_29 = site('RaftSnapshots.tla', 32, 29, '@ + 1');
 const $RaftLog_39_46 = site('RaftLog.tla', 39, 46, 'xlog.index');
-const $ModelEnvironment_51_59 = site('ModelEnvironment.tla', 51, 59, 'InitialLogs[i]');
-const $RaftMessages_42_66 = site('RaftMessages.tla', 42, 66, 'Unknown \\notin {message.mcluster, cluster}');
+const $RaftSnapshots_32_45 = site('RaftSnapshots.tla', 32, 45, 'transfer.to');
 const $RaftTypes_38_18 = site('RaftTypes.tla', 38, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
 const $RaftTypes_38_25 = site('RaftTypes.tla', 38, 25, '{ChangeServer}');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
 const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
-const $RaftMessages_42_81 = site('RaftMessages.tla', 42, 81, '{message.mcluster, cluster}');
-const $RaftMessages_42_82 = site('RaftMessages.tla', 42, 82, 'message.mcluster');
 const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
+const $RaftSnapshots_32_65 = site('RaftSnapshots.tla', 32, 65, 'content.last');
 const $RaftLog_41_27 = site('RaftLog.tla', 41, 27, 'index = xlog.index');
 const $RaftLog_41_35 = site('RaftLog.tla', 41, 35, 'xlog.index');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
+const $RaftSnapshots_32_90 = site('RaftSnapshots.tla', 32, 90, 'content.isLast');
+const $RaftMessages_46_3 = site('RaftMessages.tla', 46, 3, '"mcluster" \\in DOMAIN message');
 const $RaftLog_41_51 = site('RaftLog.tla', 41, 51, 'xlog.term');
 const $RaftReplication_35_6 = site('RaftReplication.tla', 35, 6, 'index <= low');
-const $ModelEnvironment_52_26 = site('ModelEnvironment.tla', 52, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
+const $RaftMessages_46_18 = site('RaftMessages.tla', 46, 18, 'DOMAIN message');
 const $RaftLog_41_66 = site('RaftLog.tla', 41, 66, 'xlog.entries');
 const $RaftLog_41_66b = site('RaftLog.tla', 41, 66, 'xlog.entries[index - xlog.index]');
 const $RaftLog_41_66c = site('RaftLog.tla', 41, 66, 'xlog.entries[index - xlog.index].term');
 const $RaftLog_41_79 = site('RaftLog.tla', 41, 79, 'index - xlog.index');
-const $ModelEnvironment_52_47 = site('ModelEnvironment.tla', 52, 47, '"directory" \\o ToString(i)');
+const $ModelEnvironment_58_26 = site('ModelEnvironment.tla', 58, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftStateMachine_34_20 = site('RaftStateMachine.tla', 34, 20, 'now.sessions');
 const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c]');
+const $RaftMessages_46_36 = site('RaftMessages.tla', 46, 36, 'message.mcluster');
 const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session');
+const $RaftMessages_46_36b = site('RaftMessages.tla', 46, 36, 'message.mcluster # cluster');
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
 const $RaftLog_41_87 = site('RaftLog.tla', 41, 87, 'xlog.index');
 const $RaftReplication_36_11 = site('RaftReplication.tla', 36, 11, 'TermAt(xlog, index) # term');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftSnapshots_36_6 = site('RaftSnapshots.tla', 36, 6, 'incoming.index');
-const $RaftSnapshots_36_6b = site('RaftSnapshots.tla', 36, 6, 'incoming.index = request.mindex');
 const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
+const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftTypes_41_3 = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
 const $RaftTypes_41_3b = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
 const $RaftTypes_41_3c = site('RaftTypes.tla', 41, 3, 'SimpleCommand({NoOperation}) \\cup [type: {Members}, session: Int, idx...');
 const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
 const $RaftStateMachine_34_51b = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c]');
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
-const $RaftSnapshots_36_23 = site('RaftSnapshots.tla', 36, 23, 'request.mindex');
+const $ModelEnvironment_58_60 = site('ModelEnvironment.tla', 58, 60, 'InitialLogs[i]');
+const $ModelEnvironment_58_60b = site('ModelEnvironment.tla', 58, 60, 'InitialLogs[i].index');
 const $RaftTypes_41_17 = site('RaftTypes.tla', 41, 17, '{NoOperation}');
+const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
+const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
-const $RaftSnapshots_36_41 = site('RaftSnapshots.tla', 36, 41, 'incoming.term');
-const $RaftSnapshots_36_41b = site('RaftSnapshots.tla', 36, 41, 'incoming.term = request.mterm');
+const $ModelEnvironment_58_94 = site('ModelEnvironment.tla', 58, 94, 'InitialLogs[i]');
+const $ModelEnvironment_58_94b = site('ModelEnvironment.tla', 58, 94, 'InitialLogs[i].entries');
 const $RaftTypes_42_8 = site('RaftTypes.tla', 42, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $RaftReplication_37_30 = site('RaftReplication.tla', 37, 30, 'index - 1');
 const $RaftTypes_42_15 = site('RaftTypes.tla', 42, 15, '{Members}');
 const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
-const $RaftSnapshots_36_57 = site('RaftSnapshots.tla', 36, 57, 'request.mterm');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
-const $RaftSnapshots_37_16 = site('RaftSnapshots.tla', 37, 16, 'request.mindex');
+const $ModelEnvironment_59_26 = site('ModelEnvironment.tla', 59, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_35_60 = site('RaftStateMachine.tla', 35, 60, 'now.sessions');
 const $RaftStateMachine_35_60b = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c]');
 const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessions[c].idx');
-const $RaftSnapshots_37_32 = site('RaftSnapshots.tla', 37, 32, 'request.mterm');
+const $ModelEnvironment_59_59 = site('ModelEnvironment.tla', 59, 59, 'InitialLogs[i]');
 const $RaftTypes_43_8 = site('RaftTypes.tla', 43, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftLog_46_35 = site('RaftLog.tla', 46, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
 const $RaftTypes_43_15 = site('RaftTypes.tla', 43, 15, '{ChangeServer}');
@@ -12961,10 +13439,12 @@ const $RaftLog_46_56 = site('RaftLog.tla', 46, 56, 'first - xlog.index');
 const $RaftClients_39_37 = site('RaftClients.tla', 39, 37, 'cmd.key');
 const $RaftClients_39_37b = site('RaftClients.tla', 39, 37, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftLog_46_64 = site('RaftLog.tla', 46, 64, 'xlog.index');
+const $ModelEnvironment_60_26 = site('ModelEnvironment.tla', 60, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftClients_39_49 = site('RaftClients.tla', 39, 49, 'DOMAIN xsm.data');
 const $RaftLog_46_76 = site('RaftLog.tla', 46, 76, 'last - xlog.index');
 const $RaftClients_39_56 = site('RaftClients.tla', 39, 56, 'xsm.data');
 const $RaftLog_46_83 = site('RaftLog.tla', 46, 83, 'xlog.index');
+const $ModelEnvironment_60_47 = site('ModelEnvironment.tla', 60, 47, '"directory" \\o ToString(i)');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
 const $RaftLog_48_29 = site('RaftLog.tla', 48, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
@@ -12978,34 +13458,35 @@ const $RaftClients_40_68 = site('RaftClients.tla', 40, 68, 'cmd.key');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
 const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
-const $RaftSnapshots_41_24 = site('RaftSnapshots.tla', 41, 24, 'had.data');
 const $RaftTypes_45_15 = site('RaftTypes.tla', 45, 15, '{EndSessions}');
-const $RaftSnapshots_41_24b = site('RaftSnapshots.tla', 41, 24, 'had.data @@ content.data');
 const $RaftConstants_40_32 = site('RaftConstants.tla', 40, 32, '1..NumServers');
-const $RaftSnapshots_41_36 = site('RaftSnapshots.tla', 41, 36, 'content.data');
 const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
+const $RaftSnapshots_41_6 = site('RaftSnapshots.tla', 41, 6, 'incoming.index');
+const $RaftSnapshots_41_6b = site('RaftSnapshots.tla', 41, 6, 'incoming.index = request.mindex');
+const $ModelEnvironment_61_87 = site('ModelEnvironment.tla', 61, 87, 'ServerSet \\ OutdatedServers');
 const $RaftReplication_42_6 = site('RaftReplication.tla', 42, 6, 'prev > LastIndex(xlog)');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
+const $RaftSnapshots_41_23 = site('RaftSnapshots.tla', 41, 23, 'request.mindex');
 const $RaftClients_41_9 = site('RaftClients.tla', 41, 9, 'cmd.type');
 const $RaftClients_41_9b = site('RaftClients.tla', 41, 9, 'cmd.type = List');
-const $RaftSnapshots_41_63 = site('RaftSnapshots.tla', 41, 63, 'had.sessions');
-const $RaftSnapshots_41_63b = site('RaftSnapshots.tla', 41, 63, 'had.sessions @@ content.sessions');
-const $ModelEnvironment_61_11 = site('ModelEnvironment.tla', 61, 11, '{Key1, Key2}');
 const $RaftConstants_41_32 = site('RaftConstants.tla', 41, 32, '(1 * NumServers + 1)..(2 * NumServers)');
 const $RaftConstants_41_33 = site('RaftConstants.tla', 41, 33, '1 * NumServers');
 const $RaftConstants_41_33b = site('RaftConstants.tla', 41, 33, '1 * NumServers + 1');
 const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $RaftSnapshots_41_79 = site('RaftSnapshots.tla', 41, 79, 'content.sessions');
+const $RaftSnapshots_41_41 = site('RaftSnapshots.tla', 41, 41, 'incoming.term');
+const $RaftSnapshots_41_41b = site('RaftSnapshots.tla', 41, 41, 'incoming.term = request.mterm');
 const $RaftClients_41_30 = site('RaftClients.tla', 41, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
 const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers');
+const $RaftSnapshots_41_57 = site('RaftSnapshots.tla', 41, 57, 'request.mterm');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
 const $RaftClients_41_61 = site('RaftClients.tla', 41, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
 const $RaftLog_51_43 = site('RaftLog.tla', 51, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
+const $RaftSnapshots_42_16 = site('RaftSnapshots.tla', 42, 16, 'request.mindex');
 const $RaftLog_51_68 = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftLog_51_68b = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '(2 * NumServers + 1)..(3 * NumServers)');
@@ -13014,31 +13495,25 @@ const $RaftConstants_42_33 = site('RaftConstants.tla', 42, 33, '2 * NumServers')
 const $RaftConstants_42_33b = site('RaftConstants.tla', 42, 33, '2 * NumServers + 1');
 const $RaftClients_41_90 = site('RaftClients.tla', 41, 90, 'xsm.data');
 const $RaftLog_51_81 = site('RaftLog.tla', 51, 81, 'last - xlog.index');
+const $RaftSnapshots_42_32 = site('RaftSnapshots.tla', 42, 32, 'request.mterm');
 const $RaftLog_51_88 = site('RaftLog.tla', 51, 88, 'xlog.index');
 const $RaftTypes_48_23 = site('RaftTypes.tla', 48, 23, 'ClientId \\cup {Nil}');
 const $RaftConstants_42_55 = site('RaftConstants.tla', 42, 55, '3 * NumServers');
 const $RaftTypes_49_9 = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command');
 const $RaftTypes_49_9b = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
 const $RaftTypes_49_9c = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup LeaderCom...');
-const $RaftSnapshots_44_11 = site('RaftSnapshots.tla', 44, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(3 * NumServers + 1)..(4 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '3 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '3 * NumServers + 1');
-const $RaftSnapshots_44_32 = site('RaftSnapshots.tla', 44, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
-const $RaftSnapshots_44_33 = site('RaftSnapshots.tla', 44, 33, 'content.receipts');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '4 * NumServers');
 const $RaftReplication_45_16 = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
 const $RaftReplication_45_16b = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
 const $RaftReplication_45_16c = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftReplication_45_28 = site('RaftReplication.tla', 45, 28, '{k \\in DOMAIN s : s[k]}');
-const $RaftSnapshots_44_68 = site('RaftSnapshots.tla', 44, 68, 'old.recent');
-const $RaftSnapshots_44_68b = site('RaftSnapshots.tla', 44, 68, 'old.recent @@ @');
 const $RaftReplication_45_35 = site('RaftReplication.tla', 45, 35, 'DOMAIN s');
 const $RaftReplication_45_46 = site('RaftReplication.tla', 45, 46, 's[k]');
 const $RaftMembership_44_6 = site('RaftMembership.tla', 44, 6, 'server \\notin members.voters \\cup members.leaving');
 const $RaftReplication_45_59 = site('RaftReplication.tla', 45, 59, 'Cardinality(DOMAIN s)');
-const $RaftSnapshots_44_97 = site('RaftSnapshots.tla', 44, 97, 'old.earlier');
-const $RaftSnapshots_44_97b = site('RaftSnapshots.tla', 44, 97, 'old.earlier @@ @');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(4 * NumServers + 1)..(5 * NumServers)');
 const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '4 * NumServers');
 const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '4 * NumServers + 1');
@@ -13049,35 +13524,37 @@ const $RaftTypes_51_37 = site('RaftTypes.tla', 51, 37, '[session: Int, idx: Nat,
 const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '5 * NumServers');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
+const $ModelEnvironment_69_11 = site('ModelEnvironment.tla', 69, 11, '{Key1, Key2}');
 const $RaftClients_46_3 = site('RaftClients.tla', 46, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftLog_55_81 = site('RaftLog.tla', 55, 81, 'index + 1');
 const $RaftMembership_44_61 = site('RaftMembership.tla', 44, 61, 'members.voters');
 const $RaftStateMachine_45_18 = site('RaftStateMachine.tla', 45, 18, 'xentry.cmd');
-const $ModelEnvironment_67_32 = site('ModelEnvironment.tla', 67, 32, 'type \\in {Put, CompareAndSet}');
+const $RaftSnapshots_46_24 = site('RaftSnapshots.tla', 46, 24, 'had.data');
+const $RaftSnapshots_46_24b = site('RaftSnapshots.tla', 46, 24, 'had.data @@ content.data');
+const $RaftSnapshots_46_36 = site('RaftSnapshots.tla', 46, 36, 'content.data');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
 const $RaftConstants_45_35 = site('RaftConstants.tla', 45, 35, 'ExploreFail');
-const $ModelEnvironment_67_41 = site('ModelEnvironment.tla', 67, 41, '{Put, CompareAndSet}');
 const $RaftStateMachine_46_21 = site('RaftStateMachine.tla', 46, 21, 'client \\in DOMAIN xsm.sessions');
 const $RaftMembership_44_99 = site('RaftMembership.tla', 44, 99, '{server}');
 const $RaftConstants_45_52 = site('RaftConstants.tla', 45, 52, '(5 * NumServers + 1)..(6 * NumServers)');
 const $RaftConstants_45_53 = site('RaftConstants.tla', 45, 53, '5 * NumServers');
 const $RaftConstants_45_53b = site('RaftConstants.tla', 45, 53, '5 * NumServers + 1');
+const $RaftSnapshots_46_63 = site('RaftSnapshots.tla', 46, 63, 'had.sessions');
+const $RaftSnapshots_46_63b = site('RaftSnapshots.tla', 46, 63, 'had.sessions @@ content.sessions');
 const $RaftStateMachine_46_32 = site('RaftStateMachine.tla', 46, 32, 'DOMAIN xsm.sessions');
-const $ModelEnvironment_67_67 = site('ModelEnvironment.tla', 67, 67, 'Value1 \\o ToString(n)');
 const $RaftStateMachine_46_39 = site('RaftStateMachine.tla', 46, 39, 'xsm.sessions');
 const $RaftTypes_52_35 = site('RaftTypes.tla', 52, 35, '[digest: STRING, ok: BOOLEAN]');
+const $RaftSnapshots_46_79 = site('RaftSnapshots.tla', 46, 79, 'content.sessions');
 const $RaftConstants_45_75 = site('RaftConstants.tla', 45, 75, '6 * NumServers');
 const $RaftStateMachine_46_57 = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions');
 const $RaftStateMachine_46_57b = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client]');
 const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessions[client].nonce');
 const $RaftClients_46_88 = site('RaftClients.tla', 46, 88, '@ @@ [opened |-> session]');
-const $ModelEnvironment_68_11 = site('ModelEnvironment.tla', 68, 11, 'type = CompareAndSet');
 const $RaftTypes_55_3 = site('RaftTypes.tla', 55, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_55_3b = site('RaftTypes.tla', 55, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '6 * NumServers');
 const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '6 * NumServers + 1');
-const $ModelEnvironment_68_35 = site('ModelEnvironment.tla', 68, 35, 'request @@ [expected |-> <<>>]');
 const $RaftReplication_49_6 = site('RaftReplication.tla', 49, 6, 'Len(matched)');
 const $RaftReplication_49_6b = site('RaftReplication.tla', 49, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftStateMachine_47_31 = site('RaftStateMachine.tla', 47, 31, 'cmd.session');
@@ -13085,13 +13562,13 @@ const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '6 * NumServers')
 const $RaftConstants_46_55b = site('RaftConstants.tla', 46, 55, '6 * NumServers + NumClients');
 const $RaftReplication_49_21 = site('RaftReplication.tla', 49, 21, 'Cardinality(voters)');
 const $RaftStateMachine_47_52 = site('RaftStateMachine.tla', 47, 52, 'cmd.idx');
-const $ModelEnvironment_69_11 = site('ModelEnvironment.tla', 69, 11, 'type = List');
 const $RaftLog_59_6 = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm');
 const $RaftLog_59_6b = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm > LastTerm(xlog)');
 const $RaftTypes_55_67 = site('RaftTypes.tla', 55, 67, 'Seq(Any)');
 const $RaftReplication_49_44 = site('RaftReplication.tla', 49, 44, 'joining = <<>>');
-const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[request EXCEPT !.key = NoValue]');
-const $ModelEnvironment_69_26b = site('ModelEnvironment.tla', 69, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
+const $RaftSnapshots_49_11 = site('RaftSnapshots.tla', 49, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
+const $RaftSnapshots_49_32 = site('RaftSnapshots.tla', 49, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
+const $RaftSnapshots_49_33 = site('RaftSnapshots.tla', 49, 33, 'content.receipts');
 const $RaftConstants_47_32 = site('RaftConstants.tla', 47, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
 const $RaftConstants_47_33 = site('RaftConstants.tla', 47, 33, '6 * NumServers');
 const $RaftConstants_47_33b = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients');
@@ -13102,6 +13579,8 @@ const $RaftLog_60_6 = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm');
 const $RaftLog_60_6b = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftStateMachine_48_18 = site('RaftStateMachine.tla', 48, 18, '[xsm EXCEPT !.data = data, !.sessions = (client :> session) @@ @]');
 const $RaftReplication_50_29 = site('RaftReplication.tla', 50, 29, 'k \\in DOMAIN joining');
+const $RaftSnapshots_49_68 = site('RaftSnapshots.tla', 49, 68, 'old.recent');
+const $RaftSnapshots_49_68b = site('RaftSnapshots.tla', 49, 68, 'old.recent @@ @');
 const $RaftReplication_50_35 = site('RaftReplication.tla', 50, 35, 'DOMAIN joining');
 const $RaftConstants_47_68 = site('RaftConstants.tla', 47, 68, '6 * NumServers');
 const $RaftConstants_47_68b = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients');
@@ -13109,34 +13588,40 @@ const $RaftConstants_47_68c = site('RaftConstants.tla', 47, 68, '6 * NumServers 
 const $RaftLog_60_47 = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex');
 const $RaftLog_60_47b = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $RaftStateMachine_48_58 = site('RaftStateMachine.tla', 48, 58, '(client :> session) @@ @');
-const $ModelEnvironment_70_11 = site('ModelEnvironment.tla', 70, 11, 'type = ChangeServer');
 const $RaftReplication_50_59 = site('RaftReplication.tla', 50, 59, '{matched[j] : j \\in voters}');
 const $RaftReplication_50_60 = site('RaftReplication.tla', 50, 60, 'matched[j]');
 const $RaftClients_50_17 = site('RaftClients.tla', 50, 17, 'entry.cmd');
+const $RaftSnapshots_49_97 = site('RaftSnapshots.tla', 49, 97, 'old.earlier');
+const $RaftSnapshots_49_97b = site('RaftSnapshots.tla', 49, 97, 'old.earlier @@ @');
+const $ModelEnvironment_75_32 = site('ModelEnvironment.tla', 75, 32, 'type \\in {Put, CompareAndSet}');
 const $RaftTypes_56_72 = site('RaftTypes.tla', 56, 72, 'Seq(Any)');
-const $ModelEnvironment_70_37 = site('ModelEnvironment.tla', 70, 37, 'n = 1');
+const $ModelEnvironment_75_41 = site('ModelEnvironment.tla', 75, 41, '{Put, CompareAndSet}');
 const $RaftClients_51_17 = site('RaftClients.tla', 51, 17, 'entry.client');
 const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
-const $ModelEnvironment_70_46 = site('ModelEnvironment.tla', 70, 46, 'NumServers \\notin Founders');
 const $RaftReplication_50_93 = site('RaftReplication.tla', 50, 93, 'matched[k]');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
+const $ModelEnvironment_75_67 = site('ModelEnvironment.tla', 75, 67, 'Value1 \\o ToString(n)');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(-NumServers)..(-1)');
 const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '-NumServers');
 const $RaftTypes_57_19 = site('RaftTypes.tla', 57, 19, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
-const $ModelEnvironment_71_39 = site('ModelEnvironment.tla', 71, 39, '[value |-> "address", server |-> NumServers] @@ request');
+const $ModelEnvironment_76_11 = site('ModelEnvironment.tla', 76, 11, 'type = CompareAndSet');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(-2 * NumServers)..(-NumServers - 1)');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '-2 * NumServers');
 const $RaftConstants_49_34 = site('RaftConstants.tla', 49, 34, '2 * NumServers');
+const $ModelEnvironment_76_35 = site('ModelEnvironment.tla', 76, 35, 'request @@ [expected |-> <<>>]');
 const $RaftClients_53_9 = site('RaftClients.tla', 53, 9, 'client = Nil');
 const $RaftConstants_49_52 = site('RaftConstants.tla', 49, 52, '-NumServers');
 const $RaftConstants_49_52b = site('RaftConstants.tla', 49, 52, '-NumServers - 1');
 const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
 const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
+const $ModelEnvironment_77_11 = site('ModelEnvironment.tla', 77, 11, 'type = List');
 const $RaftStateMachine_51_47 = site('RaftStateMachine.tla', 51, 47, 'cmd.key');
 const $RaftStateMachine_51_47b = site('RaftStateMachine.tla', 51, 47, 'cmd.key \\in DOMAIN data');
+const $ModelEnvironment_77_26 = site('ModelEnvironment.tla', 77, 26, '[request EXCEPT !.key = NoValue]');
+const $ModelEnvironment_77_26b = site('ModelEnvironment.tla', 77, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftStateMachine_51_59 = site('RaftStateMachine.tla', 51, 59, 'DOMAIN data');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-3 * NumServers');
@@ -13145,7 +13630,6 @@ const $RaftStateMachine_51_78 = site('RaftStateMachine.tla', 51, 78, 'data[cmd.k
 const $RaftConstants_50_52 = site('RaftConstants.tla', 50, 52, '-2 * NumServers');
 const $RaftConstants_50_52b = site('RaftConstants.tla', 50, 52, '-2 * NumServers - 1');
 const $RaftConstants_50_53 = site('RaftConstants.tla', 50, 53, '2 * NumServers');
-const $ModelEnvironment_72_39 = site('ModelEnvironment.tla', 72, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftStateMachine_51_83 = site('RaftStateMachine.tla', 51, 83, 'cmd.key');
 const $RaftLog_64_32 = site('RaftLog.tla', 64, 32, 'index <= LastIndex(xlog)');
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
@@ -13156,6 +13640,9 @@ const $RaftTypes_62_3c = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteReque
 const $RaftTypes_62_3d = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_62_3e = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_62_3f = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3g = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_62_3h = site('RaftTypes.tla', 62, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $ModelEnvironment_78_11 = site('ModelEnvironment.tla', 78, 11, 'type = ChangeServer');
 const $RaftTypes_62_11 = site('RaftTypes.tla', 62, 11, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftClients_55_28 = site('RaftClients.tla', 55, 28, 'DOMAIN xsm.sessions');
 const $RaftClients_55_35 = site('RaftClients.tla', 55, 35, 'xsm.sessions');
@@ -13163,7 +13650,9 @@ const $RaftLog_64_61 = site('RaftLog.tla', 64, 61, 'index < xlog.index');
 const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
 const $RaftLog_64_69 = site('RaftLog.tla', 64, 69, 'xlog.index');
+const $ModelEnvironment_78_37 = site('ModelEnvironment.tla', 78, 37, 'n = 1');
 const $RaftLog_64_83 = site('RaftLog.tla', 64, 83, 'TermAt(xlog, index) = term');
+const $ModelEnvironment_78_46 = site('ModelEnvironment.tla', 78, 46, 'NumServers \\notin Founders');
 const $RaftStateMachine_55_6 = site('RaftStateMachine.tla', 55, 6, 'cmd.type');
 const $RaftStateMachine_55_6b = site('RaftStateMachine.tla', 55, 6, 'cmd.type = Put');
 const $RaftReplication_56_20 = site('RaftReplication.tla', 56, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
@@ -13178,6 +13667,7 @@ const $RaftReplication_56_49b = site('RaftReplication.tla', 56, 49, 'matchIndex[
 const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
 const $RaftStateMachine_56_6 = site('RaftStateMachine.tla', 56, 6, 'cmd.key');
 const $RaftStateMachine_56_6b = site('RaftStateMachine.tla', 56, 6, 'cmd.key \\in DOMAIN xsm.data');
+const $ModelEnvironment_79_39 = site('ModelEnvironment.tla', 79, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftStateMachine_56_18 = site('RaftStateMachine.tla', 56, 18, 'DOMAIN xsm.data');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
 const $RaftStateMachine_56_25 = site('RaftStateMachine.tla', 56, 25, 'xsm.data');
@@ -13190,7 +13680,6 @@ const $RaftTypes_64_8 = site('RaftTypes.tla', 64, 8, '[mtype: {RequestVoteReques
 const $RaftTypes_64_16 = site('RaftTypes.tla', 64, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
-const $ModelEnvironment_77_6 = site('ModelEnvironment.tla', 77, 6, 'IdempotencyKeys = {}');
 const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data');
 const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
 const $RaftLog_67_30 = site('RaftLog.tla', 67, 30, '(Greater(a.index, b.index) + 1)..last');
@@ -13202,10 +13691,8 @@ const $RaftLog_67_39 = site('RaftLog.tla', 67, 39, 'a.index');
 const $RaftClients_58_27 = site('RaftClients.tla', 58, 27, 'cmd.type');
 const $RaftClients_58_27b = site('RaftClients.tla', 58, 27, 'cmd.type = ChangeServer');
 const $RaftLog_67_48 = site('RaftLog.tla', 67, 48, 'b.index');
-const $ModelEnvironment_77_32 = site('ModelEnvironment.tla', 77, 32, '{request}');
-const $ModelEnvironment_78_8 = site('ModelEnvironment.tla', 78, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
-const $ModelEnvironment_78_9 = site('ModelEnvironment.tla', 78, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
 const $RaftClients_58_56 = site('RaftClients.tla', 58, 56, 'cmd.refusal');
+const $ModelEnvironment_80_39 = site('ModelEnvironment.tla', 80, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
 const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
 const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
@@ -13214,12 +13701,9 @@ const $RaftClients_59_32 = site('RaftClients.tla', 59, 32, 'last.nonce');
 const $RaftClients_59_32b = site('RaftClients.tla', 59, 32, 'last.nonce = Nil');
 const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, '{0} \\cup {e \\in ends : e < index}');
 const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
-const $ModelEnvironment_78_60 = site('ModelEnvironment.tla', 78, 60, 'request.type');
-const $ModelEnvironment_78_60b = site('ModelEnvironment.tla', 78, 60, 'request.type \\o request.key');
 const $RaftReplication_58_70 = site('RaftReplication.tla', 58, 70, '{e \\in ends : e < index}');
 const $RaftClients_59_52 = site('RaftClients.tla', 59, 52, 'cmd.session');
 const $RaftClients_59_52b = site('RaftClients.tla', 59, 52, 'cmd.session > xsm.opened');
-const $ModelEnvironment_78_76 = site('ModelEnvironment.tla', 78, 76, 'request.key');
 const $RaftReplication_58_84 = site('RaftReplication.tla', 58, 84, 'e < index');
 const $RaftClients_59_66 = site('RaftClients.tla', 59, 66, 'xsm.opened');
 const $RaftClients_59_82 = site('RaftClients.tla', 59, 82, 'cmd.value');
@@ -13230,15 +13714,16 @@ const $RaftLog_70_25 = site('RaftLog.tla', 70, 25, '\\A k \\in CommonIndices(a, 
 const $RaftClients_60_17 = site('RaftClients.tla', 60, 17, 'cmd.type');
 const $RaftClients_60_17b = site('RaftClients.tla', 60, 17, 'cmd.type = OpenSession');
 const $RaftTypes_66_16 = site('RaftTypes.tla', 66, 16, '{RequestVoteResponse}');
-const $ModelEnvironment_81_21 = site('ModelEnvironment.tla', 81, 21, '[request EXCEPT !.session = Nil]');
 const $RaftLog_70_62 = site('RaftLog.tla', 70, 62, 'EntryAt(a, k) = EntryAt(b, k)');
 const $RaftClients_60_67 = site('RaftClients.tla', 60, 67, 'last.session');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
+const $ModelEnvironment_85_6 = site('ModelEnvironment.tla', 85, 6, 'IdempotencyKeys = {}');
 const $RaftStateMachine_62_14 = site('RaftStateMachine.tla', 62, 14, 'xentry.cmd');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftStateMachine_63_9 = site('RaftStateMachine.tla', 63, 9, 'xentry.client');
 const $RaftStateMachine_63_9b = site('RaftStateMachine.tla', 63, 9, 'xentry.client = Nil');
+const $ModelEnvironment_85_32 = site('ModelEnvironment.tla', 85, 32, '{request}');
 const $RaftClients_61_22 = site('RaftClients.tla', 61, 22, 'last.session');
 const $RaftClients_61_22b = site('RaftClients.tla', 61, 22, 'last.session # cmd.session');
 const $RaftTypes_67_8 = site('RaftTypes.tla', 67, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
@@ -13246,6 +13731,8 @@ const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
 const $RaftTypes_67_16 = site('RaftTypes.tla', 67, 16, '{RequestVoteResponse}');
+const $ModelEnvironment_86_8 = site('ModelEnvironment.tla', 86, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
+const $ModelEnvironment_86_9 = site('ModelEnvironment.tla', 86, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
 const $RaftClients_61_37 = site('RaftClients.tla', 61, 37, 'cmd.session');
 const $RaftStateMachine_64_16 = site('RaftStateMachine.tla', 64, 16, 'cmd.type');
 const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
@@ -13254,1005 +13741,1043 @@ const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incar
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
 const $RaftClients_61_58 = site('RaftClients.tla', 61, 58, 'xsm.opened');
 const $RaftClients_61_58b = site('RaftClients.tla', 61, 58, 'xsm.opened > 0');
+const $ModelEnvironment_86_60 = site('ModelEnvironment.tla', 86, 60, 'request.type');
+const $ModelEnvironment_86_60b = site('ModelEnvironment.tla', 86, 60, 'request.type \\o request.key');
 const $RaftStateMachine_64_60 = site('RaftStateMachine.tla', 64, 60, 'cmd.unused');
+const $ModelEnvironment_86_76 = site('ModelEnvironment.tla', 86, 76, 'request.key');
 const $RaftClients_62_22 = site('RaftClients.tla', 62, 22, 'last.idx');
 const $RaftClients_62_22b = site('RaftClients.tla', 62, 22, 'last.idx # cmd.idx');
-const $ModelEnvironment_86_27 = site('ModelEnvironment.tla', 86, 27, 'link.enabled');
 const $RaftClients_62_33 = site('RaftClients.tla', 62, 33, 'cmd.idx');
 const $RaftStateMachine_65_14 = site('RaftStateMachine.tla', 65, 14, 'cmd.type');
 const $RaftStateMachine_65_14b = site('RaftStateMachine.tla', 65, 14, 'cmd.type = OpenSession');
-const $ModelEnvironment_86_45 = site('ModelEnvironment.tla', 86, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
-const $ModelEnvironment_86_66 = site('ModelEnvironment.tla', 86, 66, '@ (+) SetToBag({message})');
-const $ModelEnvironment_86_72 = site('ModelEnvironment.tla', 86, 72, 'SetToBag({message})');
 const $RaftTypes_69_8 = site('RaftTypes.tla', 69, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
-const $ModelEnvironment_86_81 = site('ModelEnvironment.tla', 86, 81, '{message}');
-const $RaftMessages_74_15 = site('RaftMessages.tla', 74, 15, 'snapshot.index');
+const $ModelEnvironment_89_21 = site('ModelEnvironment.tla', 89, 21, '[request EXCEPT !.session = Nil]');
 const $RaftTypes_69_16 = site('RaftTypes.tla', 69, 16, '{PreVoteResponse}');
 const $RaftStateMachine_66_30 = site('RaftStateMachine.tla', 66, 30, 'xentry.client');
-const $RaftMessages_74_46 = site('RaftMessages.tla', 74, 46, 'snapshot.term');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
-const $ModelEnvironment_88_28 = site('ModelEnvironment.tla', 88, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
-const $RaftMessages_74_74 = site('RaftMessages.tla', 74, 74, 'snapshot.members');
-const $ModelEnvironment_88_49 = site('ModelEnvironment.tla', 88, 49, '@ (-) SetToBag({message})');
 const $RaftStateMachine_67_33 = site('RaftStateMachine.tla', 67, 33, 'xentry.client');
-const $ModelEnvironment_88_55 = site('ModelEnvironment.tla', 88, 55, 'SetToBag({message})');
-const $ModelEnvironment_88_64 = site('ModelEnvironment.tla', 88, 64, '{message}');
 const $RaftStateMachine_67_48 = site('RaftStateMachine.tla', 67, 48, 'xsm.sessions');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
-const $RaftMessages_75_16 = site('RaftMessages.tla', 75, 16, 'snapshot.sm');
-const $RaftMessages_75_16b = site('RaftMessages.tla', 75, 16, 'snapshot.sm.opened');
 const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{PreVoteResponse}');
 const $RaftClients_65_38 = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftClients_65_38b = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest');
 const $RaftClients_65_38c = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
+const $ModelEnvironment_94_27 = site('ModelEnvironment.tla', 94, 27, 'link.enabled');
 const $RaftClients_65_71 = site('RaftClients.tla', 65, 71, 'cmd.once');
 const $RaftClients_65_71b = site('RaftClients.tla', 65, 71, 'cmd.once.digest');
 const $RaftStateMachine_70_39 = site('RaftStateMachine.tla', 70, 39, 'xsm.data');
+const $ModelEnvironment_94_45 = site('ModelEnvironment.tla', 94, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftStateMachine_70_49 = site('RaftStateMachine.tla', 70, 49, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftStateMachine_70_49b = site('RaftStateMachine.tla', 70, 49, 'ReceiptFor(cmd, xsm)[1].ok');
-const $ModelEnvironment_92_3 = site('ModelEnvironment.tla', 92, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
-const $ModelEnvironment_92_8 = site('ModelEnvironment.tla', 92, 8, 'command.cmd');
-const $ModelEnvironment_92_8b = site('ModelEnvironment.tla', 92, 8, 'command.cmd = LogConcat');
-const $ModelEnvironment_92_35 = site('ModelEnvironment.tla', 92, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $ModelEnvironment_94_66 = site('ModelEnvironment.tla', 94, 66, '@ (+) SetToBag({message})');
+const $ModelEnvironment_94_72 = site('ModelEnvironment.tla', 94, 72, 'SetToBag({message})');
+const $ModelEnvironment_94_81 = site('ModelEnvironment.tla', 94, 81, '{message}');
 const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
 const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Put');
-const $ModelEnvironment_92_60 = site('ModelEnvironment.tla', 92, 60, '@ \\o command.entries');
-const $ModelEnvironment_92_65 = site('ModelEnvironment.tla', 92, 65, 'command.entries');
+const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_72_16 = site('RaftTypes.tla', 72, 16, '{TimeoutNowRequest}');
 const $RaftStateMachine_71_33 = site('RaftStateMachine.tla', 71, 33, 'cmd.type');
 const $RaftStateMachine_71_33b = site('RaftStateMachine.tla', 71, 33, 'cmd.type = CompareAndSet');
-const $RaftTypes_74_3 = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_3b = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_3c = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_3d = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_3e = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_3f = site('RaftTypes.tla', 74, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_74_11 = site('RaftTypes.tla', 74, 11, '{AppendEntriesRequest}');
-const $ModelEnvironment_93_8 = site('ModelEnvironment.tla', 93, 8, 'command.cmd');
-const $ModelEnvironment_93_8b = site('ModelEnvironment.tla', 93, 8, 'command.cmd = LogPop');
-const $ModelEnvironment_93_35 = site('ModelEnvironment.tla', 93, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
+const $ModelEnvironment_96_28 = site('ModelEnvironment.tla', 96, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $ModelEnvironment_96_49 = site('ModelEnvironment.tla', 96, 49, '@ (-) SetToBag({message})');
+const $ModelEnvironment_96_55 = site('ModelEnvironment.tla', 96, 55, 'SetToBag({message})');
+const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
+const $ModelEnvironment_96_64 = site('ModelEnvironment.tla', 96, 64, '{message}');
 const $RaftStateMachine_71_79 = site('RaftStateMachine.tla', 71, 79, 'xsm.data');
 const $RaftClients_67_54 = site('RaftClients.tla', 67, 54, 'last.ok');
-const $ModelEnvironment_93_60 = site('ModelEnvironment.tla', 93, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
-const $ModelEnvironment_93_73 = site('ModelEnvironment.tla', 93, 73, 'Len(@)');
-const $ModelEnvironment_93_73b = site('ModelEnvironment.tla', 93, 73, 'Len(@) - command.cnt');
-const $ModelEnvironment_93_82 = site('ModelEnvironment.tla', 93, 82, 'command.cnt');
+const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
+const $RaftTypes_73_8 = site('RaftTypes.tla', 73, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_73_16 = site('RaftTypes.tla', 73, 16, '{TimeoutNowRequest}');
 const $RaftStateMachine_72_39 = site('RaftStateMachine.tla', 72, 39, '(cmd.key :> cmd.value) @@ xsm.data');
 const $RaftStateMachine_72_40 = site('RaftStateMachine.tla', 72, 40, 'cmd.key');
+const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
+const $RaftMessages_82_16b = site('RaftMessages.tla', 82, 16, 'snapshot.sm.opened');
 const $RaftStateMachine_72_51 = site('RaftStateMachine.tla', 72, 51, 'cmd.value');
-const $ModelEnvironment_94_8 = site('ModelEnvironment.tla', 94, 8, 'command.cmd');
-const $ModelEnvironment_94_8b = site('ModelEnvironment.tla', 94, 8, 'command.cmd = LogDrop');
-const $RaftMessages_79_66 = site('RaftMessages.tla', 79, 66, 'request.mindex');
 const $RaftStateMachine_72_65 = site('RaftStateMachine.tla', 72, 65, 'xsm.data');
-const $RaftTypes_75_53 = site('RaftTypes.tla', 75, 53, 'Seq(LogEntry)');
-const $ModelEnvironment_94_48 = site('ModelEnvironment.tla', 94, 48, 'disk.dropped');
-const $ModelEnvironment_94_48b = site('ModelEnvironment.tla', 94, 48, 'disk.dropped + command.cnt');
 const $RaftStateMachine_73_16 = site('RaftStateMachine.tla', 73, 16, 'cmd.key');
 const $RaftStateMachine_73_16b = site('RaftStateMachine.tla', 73, 16, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftMessages_80_31 = site('RaftMessages.tla', 80, 31, 'request.mpart');
-const $ModelEnvironment_94_63 = site('ModelEnvironment.tla', 94, 63, 'command.cnt');
 const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'DOMAIN xsm.data');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
 const $RaftStateMachine_73_35 = site('RaftStateMachine.tla', 73, 35, 'xsm.data');
-const $RaftTypes_76_8 = site('RaftTypes.tla', 76, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $ModelEnvironment_100_3 = site('ModelEnvironment.tla', 100, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
+const $ModelEnvironment_100_8 = site('ModelEnvironment.tla', 100, 8, 'command.cmd');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
-const $RaftTypes_76_16 = site('RaftTypes.tla', 76, 16, '{AppendEntriesRequest}');
-const $RaftMessages_80_58 = site('RaftMessages.tla', 80, 58, 'request.mdest');
+const $ModelEnvironment_100_8b = site('ModelEnvironment.tla', 100, 8, 'command.cmd = LogConcat');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
 const $RaftStateMachine_73_64 = site('RaftStateMachine.tla', 73, 64, 'xsmDomain \\cup {cmd.key}');
-const $RaftMessages_80_83 = site('RaftMessages.tla', 80, 83, 'request.msource');
+const $ModelEnvironment_100_35 = site('ModelEnvironment.tla', 100, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $RaftTypes_76_3 = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_3b = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_3c = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_3d = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_3e = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_3f = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_76_11 = site('RaftTypes.tla', 76, 11, '{AppendEntriesRequest}');
 const $RaftStateMachine_73_80 = site('RaftStateMachine.tla', 73, 80, 'cmd.key');
 const $RaftClients_71_6 = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers');
 const $RaftClients_71_6b = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers = Founders');
-const $ModelEnvironment_95_48 = site('ModelEnvironment.tla', 95, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
 const $RaftClients_71_13 = site('RaftClients.tla', 71, 13, 'members.servers');
-const $ModelEnvironment_95_55 = site('ModelEnvironment.tla', 95, 55, 'disk.entries');
+const $ModelEnvironment_100_60 = site('ModelEnvironment.tla', 100, 60, '@ \\o command.entries');
+const $ModelEnvironment_100_65 = site('ModelEnvironment.tla', 100, 65, 'command.entries');
 const $RaftStateMachine_74_14 = site('RaftStateMachine.tla', 74, 14, 'cmd.type');
 const $RaftStateMachine_74_14b = site('RaftStateMachine.tla', 74, 14, 'cmd.type = Delete');
-const $ModelEnvironment_95_69 = site('ModelEnvironment.tla', 95, 69, 'command.cnt');
-const $ModelEnvironment_95_69b = site('ModelEnvironment.tla', 95, 69, 'command.cnt + 1');
 const $RaftStateMachine_74_35 = site('RaftStateMachine.tla', 74, 35, 'cmd.key');
-const $ModelEnvironment_95_86 = site('ModelEnvironment.tla', 95, 86, 'Len(disk.entries)');
+const $ModelEnvironment_101_8 = site('ModelEnvironment.tla', 101, 8, 'command.cmd');
+const $ModelEnvironment_101_8b = site('ModelEnvironment.tla', 101, 8, 'command.cmd = LogPop');
 const $RaftStateMachine_74_35b = site('RaftStateMachine.tla', 74, 35, 'cmd.key \\in xsmDomain');
-const $ModelEnvironment_95_90 = site('ModelEnvironment.tla', 95, 90, 'disk.entries');
 const $RaftClients_71_59 = site('RaftClients.tla', 71, 59, 'response @@ [mservers |-> members.servers]');
-const $ModelEnvironment_96_8 = site('ModelEnvironment.tla', 96, 8, 'command.cmd');
-const $ModelEnvironment_96_8b = site('ModelEnvironment.tla', 96, 8, 'command.cmd = LogReset');
+const $ModelEnvironment_101_35 = site('ModelEnvironment.tla', 101, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
 const $RaftClients_71_85 = site('RaftClients.tla', 71, 85, 'members.servers');
-const $RaftTypes_77_58 = site('RaftTypes.tla', 77, 58, 'Seq(LogEntry)');
-const $ModelEnvironment_96_48 = site('ModelEnvironment.tla', 96, 48, 'command.dropped');
+const $ModelEnvironment_101_60 = site('ModelEnvironment.tla', 101, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
+const $ModelEnvironment_101_73 = site('ModelEnvironment.tla', 101, 73, 'Len(@)');
+const $ModelEnvironment_101_73b = site('ModelEnvironment.tla', 101, 73, 'Len(@) - command.cnt');
 const $RaftStateMachine_75_50 = site('RaftStateMachine.tla', 75, 50, 'xsm.data');
+const $ModelEnvironment_101_82 = site('ModelEnvironment.tla', 101, 82, 'command.cnt');
+const $RaftTypes_77_53 = site('RaftTypes.tla', 77, 53, 'Seq(LogEntry)');
 const $RaftStateMachine_75_60 = site('RaftStateMachine.tla', 75, 60, 'cmd.key');
+const $ModelEnvironment_102_8 = site('ModelEnvironment.tla', 102, 8, 'command.cmd');
+const $ModelEnvironment_102_8b = site('ModelEnvironment.tla', 102, 8, 'command.cmd = LogDrop');
 const $RaftStateMachine_75_77 = site('RaftStateMachine.tla', 75, 77, 'xsmDomain \\ {cmd.key}');
 const $RaftStateMachine_75_90 = site('RaftStateMachine.tla', 75, 90, 'cmd.key');
 const $RaftMembership_73_37 = site('RaftMembership.tla', 73, 37, '\\A j \\in DOMAIN members.servers : IsMember(members, j) => j \\in versi...');
+const $RaftTypes_78_8 = site('RaftTypes.tla', 78, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftMembership_73_46 = site('RaftMembership.tla', 73, 46, 'DOMAIN members.servers');
 const $RaftMembership_73_53 = site('RaftMembership.tla', 73, 53, 'members.servers');
-const $RaftTypes_79_8 = site('RaftTypes.tla', 79, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftTypes_79_16 = site('RaftTypes.tla', 79, 16, '{AppendEntriesResponse}');
+const $RaftTypes_78_16 = site('RaftTypes.tla', 78, 16, '{AppendEntriesRequest}');
+const $ModelEnvironment_102_48 = site('ModelEnvironment.tla', 102, 48, 'disk.dropped');
+const $ModelEnvironment_102_48b = site('ModelEnvironment.tla', 102, 48, 'disk.dropped + command.cnt');
+const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
+const $ModelEnvironment_102_63 = site('ModelEnvironment.tla', 102, 63, 'command.cnt');
 const $RaftStateMachine_76_39 = site('RaftStateMachine.tla', 76, 39, 'xsm.data');
 const $RaftMembership_73_95 = site('RaftMembership.tla', 73, 95, 'j \\in versions.current');
 const $RaftStateMachine_76_49 = site('RaftStateMachine.tla', 76, 49, 'cmd.type');
 const $RaftStateMachine_76_49b = site('RaftStateMachine.tla', 76, 49, 'cmd.type = ChangeServer');
 const $RaftMembership_73_101 = site('RaftMembership.tla', 73, 101, 'versions.current');
-const $ModelEnvironment_100_26 = site('ModelEnvironment.tla', 100, 26, 'Len(entries)');
+const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
 const $RaftStateMachine_76_76 = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal');
 const $RaftStateMachine_76_76b = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal = NoValue');
+const $ModelEnvironment_103_48 = site('ModelEnvironment.tla', 103, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
+const $ModelEnvironment_103_55 = site('ModelEnvironment.tla', 103, 55, 'disk.entries');
+const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
+const $ModelEnvironment_103_69 = site('ModelEnvironment.tla', 103, 69, 'command.cnt');
+const $ModelEnvironment_103_69b = site('ModelEnvironment.tla', 103, 69, 'command.cnt + 1');
+const $RaftMessages_87_83 = site('RaftMessages.tla', 87, 83, 'request.msource');
+const $ModelEnvironment_103_86 = site('ModelEnvironment.tla', 103, 86, 'Len(disk.entries)');
 const $RaftClients_74_75 = site('RaftClients.tla', 74, 75, 'members.voters');
+const $ModelEnvironment_103_90 = site('ModelEnvironment.tla', 103, 90, 'disk.entries');
+const $RaftTypes_79_58 = site('RaftTypes.tla', 79, 58, 'Seq(LogEntry)');
 const $RaftClients_74_95 = site('RaftClients.tla', 74, 95, '{known}');
 const $RaftClients_74_95b = site('RaftClients.tla', 74, 95, '{known} \\ {Nil}');
-const $ModelEnvironment_104_6 = site('ModelEnvironment.tla', 104, 6, 'after = <<>>');
+const $ModelEnvironment_104_8 = site('ModelEnvironment.tla', 104, 8, 'command.cmd');
+const $ModelEnvironment_104_8b = site('ModelEnvironment.tla', 104, 8, 'command.cmd = LogReset');
+const $ModelEnvironment_104_48 = site('ModelEnvironment.tla', 104, 48, 'command.dropped');
 const $RaftTypes_81_8 = site('RaftTypes.tla', 81, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_81_16 = site('RaftTypes.tla', 81, 16, '{AppendEntriesResponse}');
-const $ModelEnvironment_105_18 = site('ModelEnvironment.tla', 105, 18, 'xsm.data');
 const $RaftClients_77_34 = site('RaftClients.tla', 77, 34, 'request.mcmd');
-const $ModelEnvironment_106_8 = site('ModelEnvironment.tla', 106, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $RaftClients_77_77 = site('RaftClients.tla', 77, 77, 'request.mdest');
 const $RaftClients_77_92 = site('RaftClients.tla', 77, 92, 'request.msource');
 const $RaftStateMachine_81_6 = site('RaftStateMachine.tla', 81, 6, 'start > end');
-const $ModelEnvironment_106_37 = site('ModelEnvironment.tla', 106, 37, 'xsm.sessions');
+const $ModelEnvironment_108_26 = site('ModelEnvironment.tla', 108, 26, 'Len(entries)');
 const $RaftClients_78_9 = site('RaftClients.tla', 78, 9, 'hint \\in Founders');
-const $RaftTypes_83_8 = site('RaftTypes.tla', 83, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftTypes_83_16 = site('RaftTypes.tla', 83, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $ModelEnvironment_107_51 = site('ModelEnvironment.tla', 107, 51, 'xsm.receipts');
+const $RaftTypes_83_8 = site('RaftTypes.tla', 83, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_83_16 = site('RaftTypes.tla', 83, 16, '{AppendEntriesResponse}');
+const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, 'after = <<>>');
 const $RaftStateMachine_83_26 = site('RaftStateMachine.tla', 83, 26, 'start + 1');
+const $ModelEnvironment_113_18 = site('ModelEnvironment.tla', 113, 18, 'xsm.data');
 const $RaftStateMachine_83_42 = site('RaftStateMachine.tla', 83, 42, 'applied[1]');
 const $RaftStateMachine_83_54 = site('RaftStateMachine.tla', 83, 54, 'applied[2]');
-const $RaftTypes_84_8 = site('RaftTypes.tla', 84, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftTypes_84_16 = site('RaftTypes.tla', 84, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftClients_82_17 = site('RaftClients.tla', 82, 17, 'response.mresponse');
-const $ModelEnvironment_111_15 = site('ModelEnvironment.tla', 111, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $ModelEnvironment_111_52 = site('ModelEnvironment.tla', 111, 52, 'k \\in xsmDomain');
+const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
+const $ModelEnvironment_114_37 = site('ModelEnvironment.tla', 114, 37, 'xsm.sessions');
+const $RaftTypes_85_8 = site('RaftTypes.tla', 85, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_85_16 = site('RaftTypes.tla', 85, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftClients_83_49 = site('RaftClients.tla', 83, 49, 'result.session');
-const $ModelEnvironment_111_72 = site('ModelEnvironment.tla', 111, 72, 'k = Key1');
-const $ModelEnvironment_111_84 = site('ModelEnvironment.tla', 111, 84, 'cmd.from');
-const $ModelEnvironment_111_84b = site('ModelEnvironment.tla', 111, 84, 'cmd.from # Key2');
 const $RaftClients_83_73 = site('RaftClients.tla', 83, 73, 'result.idx');
-const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $ModelEnvironment_112_13 = site('ModelEnvironment.tla', 112, 13, '1..Lesser(cmd.limit, Len(keys))');
-const $ModelEnvironment_112_23 = site('ModelEnvironment.tla', 112, 23, 'cmd.limit');
 const $RaftClients_84_27 = site('RaftClients.tla', 84, 27, 'req.type');
-const $RaftTypes_88_3 = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_88_3b = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_88_3c = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_88_3d = site('RaftTypes.tla', 88, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $ModelEnvironment_112_34 = site('ModelEnvironment.tla', 112, 34, 'Len(keys)');
-const $RaftTypes_88_11 = site('RaftTypes.tla', 88, 11, '{InstallSnapshotRequest}');
+const $ModelEnvironment_115_51 = site('ModelEnvironment.tla', 115, 51, 'xsm.receipts');
 const $RaftClients_84_45 = site('RaftClients.tla', 84, 45, 'req.key');
-const $ModelEnvironment_112_51 = site('ModelEnvironment.tla', 112, 51, 'keys[k]');
 const $RaftClients_84_61 = site('RaftClients.tla', 84, 61, 'result.ok');
-const $ModelEnvironment_112_60 = site('ModelEnvironment.tla', 112, 60, 'data[keys[k]]');
-const $ModelEnvironment_112_65 = site('ModelEnvironment.tla', 112, 65, 'keys[k]');
+const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_86_16 = site('RaftTypes.tla', 86, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftClients_85_31 = site('RaftClients.tla', 85, 31, 'req.type');
 const $RaftClients_85_31b = site('RaftClients.tla', 85, 31, 'req.type = Put');
 const $RaftClients_85_51 = site('RaftClients.tla', 85, 51, 'req.value');
 const $RaftClients_85_66 = site('RaftClients.tla', 85, 66, 'result.value');
 const $RaftClients_86_9 = site('RaftClients.tla', 86, 9, 'req.type');
 const $RaftClients_86_9b = site('RaftClients.tla', 86, 9, 'req.type = List');
+const $ModelEnvironment_119_15 = site('ModelEnvironment.tla', 119, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
 const $RaftClients_86_30 = site('RaftClients.tla', 86, 30, 'common @@ [found |-> result.found]');
 const $RaftClients_86_51 = site('RaftClients.tla', 86, 51, 'result.found');
-const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_90_16 = site('RaftTypes.tla', 90, 16, '{InstallSnapshotRequest}');
-const $ModelEnvironment_123_36 = site('ModelEnvironment.tla', 123, 36, '6 * NumServers');
-const $ModelEnvironment_123_36b = site('ModelEnvironment.tla', 123, 36, '6 * NumServers + 1');
+const $ModelEnvironment_119_52 = site('ModelEnvironment.tla', 119, 52, 'k \\in xsmDomain');
+const $ModelEnvironment_119_72 = site('ModelEnvironment.tla', 119, 72, 'k = Key1');
+const $ModelEnvironment_119_84 = site('ModelEnvironment.tla', 119, 84, 'cmd.from');
+const $ModelEnvironment_119_84b = site('ModelEnvironment.tla', 119, 84, 'cmd.from # Key2');
+const $RaftTypes_90_3 = site('RaftTypes.tla', 90, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_90_3b = site('RaftTypes.tla', 90, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_90_3c = site('RaftTypes.tla', 90, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_90_3d = site('RaftTypes.tla', 90, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_90_11 = site('RaftTypes.tla', 90, 11, '{InstallSnapshotRequest}');
+const $ModelEnvironment_120_6 = site('ModelEnvironment.tla', 120, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $ModelEnvironment_120_13 = site('ModelEnvironment.tla', 120, 13, '1..Lesser(cmd.limit, Len(keys))');
+const $ModelEnvironment_120_23 = site('ModelEnvironment.tla', 120, 23, 'cmd.limit');
+const $ModelEnvironment_120_34 = site('ModelEnvironment.tla', 120, 34, 'Len(keys)');
+const $ModelEnvironment_120_51 = site('ModelEnvironment.tla', 120, 51, 'keys[k]');
+const $ModelEnvironment_120_60 = site('ModelEnvironment.tla', 120, 60, 'data[keys[k]]');
+const $ModelEnvironment_120_65 = site('ModelEnvironment.tla', 120, 65, 'keys[k]');
+const $RaftTypes_92_8 = site('RaftTypes.tla', 92, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_92_16 = site('RaftTypes.tla', 92, 16, '{InstallSnapshotRequest}');
 const $RaftClients_91_22 = site('RaftClients.tla', 91, 22, '"failure" \\in DOMAIN answer');
 const $RaftClients_91_36 = site('RaftClients.tla', 91, 36, 'DOMAIN answer');
-const $RaftTypes_93_8 = site('RaftTypes.tla', 93, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_93_16 = site('RaftTypes.tla', 93, 16, '{InstallSnapshotResponse}');
-const $ModelEnvironment_124_88 = site('ModelEnvironment.tla', 124, 88, '"old" \\o ToString(number)');
-const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $ModelEnvironment_126_9 = site('ModelEnvironment.tla', 126, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $ModelEnvironment_131_36 = site('ModelEnvironment.tla', 131, 36, '6 * NumServers');
+const $ModelEnvironment_131_36b = site('ModelEnvironment.tla', 131, 36, '6 * NumServers + 1');
 const $RaftTypes_95_8 = site('RaftTypes.tla', 95, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
 const $RaftTypes_95_16 = site('RaftTypes.tla', 95, 16, '{InstallSnapshotResponse}');
-const $ModelEnvironment_126_41 = site('ModelEnvironment.tla', 126, 41, 'i = 1');
-const $ModelEnvironment_127_46 = site('ModelEnvironment.tla', 127, 46, 'i = 2');
-const $RaftTypes_99_3 = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
-const $RaftTypes_99_3b = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_99_3c = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_99_3d = site('RaftTypes.tla', 99, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_99_11 = site('RaftTypes.tla', 99, 11, '{JoinRequest}');
-const $75_21 = site('raftkvs.tla', 75, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
-const $75_42 = site('raftkvs.tla', 75, 42, 'i \\in EmptiedServers');
-const $RaftTypes_100_8 = site('RaftTypes.tla', 100, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_100_16 = site('RaftTypes.tla', 100, 16, '{JoinRequest}');
-const $ModelEnvironment_132_3 = site('ModelEnvironment.tla', 132, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
-const $ModelEnvironment_133_6 = site('ModelEnvironment.tla', 133, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
-const $RaftTypes_101_8 = site('RaftTypes.tla', 101, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_101_16 = site('RaftTypes.tla', 101, 16, '{JoinResponse}');
-const $ModelEnvironment_134_9 = site('ModelEnvironment.tla', 134, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
-const $ModelEnvironment_134_35 = site('ModelEnvironment.tla', 134, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
-const $ModelEnvironment_134_68 = site('ModelEnvironment.tla', 134, 68, '[InitialMembers EXCEPT !.index = 1]');
-const $RaftTypes_102_8 = site('RaftTypes.tla', 102, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_102_16 = site('RaftTypes.tla', 102, 16, '{JoinResponse}');
-const $ModelEnvironment_135_42 = site('ModelEnvironment.tla', 135, 42, '6 * NumServers');
-const $ModelEnvironment_135_42b = site('ModelEnvironment.tla', 135, 42, '6 * NumServers + 1');
-const $80_13 = site('raftkvs.tla', 80, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
-const $RaftTypes_108_3 = site('RaftTypes.tla', 108, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
-const $RaftTypes_108_3b = site('RaftTypes.tla', 108, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
-const $ModelEnvironment_138_22 = site('ModelEnvironment.tla', 138, 22, 'i = 1');
-const $80_77 = site('raftkvs.tla', 80, 77, '[n \\in NodeSet |-> FALSE]');
-const $ModelEnvironment_138_43 = site('ModelEnvironment.tla', 138, 43, 'i = 2');
-const $RaftTypes_109_8 = site('RaftTypes.tla', 109, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
-const $RaftTypes_112_3 = site('RaftTypes.tla', 112, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_112_3b = site('RaftTypes.tla', 112, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_112_13 = site('RaftTypes.tla', 112, 13, '{ClientPutRequest, ClientGetRequest}');
-const $ModelEnvironment_142_72 = site('ModelEnvironment.tla', 142, 72, '[i \\in ServerSet |-> Unknown]');
-const $RaftTypes_113_18 = site('RaftTypes.tla', 113, 18, '{ClientCommandRequest}');
-const $RaftTypes_113_42 = site('RaftTypes.tla', 113, 42, 'Version2Command \\cup ChangeRequest');
-const $ModelEnvironment_143_34 = site('ModelEnvironment.tla', 143, 34, '[i \\in ServerSet |-> NoIncarnation]');
-const $RaftTypes_114_18 = site('RaftTypes.tla', 114, 18, '{ClientPutRequest, ClientCommandRequest}');
-const $ModelEnvironment_144_6 = site('ModelEnvironment.tla', 144, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
-const $ModelProperties_128_36 = site('ModelProperties.tla', 128, 36, 'key \\in xsmDomain');
-const $RaftTypes_116_17 = site('RaftTypes.tla', 116, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
-const $ModelEnvironment_145_12 = site('ModelEnvironment.tla', 145, 12, 'i = 1');
-const $ModelProperties_128_59 = site('ModelProperties.tla', 128, 59, 'xsm.data');
-const $ModelProperties_128_59b = site('ModelProperties.tla', 128, 59, 'xsm.data[key]');
-const $ModelEnvironment_145_76 = site('ModelEnvironment.tla', 145, 76, 'Command(Members) @@ [members |-> grown]');
-const $RaftTypes_119_3 = site('RaftTypes.tla', 119, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_119_3b = site('RaftTypes.tla', 119, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_120_8 = site('RaftTypes.tla', 120, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
-const $88_22 = site('raftkvs.tla', 88, 22, 'Debug');
-const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
-const $90_29 = site('raftkvs.tla', 90, 29, 'ExploreFail');
-const $90_50 = site('raftkvs.tla', 90, 50, 'netEnabled[srvId]');
-const $RaftTypes_121_81 = site('RaftTypes.tla', 121, 81, 'Seq(STRING \\X STRING)');
-const $RaftTypes_121_85 = site('RaftTypes.tla', 121, 85, 'STRING \\X STRING');
-const $RaftTypes_124_3 = site('RaftTypes.tla', 124, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_124_3b = site('RaftTypes.tla', 124, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_124_70 = site('RaftTypes.tla', 124, 70, 'ServerId \\cup {Nil}');
-const $94_7 = site('raftkvs.tla', 94, 7, 'ExploreFail');
-const $RaftTypes_125_8 = site('RaftTypes.tla', 125, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $94_66 = site('raftkvs.tla', 94, 66, 'fd[dest]');
-const $RaftTypes_125_75 = site('RaftTypes.tla', 125, 75, 'ServerId \\cup {Nil}');
-const $RaftTypes_126_31 = site('RaftTypes.tla', 126, 31, 'Seq(STRING)');
-const $RaftTypes_130_3 = site('RaftTypes.tla', 130, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
-const $RaftTypes_130_16 = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage');
-const $RaftTypes_130_16b = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
-const $RaftTypes_130_16c = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_130_16d = site('RaftTypes.tla', 130, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $100_31 = site('raftkvs.tla', 100, 31, 'plain.mdest');
-const $101_10 = site('raftkvs.tla', 101, 10, 'isLearner[srvId]');
-const $RaftTypes_131_6 = site('RaftTypes.tla', 131, 6, 'message.msource');
-const $RaftTypes_131_6b = site('RaftTypes.tla', 131, 6, 'message.msource # message.mdest');
-const $RaftTypes_131_24 = site('RaftTypes.tla', 131, 24, 'message.mdest');
-const $RaftTypes_131_41 = site('RaftTypes.tla', 131, 41, 'message.mtype');
-const $RaftTypes_131_41b = site('RaftTypes.tla', 131, 41, 'message.mtype = RequestVoteResponse');
-const $RaftTypes_134_3 = site('RaftTypes.tla', 134, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
-const $RaftTypes_134_14 = site('RaftTypes.tla', 134, 14, '{ClientPutResponse, ClientGetResponse}');
-const $RaftTypes_135_19 = site('RaftTypes.tla', 135, 19, '{ClientCommandResponse}');
-const $106_18 = site('raftkvs.tla', 106, 18, 'to \\in known.old');
-const $106_25 = site('raftkvs.tla', 106, 25, 'known.old');
-const $106_38 = site('raftkvs.tla', 106, 38, 'members[srvId].index');
-const $106_38b = site('raftkvs.tla', 106, 38, 'members[srvId].index = 0');
-const $106_66 = site('raftkvs.tla', 106, 66, 'plain.mtype');
-const $106_66b = site('raftkvs.tla', 106, 66, 'plain.mtype = AppendEntriesResponse');
-const $115_7 = site('raftkvs.tla', 115, 7, 'term > currentTerm[srvId]');
-const $116_9 = site('raftkvs.tla', 116, 9, 'state[srvId] = Leader');
-const $119_42 = site('raftkvs.tla', 119, 42, 'matchIndex[srvId][srvId]');
-const $120_13 = site('raftkvs.tla', 120, 13, 'written < LastIndex(xlog)');
-const $123_18 = site('raftkvs.tla', 123, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
-const $123_18b = site('raftkvs.tla', 123, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
-const $123_31 = site('raftkvs.tla', 123, 31, '{reads[k] : k \\in 1..Len(reads)}');
-const $123_32 = site('raftkvs.tla', 123, 32, 'reads[k]');
-const $123_49 = site('raftkvs.tla', 123, 49, '1..Len(reads)');
-const $123_52 = site('raftkvs.tla', 123, 52, 'Len(reads)');
-const $123_69 = site('raftkvs.tla', 123, 69, '{asked[k] : k \\in 1..Len(asked)}');
-const $123_70 = site('raftkvs.tla', 123, 70, 'asked[k]');
-const $123_87 = site('raftkvs.tla', 123, 87, '1..Len(asked)');
-const $123_90 = site('raftkvs.tla', 123, 90, 'Len(asked)');
-const $136_10 = site('raftkvs.tla', 136, 10, 'state[srvId] # Leader');
-const $137_7 = site('raftkvs.tla', 137, 7, 'state[srvId] = Candidate');
-const $138_7 = site('raftkvs.tla', 138, 7, 'leader[srvId] # source');
-const $144_51 = site('raftkvs.tla', 144, 51, 'currentTerm[srvId] + 1');
-const $153_9 = site('raftkvs.tla', 153, 9, 'SendPulses');
-const $153_23 = site('raftkvs.tla', 153, 23, 'quorumTimeout');
-const $154_9 = site('raftkvs.tla', 154, 9, 'netLen[srvId] = 0');
-const $155_34 = site('raftkvs.tla', 155, 34, 'heard[srvId] \\cup {srvId}');
-const $163_41 = site('raftkvs.tla', 163, 41, 'srvId \\in config.leaving');
-const $163_51 = site('raftkvs.tla', 163, 51, 'config.leaving');
-const $163_69 = site('raftkvs.tla', 163, 69, 'commitIndex[srvId] < config.index');
-const $163_90 = site('raftkvs.tla', 163, 90, 'config.index');
-const $165_11 = site('raftkvs.tla', 165, 11, 'LastIndex(log[srvId]) > 0');
-const $167_9 = site('raftkvs.tla', 167, 9, 'Contacts \\cup config.voters');
-const $167_9b = site('raftkvs.tla', 167, 9, 'Contacts \\cup config.voters = {srvId}');
-const $167_23 = site('raftkvs.tla', 167, 23, 'config.voters');
-const $167_39 = site('raftkvs.tla', 167, 39, '{srvId}');
-const $167_56 = site('raftkvs.tla', 167, 56, 'foundingTimeout');
-const $167_75 = site('raftkvs.tla', 167, 75, 'origins[srvId] = <<>>');
-const $186_9 = site('raftkvs.tla', 186, 9, 'state[srvId] = Leader');
-const $191_31 = site('raftkvs.tla', 191, 31, 'learns');
-const $192_15 = site('raftkvs.tla', 192, 15, 'leaderTimeout');
-const $193_15 = site('raftkvs.tla', 193, 15, 'netLen[srvId] = 0');
-const $194_22 = site('raftkvs.tla', 194, 22, 'config.index');
-const $194_22b = site('raftkvs.tla', 194, 22, 'config.index > 0');
-const $194_42 = site('raftkvs.tla', 194, 42, 'learns');
-const $194_52 = site('raftkvs.tla', 194, 52, 'versions.new');
-const $194_52b = site('raftkvs.tla', 194, 52, 'versions.new = Founders');
-const $196_15 = site('raftkvs.tla', 196, 15, 'preVotes[srvId] # {}');
-const $196_39 = site('raftkvs.tla', 196, 39, 'leader[srvId] = Nil');
-const $196_62 = site('raftkvs.tla', 196, 62, 'term = currentTerm[srvId] + 1');
-const $196_69 = site('raftkvs.tla', 196, 69, 'currentTerm[srvId] + 1');
-const $200_15 = site('raftkvs.tla', 200, 15, 'currentTerm[srvId] + 1');
-const $205_11 = site('raftkvs.tla', 205, 11, 'isPreVote');
-const $207_28 = site('raftkvs.tla', 207, 28, '{srvId}');
-const $213_34 = site('raftkvs.tla', 213, 34, '{srvId}');
-const $214_32 = site('raftkvs.tla', 214, 32, '{srvId}');
-const $215_34 = site('raftkvs.tla', 215, 34, '{srvId}');
-const $220_12 = site('raftkvs.tla', 220, 12, 'idx <= Max(Electorate(members[srvId]))');
-const $222_11 = site('raftkvs.tla', 222, 11, 'idx # srvId');
-const $222_26 = site('raftkvs.tla', 222, 26, 'idx \\in Electorate(members[srvId])');
-const $223_13 = site('raftkvs.tla', 223, 13, 'isPreVote');
-const $225_20 = site('raftkvs.tla', 225, 20, 'state[srvId] = Candidate');
-const $225_48 = site('raftkvs.tla', 225, 48, 'currentTerm[srvId] = term');
-const $229_14 = site('raftkvs.tla', 229, 14, 'idx + 1');
-const $236_20 = site('raftkvs.tla', 236, 20, 'm.mterm');
-const $236_20b = site('raftkvs.tla', 236, 20, 'm.mterm = currentTerm[srvId]');
-const $237_20 = site('raftkvs.tla', 237, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
-const $237_40 = site('raftkvs.tla', 237, 40, '{Nil, m.msource}');
-const $237_46 = site('raftkvs.tla', 237, 46, 'm.msource');
-const $240_26 = site('raftkvs.tla', 240, 26, 'm.msource');
-const $243_67 = site('raftkvs.tla', 243, 67, 'm.msource');
-const $248_7 = site('raftkvs.tla', 248, 7, 'LearnerOf(m) # Unknown');
-const $248_56 = site('raftkvs.tla', 248, 56, 'learnerVotes[srvId] \\cup {m.msource}');
-const $248_82 = site('raftkvs.tla', 248, 82, 'm.msource');
-const $253_7 = site('raftkvs.tla', 253, 7, 'm.mterm');
-const $253_7b = site('raftkvs.tla', 253, 7, 'm.mterm = currentTerm[srvId]');
-const $253_39 = site('raftkvs.tla', 253, 39, 'state[srvId] = Candidate');
-const $254_30 = site('raftkvs.tla', 254, 30, 'votesResponded[srvId] \\cup {m.msource}');
-const $254_58 = site('raftkvs.tla', 254, 58, 'm.msource');
-const $255_9 = site('raftkvs.tla', 255, 9, 'm.mvoteGranted');
-const $257_23 = site('raftkvs.tla', 257, 23, 'votesGranted[srvId] \\cup {m.msource}');
-const $257_49 = site('raftkvs.tla', 257, 49, 'm.msource');
-const $267_18 = site('raftkvs.tla', 267, 18, 'state[srvId] # Leader');
-const $267_44 = site('raftkvs.tla', 267, 44, 'leader[srvId] = Nil');
-const $267_67 = site('raftkvs.tla', 267, 67, 'leaseTimeout');
-const $268_27 = site('raftkvs.tla', 268, 27, 'm.mterm');
-const $268_27b = site('raftkvs.tla', 268, 27, 'm.mterm > currentTerm[srvId]');
-const $270_18 = site('raftkvs.tla', 270, 18, 'm.msource');
-const $270_18b = site('raftkvs.tla', 270, 18, 'm.msource < srvId');
-const $271_49 = site('raftkvs.tla', 271, 49, 'm.mterm');
-const $271_72 = site('raftkvs.tla', 271, 72, 'm.msource');
-const $276_7 = site('raftkvs.tla', 276, 7, 'm.mvoteGranted');
-const $276_25 = site('raftkvs.tla', 276, 25, 'm.masked');
-const $276_25b = site('raftkvs.tla', 276, 25, 'm.masked = currentTerm[srvId] + 1');
-const $276_36 = site('raftkvs.tla', 276, 36, 'currentTerm[srvId] + 1');
-const $276_62 = site('raftkvs.tla', 276, 62, 'preVotes[srvId] # {}');
-const $278_24 = site('raftkvs.tla', 278, 24, 'preVotes[srvId] \\cup {m.msource}');
-const $278_46 = site('raftkvs.tla', 278, 46, 'm.msource');
-const $296_11 = site('raftkvs.tla', 296, 11, 'signal');
-const $296_21 = site('raftkvs.tla', 296, 21, 'state[srvId] = Candidate');
-const $297_29 = site('raftkvs.tla', 297, 29, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
-const $297_36 = site('raftkvs.tla', 297, 36, 'DOMAIN config.servers');
-const $297_43 = site('raftkvs.tla', 297, 43, 'config.servers');
-const $297_62 = site('raftkvs.tla', 297, 62, 'LastIndex(xlog) + 1');
-const $298_30 = site('raftkvs.tla', 298, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
-const $298_37 = site('raftkvs.tla', 298, 37, 'DOMAIN config.servers');
-const $298_44 = site('raftkvs.tla', 298, 44, 'config.servers');
-const $298_66 = site('raftkvs.tla', 298, 66, 'j = srvId');
-const $302_75 = site('raftkvs.tla', 302, 75, 'config.voters');
-const $305_13 = site('raftkvs.tla', 305, 13, 'config.index');
-const $305_13b = site('raftkvs.tla', 305, 13, 'config.index > 0');
-const $317_44 = site('raftkvs.tla', 317, 44, 'm.msource');
-const $317_63 = site('raftkvs.tla', 317, 63, 'm.mcmd');
-const $318_52 = site('raftkvs.tla', 318, 52, 'Cardinality(config.voters)');
-const $318_52b = site('raftkvs.tla', 318, 52, 'Cardinality(config.voters) = 1');
-const $318_64 = site('raftkvs.tla', 318, 64, 'config.voters');
-const $321_9 = site('raftkvs.tla', 321, 9, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
-const $321_18 = site('raftkvs.tla', 321, 18, '1..Len(matched)');
-const $321_21 = site('raftkvs.tla', 321, 21, 'Len(matched)');
-const $321_36 = site('raftkvs.tla', 321, 36, 'matched[j]');
-const $321_36b = site('raftkvs.tla', 321, 36, 'matched[j] = LastIndex(xlog)');
-const $321_69 = site('raftkvs.tla', 321, 69, 'j # srvId');
-const $330_17 = site('raftkvs.tla', 330, 17, 'matchIndex[srvId][j]');
-const $330_71 = site('raftkvs.tla', 330, 71, 'next[j]');
-const $330_71b = site('raftkvs.tla', 330, 71, 'next[j] - 1');
-const $332_33 = site('raftkvs.tla', 332, 33, 'j \\in config.leaving');
-const $332_39 = site('raftkvs.tla', 332, 39, 'config.leaving');
-const $332_57 = site('raftkvs.tla', 332, 57, 'match < config.index');
-const $332_65 = site('raftkvs.tla', 332, 65, 'config.index');
-const $334_11 = site('raftkvs.tla', 334, 11, 'heartbeat');
-const $334_24 = site('raftkvs.tla', 334, 24, 'SendPulses');
-const $335_11 = site('raftkvs.tla', 335, 11, 'prev >= xlog.index');
-const $335_19 = site('raftkvs.tla', 335, 19, 'xlog.index');
-const $337_28 = site('raftkvs.tla', 337, 28, 'match = prev');
-const $338_15 = site('raftkvs.tla', 338, 15, 'entries # <<>>');
-const $338_53 = site('raftkvs.tla', 338, 53, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
-const $338_73 = site('raftkvs.tla', 338, 73, 'prev + Len(entries)');
-const $338_73b = site('raftkvs.tla', 338, 73, 'prev + Len(entries) + 1');
-const $338_80 = site('raftkvs.tla', 338, 80, 'Len(entries)');
-const $339_15 = site('raftkvs.tla', 339, 15, 'heartbeat');
-const $339_28 = site('raftkvs.tla', 339, 28, 'entries # <<>>');
-const $344_18 = site('raftkvs.tla', 344, 18, 'heartbeat');
-const $347_25 = site('raftkvs.tla', 347, 25, 'j \\in DOMAIN active');
-const $347_31 = site('raftkvs.tla', 347, 31, 'DOMAIN active');
-const $347_50 = site('raftkvs.tla', 347, 50, 'active[j]');
-const $348_54 = site('raftkvs.tla', 348, 54, 'sent.snapshot');
-const $348_69 = site('raftkvs.tla', 348, 69, 'sent.part');
-const $372_11 = site('raftkvs.tla', 372, 11, 'state[srvId] = Leader');
-const $373_9 = site('raftkvs.tla', 373, 9, 'isOwing');
-const $374_9 = site('raftkvs.tla', 374, 9, 'inBulk');
-const $376_10 = site('raftkvs.tla', 376, 10, 'heartbeat');
-const $376_24 = site('raftkvs.tla', 376, 24, 'inBulk');
-const $377_13 = site('raftkvs.tla', 377, 13, 'arrived = 0');
-const $377_28 = site('raftkvs.tla', 377, 28, 'LastIndex(log[srvId]) - commitIndex[srvId]');
-const $377_28b = site('raftkvs.tla', 377, 28, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
-const $381_12 = site('raftkvs.tla', 381, 12, 'idx <= Len(matchIndex[srvId])');
-const $381_19 = site('raftkvs.tla', 381, 19, 'Len(matchIndex[srvId])');
-const $383_11 = site('raftkvs.tla', 383, 11, 'idx = srvId');
-const $383_26 = site('raftkvs.tla', 383, 26, 'state[srvId] # Leader');
-const $385_18 = site('raftkvs.tla', 385, 18, 'idx \\in spare[srvId]');
-const $385_43 = site('raftkvs.tla', 385, 43, 'heartbeat');
-const $385_57 = site('raftkvs.tla', 385, 57, 'inBulk');
-const $387_14 = site('raftkvs.tla', 387, 14, 'isOwing');
-const $391_14 = site('raftkvs.tla', 391, 14, 'idx + 1');
-const $394_9 = site('raftkvs.tla', 394, 9, 'state[srvId] = Leader');
-const $395_11 = site('raftkvs.tla', 395, 11, 'matched[srvId]');
-const $395_11b = site('raftkvs.tla', 395, 11, 'matched[srvId] < LastIndex(xlog)');
-const $396_16 = site('raftkvs.tla', 396, 16, 'isAnswering[srvId]');
-const $397_43 = site('raftkvs.tla', 397, 43, 'matched[srvId]');
-const $398_30 = site('raftkvs.tla', 398, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
-const $406_35 = site('raftkvs.tla', 406, 35, 'm.mprevLogIndex');
-const $406_62 = site('raftkvs.tla', 406, 62, 'm.mentries');
-const $407_31 = site('raftkvs.tla', 407, 31, 'm.mprevLogTerm');
-const $409_37 = site('raftkvs.tla', 409, 37, 'm.mterm');
-const $410_44 = site('raftkvs.tla', 410, 44, 'm.msource');
-const $411_25 = site('raftkvs.tla', 411, 25, 'prev + Len(entries)');
-const $411_32 = site('raftkvs.tla', 411, 32, 'Len(entries)');
-const $412_37 = site('raftkvs.tla', 412, 37, 'm.mcommitIndex');
-const $413_11 = site('raftkvs.tla', 413, 11, 'agreed < last');
-const $413_38 = site('raftkvs.tla', 413, 38, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
-const $413_54 = site('raftkvs.tla', 413, 54, 'agreed - prev');
-const $413_54b = site('raftkvs.tla', 413, 54, 'agreed - prev + 1');
-const $413_73 = site('raftkvs.tla', 413, 73, 'Len(entries)');
-const $416_13 = site('raftkvs.tla', 416, 13, 'agreed < LastIndex(xlog)');
-const $416_81 = site('raftkvs.tla', 416, 81, 'LastIndex(xlog) - agreed');
-const $421_13 = site('raftkvs.tla', 421, 13, 'members[srvId].index');
-const $421_13b = site('raftkvs.tla', 421, 13, 'members[srvId].index > agreed');
-const $422_49 = site('raftkvs.tla', 422, 49, 'snapshot[srvId].members');
-const $426_11 = site('raftkvs.tla', 426, 11, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
-const $426_37 = site('raftkvs.tla', 426, 37, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
-const $426_61 = site('raftkvs.tla', 426, 61, 'Len(entries)');
-const $426_61b = site('raftkvs.tla', 426, 61, 'Len(entries) = 0');
-const $427_16 = site('raftkvs.tla', 427, 16, 'committed + 1');
-const $430_11 = site('raftkvs.tla', 430, 11, 'isLearner[srvId]');
-const $431_16 = site('raftkvs.tla', 431, 16, 'versions.old');
-const $431_16b = site('raftkvs.tla', 431, 16, 'versions.old # {}');
-const $431_37 = site('raftkvs.tla', 431, 37, 'members[srvId].index');
-const $431_37b = site('raftkvs.tla', 431, 37, 'members[srvId].index = 0');
-const $431_65 = site('raftkvs.tla', 431, 65, 'last >= m.mcommitIndex');
-const $431_73 = site('raftkvs.tla', 431, 73, 'm.mcommitIndex');
-const $432_16 = site('raftkvs.tla', 432, 16, 'last = 0');
-const $432_28 = site('raftkvs.tla', 432, 28, 'LastTerm(log[srvId]) = m.mterm');
-const $432_51 = site('raftkvs.tla', 432, 51, 'm.mterm');
-const $434_37 = site('raftkvs.tla', 434, 37, 'm.mterm');
-const $434_71 = site('raftkvs.tla', 434, 71, 'm.msource');
-const $441_13 = site('raftkvs.tla', 441, 13, 'm.msource');
-const $442_9 = site('raftkvs.tla', 442, 9, 'm.msuccess');
-const $444_13 = site('raftkvs.tla', 444, 13, 'j \\in DOMAIN active');
-const $444_19 = site('raftkvs.tla', 444, 19, 'DOMAIN active');
-const $444_36 = site('raftkvs.tla', 444, 36, 'm.mmatchIndex');
-const $444_36b = site('raftkvs.tla', 444, 36, 'm.mmatchIndex >= Lesser(active[j].snapshot.index, xlog.index)');
-const $444_60 = site('raftkvs.tla', 444, 60, 'active[j]');
-const $444_60b = site('raftkvs.tla', 444, 60, 'active[j].snapshot');
-const $444_60c = site('raftkvs.tla', 444, 60, 'active[j].snapshot.index');
-const $444_86 = site('raftkvs.tla', 444, 86, 'xlog.index');
-const $448_11 = site('raftkvs.tla', 448, 11, 'm.mmatchIndex');
-const $448_11b = site('raftkvs.tla', 448, 11, 'm.mmatchIndex > matched[j]');
-const $448_27 = site('raftkvs.tla', 448, 27, 'matched[j]');
-const $449_30 = site('raftkvs.tla', 449, 30, '[matched EXCEPT ![j] = m.mmatchIndex]');
-const $449_53 = site('raftkvs.tla', 449, 53, 'm.mmatchIndex');
-const $450_13 = site('raftkvs.tla', 450, 13, 'm.mmatchIndex');
-const $450_13b = site('raftkvs.tla', 450, 13, 'm.mmatchIndex >= next[j] - 1');
-const $450_30 = site('raftkvs.tla', 450, 30, 'next[j]');
-const $450_30b = site('raftkvs.tla', 450, 30, 'next[j] - 1');
-const $451_15 = site('raftkvs.tla', 451, 15, 'm.mmatchIndex');
-const $451_15b = site('raftkvs.tla', 451, 15, 'm.mmatchIndex >= next[j]');
-const $451_32 = site('raftkvs.tla', 451, 32, 'next[j]');
-const $451_63 = site('raftkvs.tla', 451, 63, '[next EXCEPT ![j] = m.mmatchIndex + 1]');
-const $451_83 = site('raftkvs.tla', 451, 83, 'm.mmatchIndex');
-const $451_83b = site('raftkvs.tla', 451, 83, 'm.mmatchIndex + 1');
-const $452_15 = site('raftkvs.tla', 452, 15, 'LastIndex(xlog) > m.mmatchIndex');
-const $452_33 = site('raftkvs.tla', 452, 33, 'm.mmatchIndex');
-const $454_18 = site('raftkvs.tla', 454, 18, 'asked # <<>>');
-const $454_34 = site('raftkvs.tla', 454, 34, 'j \\notin confirmed');
-const $455_30 = site('raftkvs.tla', 455, 30, 'm.mterm');
-const $457_16 = site('raftkvs.tla', 457, 16, 'm.mprevLogIndex');
-const $457_16b = site('raftkvs.tla', 457, 16, 'm.mprevLogIndex > 0');
-const $459_24 = site('raftkvs.tla', 459, 24, 'm.mprevLogIndex');
-const $459_24b = site('raftkvs.tla', 459, 24, 'm.mprevLogIndex > matched[j]');
-const $459_42 = site('raftkvs.tla', 459, 42, 'matched[j]');
-const $459_58 = site('raftkvs.tla', 459, 58, 'matched[j]');
-const $459_92 = site('raftkvs.tla', 459, 92, 'm.mmatchIndex');
-const $460_26 = site('raftkvs.tla', 460, 26, 'prev < xlog.index');
-const $460_33 = site('raftkvs.tla', 460, 33, 'xlog.index');
-const $461_13 = site('raftkvs.tla', 461, 13, 'known < matched[j]');
-const $461_21 = site('raftkvs.tla', 461, 21, 'matched[j]');
-const $461_56 = site('raftkvs.tla', 461, 56, '[matched EXCEPT ![j] = known]');
-const $462_29 = site('raftkvs.tla', 462, 29, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
-const $462_49 = site('raftkvs.tla', 462, 49, 'prev + Len(entries)');
-const $462_49b = site('raftkvs.tla', 462, 49, 'prev + Len(entries) + 1');
-const $462_56 = site('raftkvs.tla', 462, 56, 'Len(entries)');
-const $463_13 = site('raftkvs.tla', 463, 13, 'prev >= xlog.index');
-const $463_21 = site('raftkvs.tla', 463, 21, 'xlog.index');
-const $464_36 = site('raftkvs.tla', 464, 36, 'm.mterm');
-const $465_20 = site('raftkvs.tla', 465, 20, 'j \\notin DOMAIN transfers[srvId]');
-const $465_29 = site('raftkvs.tla', 465, 29, 'DOMAIN transfers[srvId]');
-const $466_38 = site('raftkvs.tla', 466, 38, 'm.mterm');
-const $474_47 = site('raftkvs.tla', 474, 47, 'result[1]');
-const $474_78 = site('raftkvs.tla', 474, 78, 'result[2]');
-const $488_11 = site('raftkvs.tla', 488, 11, 'state[srvId] = Leader');
-const $490_37 = site('raftkvs.tla', 490, 37, 'members[srvId].voters');
-const $492_13 = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
-const $492_13b = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
-const $492_13c = site('raftkvs.tla', 492, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
-const $492_25 = site('raftkvs.tla', 492, 25, '{k \\in DOMAIN matched : matched[k] > committed}');
-const $492_32 = site('raftkvs.tla', 492, 32, 'DOMAIN matched');
-const $492_49 = site('raftkvs.tla', 492, 49, 'matched[k]');
-const $492_49b = site('raftkvs.tla', 492, 49, 'matched[k] > committed');
-const $492_81 = site('raftkvs.tla', 492, 81, 'Cardinality(DOMAIN matched)');
-const $492_93 = site('raftkvs.tla', 492, 93, 'DOMAIN matched');
-const $494_15 = site('raftkvs.tla', 494, 15, 'agreed > committed');
-const $496_15 = site('raftkvs.tla', 496, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
-const $498_13 = site('raftkvs.tla', 498, 13, 'Thrifty');
-const $499_27 = site('raftkvs.tla', 499, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $499_34 = site('raftkvs.tla', 499, 34, 'DOMAIN matched');
-const $499_51 = site('raftkvs.tla', 499, 51, 'matched[k]');
-const $499_51b = site('raftkvs.tla', 499, 51, 'matched[k] < agreed');
-const $500_33 = site('raftkvs.tla', 500, 33, 'agreed - committed');
-const $500_33b = site('raftkvs.tla', 500, 33, 'agreed - committed <= MaxAppendEntries');
-const $505_12 = site('raftkvs.tla', 505, 12, 'commitIndex[srvId] < newCommitIndex');
-const $509_42 = site('raftkvs.tla', 509, 42, 'from + MaxApply');
-const $509_68 = site('raftkvs.tla', 509, 68, 'TermAt(xlog, far) < ownTerm');
-const $509_110 = site('raftkvs.tla', 509, 110, 'from + 1');
-const $510_38 = site('raftkvs.tla', 510, 38, 'from + 1');
-const $512_13 = site('raftkvs.tla', 512, 13, 'entry.term');
-const $512_13b = site('raftkvs.tla', 512, 13, 'entry.term = ownTerm');
-const $512_73 = site('raftkvs.tla', 512, 73, 'applied[1]');
-const $512_85 = site('raftkvs.tla', 512, 85, 'applied[2]');
-const $513_15 = site('raftkvs.tla', 513, 15, 'Len(answer)');
-const $513_15b = site('raftkvs.tla', 513, 15, 'Len(answer) > 0');
-const $514_17 = site('raftkvs.tla', 514, 17, 'entry.cmd');
-const $514_17b = site('raftkvs.tla', 514, 17, 'entry.cmd.type');
-const $514_17c = site('raftkvs.tla', 514, 17, 'entry.cmd.type = OpenSession');
-const $514_49 = site('raftkvs.tla', 514, 49, 'entry.cmd');
-const $514_49b = site('raftkvs.tla', 514, 49, 'entry.cmd.type');
-const $514_49c = site('raftkvs.tla', 514, 49, 'entry.cmd.type = ChangeServer');
-const $515_19 = site('raftkvs.tla', 515, 19, 'entry.client');
-const $515_48 = site('raftkvs.tla', 515, 48, 'answer[1]');
-const $516_26 = site('raftkvs.tla', 516, 26, 'entry.client');
-const $516_43 = site('raftkvs.tla', 516, 43, 'answer[1]');
-const $523_9 = site('raftkvs.tla', 523, 9, 'state[srvId] = Leader');
-const $523_70 = site('raftkvs.tla', 523, 70, 'members[srvId].index');
-const $523_70b = site('raftkvs.tla', 523, 70, 'members[srvId].index <= commitIndex[srvId]');
-const $531_9 = site('raftkvs.tla', 531, 9, 'idx > 1');
-const $532_48 = site('raftkvs.tla', 532, 48, 'idx - 1');
-const $532_57 = site('raftkvs.tla', 532, 57, 'from + MaxApply');
-const $533_9 = site('raftkvs.tla', 533, 9, 'from < to');
-const $533_57 = site('raftkvs.tla', 533, 57, 'from + 1');
-const $536_9 = site('raftkvs.tla', 536, 9, 'to = idx - 1');
-const $536_14 = site('raftkvs.tla', 536, 14, 'idx - 1');
-const $544_7 = site('raftkvs.tla', 544, 7, 'state[srvId] # Leader');
-const $545_9 = site('raftkvs.tla', 545, 9, 'Cardinality(waiting)');
-const $545_9b = site('raftkvs.tla', 545, 9, 'Cardinality(waiting) <= MaxSessions');
-const $545_59 = site('raftkvs.tla', 545, 59, 'waiting \\cup {m}');
-const $546_14 = site('raftkvs.tla', 546, 14, '"mcluster" \\in DOMAIN m');
-const $546_29 = site('raftkvs.tla', 546, 29, 'DOMAIN m');
-const $546_41 = site('raftkvs.tla', 546, 41, 'm.mcluster');
-const $546_41b = site('raftkvs.tla', 546, 41, 'm.mcluster # config.cluster');
-const $546_54 = site('raftkvs.tla', 546, 54, 'config.cluster');
-const $548_14 = site('raftkvs.tla', 548, 14, 'm.mtype');
-const $548_14b = site('raftkvs.tla', 548, 14, 'm.mtype = ClientCommandRequest');
-const $548_48 = site('raftkvs.tla', 548, 48, 'config.index');
-const $548_48b = site('raftkvs.tla', 548, 48, 'config.index = 0');
-const $551_11 = site('raftkvs.tla', 551, 11, 'm.mcmd');
-const $551_11b = site('raftkvs.tla', 551, 11, 'm.mcmd.type');
-const $551_11c = site('raftkvs.tla', 551, 11, 'm.mcmd.type = OpenSession');
-const $551_40 = site('raftkvs.tla', 551, 40, 'm.mcmd');
-const $551_40b = site('raftkvs.tla', 551, 40, 'm.mcmd.value');
-const $551_40c = site('raftkvs.tla', 551, 40, 'm.mcmd.value # "guest"');
-const $551_66 = site('raftkvs.tla', 551, 66, 'known.new');
-const $551_66b = site('raftkvs.tla', 551, 66, 'known.new # Founders');
-const $552_13 = site('raftkvs.tla', 552, 13, 'm.msource');
-const $552_42 = site('raftkvs.tla', 552, 42, 'm.mcmd');
-const $552_62 = site('raftkvs.tla', 552, 62, 'm.msource');
-const $555_14 = site('raftkvs.tla', 555, 14, 'm.mcmd');
-const $555_14b = site('raftkvs.tla', 555, 14, 'm.mcmd.type');
-const $555_14c = site('raftkvs.tla', 555, 14, 'm.mcmd.type = ChangeServer');
-const $558_16 = site('raftkvs.tla', 558, 16, 'm.mcmd');
-const $558_27 = site('raftkvs.tla', 558, 27, 'TermAt(xlog, committed) = term');
-const $560_16 = site('raftkvs.tla', 560, 16, 'Append(reads, m)');
-const $561_16 = site('raftkvs.tla', 561, 16, 'isFull[srvId]');
-const $561_43 = site('raftkvs.tla', 561, 43, 'm.mcmd');
-const $561_51 = site('raftkvs.tla', 561, 51, 'm.msource');
-const $563_11 = site('raftkvs.tla', 563, 11, 'ClusterOf(m) # Unknown');
-const $563_37 = site('raftkvs.tla', 563, 37, 'm.mcmd');
-const $563_37b = site('raftkvs.tla', 563, 37, 'm.mcmd.session');
-const $563_37c = site('raftkvs.tla', 563, 37, 'm.mcmd.session <= sm[srvId].opened');
-const $563_55 = site('raftkvs.tla', 563, 55, 'sm[srvId].opened');
-const $564_13 = site('raftkvs.tla', 564, 13, 'm.msource');
-const $564_43 = site('raftkvs.tla', 564, 43, 'm.mcmd');
-const $564_69 = site('raftkvs.tla', 564, 69, 'm.msource');
-const $566_24 = site('raftkvs.tla', 566, 24, 'm.mcmd');
-const $569_16 = site('raftkvs.tla', 569, 16, 'TermAt(xlog, committed) = term');
-const $570_13 = site('raftkvs.tla', 570, 13, 'm.msource');
-const $570_43 = site('raftkvs.tla', 570, 43, 'm.mcmd');
-const $570_71 = site('raftkvs.tla', 570, 71, 'm.msource');
-const $572_16 = site('raftkvs.tla', 572, 16, 'Len(m.mcmd.value)');
-const $572_16b = site('raftkvs.tla', 572, 16, 'Len(m.mcmd.value) < LongValue');
-const $572_20 = site('raftkvs.tla', 572, 20, 'm.mcmd');
-const $572_20b = site('raftkvs.tla', 572, 20, 'm.mcmd.value');
-const $580_9 = site('raftkvs.tla', 580, 9, 'waiting # {}');
-const $581_43 = site('raftkvs.tla', 581, 43, 'LeaderHints(srvId, leader[srvId], config)');
-const $582_9 = site('raftkvs.tla', 582, 9, 'hint # srvId');
-const $582_32 = site('raftkvs.tla', 582, 32, 'fd[hint]');
-const $583_21 = site('raftkvs.tla', 583, 21, 'CHOOSE r \\in waiting : TRUE');
-const $584_18 = site('raftkvs.tla', 584, 18, 'waiting \\ {request}');
-const $585_11 = site('raftkvs.tla', 585, 11, 'request.msource');
-const $606_15 = site('raftkvs.tla', 606, 15, 'reqIdx + 1');
-const $608_9 = site('raftkvs.tla', 608, 9, 'isAbandoned');
-const $612_11 = site('raftkvs.tla', 612, 11, 'leader = Nil');
-const $612_37 = site('raftkvs.tla', 612, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $612_44 = site('raftkvs.tla', 612, 44, 'DOMAIN known');
-const $612_59 = site('raftkvs.tla', 612, 59, 'known[j]');
-const $612_59b = site('raftkvs.tla', 612, 59, 'known[j].isMember');
-const $613_25 = site('raftkvs.tla', 613, 25, 'fd[i]');
-const $613_45 = site('raftkvs.tla', 613, 45, 'timeout');
-const $616_11 = site('raftkvs.tla', 616, 11, 'session = Nil');
-const $616_28 = site('raftkvs.tla', 616, 28, 'leader \\in DOMAIN known');
-const $616_39 = site('raftkvs.tla', 616, 39, 'DOMAIN known');
-const $616_55 = site('raftkvs.tla', 616, 55, 'known[leader]');
-const $616_55b = site('raftkvs.tla', 616, 55, 'known[leader].isOld');
-const $616_89 = site('raftkvs.tla', 616, 89, 'req.session');
-const $617_11 = site('raftkvs.tla', 617, 11, 'leader \\in DOMAIN known');
-const $617_22 = site('raftkvs.tla', 617, 22, 'DOMAIN known');
-const $617_39 = site('raftkvs.tla', 617, 39, 'known[leader]');
-const $617_39b = site('raftkvs.tla', 617, 39, 'known[leader].isOld');
-const $617_62 = site('raftkvs.tla', 617, 62, 'session # Nil');
-const $618_39 = site('raftkvs.tla', 618, 39, 'session = Nil');
-const $619_39 = site('raftkvs.tla', 619, 39, 'session = Nil');
-const $619_58 = site('raftkvs.tla', 619, 58, 'req.nonce');
-const $619_81 = site('raftkvs.tla', 619, 81, 'known[leader]');
-const $619_81b = site('raftkvs.tla', 619, 81, 'known[leader].cluster');
-const $622_15 = site('raftkvs.tla', 622, 15, 'timeout');
-const $630_38 = site('raftkvs.tla', 630, 38, 'message.mresponse');
-const $632_13 = site('raftkvs.tla', 632, 13, 'result.session');
-const $632_13b = site('raftkvs.tla', 632, 13, 'result.session # session');
-const $632_41 = site('raftkvs.tla', 632, 41, 'result.idx');
-const $632_41b = site('raftkvs.tla', 632, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $632_58 = site('raftkvs.tla', 632, 58, 'session = Nil');
-const $632_77 = site('raftkvs.tla', 632, 77, 'req.nonce');
-const $634_21 = site('raftkvs.tla', 634, 21, 'message.msuccess');
-const $634_41 = site('raftkvs.tla', 634, 41, 'result.value');
-const $634_41b = site('raftkvs.tla', 634, 41, 'result.value \\in Refusals');
-const $635_40 = site('raftkvs.tla', 635, 40, 'result.value');
-const $637_21 = site('raftkvs.tla', 637, 21, 'message.mleaderHint');
-const $638_16 = site('raftkvs.tla', 638, 16, 'message.msuccess');
-const $638_37 = site('raftkvs.tla', 638, 37, 'leader # Nil');
-const $638_53 = site('raftkvs.tla', 638, 53, 'session = Nil');
-const $640_22 = site('raftkvs.tla', 640, 22, 'session = Nil');
-const $641_27 = site('raftkvs.tla', 641, 27, 'result.opened');
-const $641_27b = site('raftkvs.tla', 641, 27, 'result.opened = Nil');
-const $641_52 = site('raftkvs.tla', 641, 52, 'req.session');
-const $641_69 = site('raftkvs.tla', 641, 69, 'result.opened');
-const $643_22 = site('raftkvs.tla', 643, 22, 'message.msuccess');
-const $652_12 = site('raftkvs.tla', 652, 12, 'timeout');
-const $652_24 = site('raftkvs.tla', 652, 24, 'isAbandoned');
-const $652_45 = site('raftkvs.tla', 652, 45, 'fd[leader]');
-const $652_64 = site('raftkvs.tla', 652, 64, 'netLen[self] = 0');
-const $653_20 = site('raftkvs.tla', 653, 20, 'session # Nil');
-const $671_13 = site('raftkvs.tla', 671, 13, 'config.index');
-const $671_13b = site('raftkvs.tla', 671, 13, 'config.index > 0');
-const $673_26 = site('raftkvs.tla', 673, 26, 'state[srvId] = Leader');
-const $673_53 = site('raftkvs.tla', 673, 53, 'matchIndex[srvId][srvId]');
-const $676_15 = site('raftkvs.tla', 676, 15, 'start > xlog.index');
-const $676_23 = site('raftkvs.tla', 676, 23, 'xlog.index');
-const $676_37 = site('raftkvs.tla', 676, 37, 'written >= committed');
-const $676_61 = site('raftkvs.tla', 676, 61, 'config.index');
-const $676_61b = site('raftkvs.tla', 676, 61, 'config.index <= committed');
-const $678_50 = site('raftkvs.tla', 678, 50, 'start - xlog.index');
-const $678_58 = site('raftkvs.tla', 678, 58, 'xlog.index');
-const $679_13 = site('raftkvs.tla', 679, 13, 'state[srvId] = Leader');
-const $679_38 = site('raftkvs.tla', 679, 38, 'Cardinality(DOMAIN now.sessions)');
-const $679_38b = site('raftkvs.tla', 679, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $679_50 = site('raftkvs.tla', 679, 50, 'DOMAIN now.sessions');
-const $679_57 = site('raftkvs.tla', 679, 57, 'now.sessions');
-const $682_90 = site('raftkvs.tla', 682, 90, 'before.sm');
-const $692_49 = site('raftkvs.tla', 692, 49, 'last.index');
-const $693_17 = site('raftkvs.tla', 693, 17, 'last @@ [entries |-> <<>>]');
-const $694_22 = site('raftkvs.tla', 694, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $696_41 = site('raftkvs.tla', 696, 41, 'DOMAIN xsm.data');
-const $696_48 = site('raftkvs.tla', 696, 48, 'xsm.data');
-const $696_81 = site('raftkvs.tla', 696, 81, 'last.index');
-const $701_66 = site('raftkvs.tla', 701, 66, 'm.mterm');
-const $701_81 = site('raftkvs.tla', 701, 81, 'm.mindex');
-const $701_91 = site('raftkvs.tla', 701, 91, 'm.mindex');
-const $701_108 = site('raftkvs.tla', 701, 108, 'm.msource');
-const $702_30 = site('raftkvs.tla', 702, 30, 'm.mindex');
-const $702_40 = site('raftkvs.tla', 702, 40, 'm.mindexTerm');
-const $704_16 = site('raftkvs.tla', 704, 16, 'm.mcontent');
-const $704_16b = site('raftkvs.tla', 704, 16, 'm.mcontent = <<>>');
-const $704_37 = site('raftkvs.tla', 704, 37, 'm.mpart');
-const $704_37b = site('raftkvs.tla', 704, 37, 'm.mpart # had.part + 1');
-const $704_47 = site('raftkvs.tla', 704, 47, 'had.part');
-const $704_47b = site('raftkvs.tla', 704, 47, 'had.part + 1');
-const $705_39 = site('raftkvs.tla', 705, 39, 'm.mterm');
-const $705_51 = site('raftkvs.tla', 705, 51, 'had.part');
-const $706_28 = site('raftkvs.tla', 706, 28, 'm.mcontent');
-const $706_28b = site('raftkvs.tla', 706, 28, 'm.mcontent[1]');
-const $706_72 = site('raftkvs.tla', 706, 72, 'm.mopened');
-const $707_36 = site('raftkvs.tla', 707, 36, 'm.mindex');
-const $707_55 = site('raftkvs.tla', 707, 55, 'm.mindexTerm');
-const $708_12 = site('raftkvs.tla', 708, 12, 'content.isLast');
-const $709_21 = site('raftkvs.tla', 709, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
-const $709_28 = site('raftkvs.tla', 709, 28, '[had EXCEPT !.part = m.mpart]');
-const $709_49 = site('raftkvs.tla', 709, 49, 'm.mpart');
-const $710_41 = site('raftkvs.tla', 710, 41, 'm.mterm');
-const $710_53 = site('raftkvs.tla', 710, 53, 'm.mpart');
-const $712_23 = site('raftkvs.tla', 712, 23, 'm.mmembers');
-const $722_13 = site('raftkvs.tla', 722, 13, 'm.msource');
-const $723_18 = site('raftkvs.tla', 723, 18, 'j \\in DOMAIN active');
-const $723_24 = site('raftkvs.tla', 723, 24, 'DOMAIN active');
-const $723_43 = site('raftkvs.tla', 723, 43, 'active[j]');
-const $724_9 = site('raftkvs.tla', 724, 9, 'nextIndex[srvId][j]');
-const $724_9b = site('raftkvs.tla', 724, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $724_32 = site('raftkvs.tla', 724, 32, 'log[srvId].index');
-const $724_52 = site('raftkvs.tla', 724, 52, 'm.mindex');
-const $724_52b = site('raftkvs.tla', 724, 52, 'm.mindex = was.snapshot.index');
-const $724_63 = site('raftkvs.tla', 724, 63, 'was.snapshot');
-const $724_63b = site('raftkvs.tla', 724, 63, 'was.snapshot.index');
-const $724_85 = site('raftkvs.tla', 724, 85, 'm.masked');
-const $724_85b = site('raftkvs.tla', 724, 85, 'm.masked = was.part');
-const $724_96 = site('raftkvs.tla', 724, 96, 'was.part');
-const $725_39 = site('raftkvs.tla', 725, 39, 'm.mpart');
-const $725_79 = site('raftkvs.tla', 725, 79, 'acked.snapshot');
-const $725_79b = site('raftkvs.tla', 725, 79, 'acked.snapshot.sm');
-const $725_98 = site('raftkvs.tla', 725, 98, 'acked.to');
-const $727_29 = site('raftkvs.tla', 727, 29, '(j :> sent) @@ active');
-const $728_36 = site('raftkvs.tla', 728, 36, 'm.mterm');
-const $728_45 = site('raftkvs.tla', 728, 45, 'sent.snapshot');
-const $728_60 = site('raftkvs.tla', 728, 60, 'sent.part');
-const $739_9 = site('raftkvs.tla', 739, 9, 'config.index');
-const $739_9b = site('raftkvs.tla', 739, 9, 'config.index > 0');
-const $739_29 = site('raftkvs.tla', 739, 29, 'config.index');
-const $739_29b = site('raftkvs.tla', 739, 29, 'config.index <= commitIndex[srvId]');
-const $740_9 = site('raftkvs.tla', 740, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $745_38 = site('raftkvs.tla', 745, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $745_63 = site('raftkvs.tla', 745, 63, 'LastIndex(xlog) + 1');
-const $748_46 = site('raftkvs.tla', 748, 46, 'command @@ [members |-> indexed]');
-const $749_52 = site('raftkvs.tla', 749, 52, 'Len(indexed.servers)');
-const $749_56 = site('raftkvs.tla', 749, 56, 'indexed.servers');
-const $750_50 = site('raftkvs.tla', 750, 50, 'Len(indexed.servers)');
-const $750_54 = site('raftkvs.tla', 750, 54, 'indexed.servers');
-const $763_20 = site('raftkvs.tla', 763, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $764_11 = site('raftkvs.tla', 764, 11, 'state[srvId] # Leader');
-const $765_15 = site('raftkvs.tla', 765, 15, 'changesCh[srvId].msource');
-const $765_15b = site('raftkvs.tla', 765, 15, 'changesCh[srvId].msource # Nil');
-const $766_18 = site('raftkvs.tla', 766, 18, 'config.index');
-const $766_18b = site('raftkvs.tla', 766, 18, 'config.index = 0');
-const $770_17 = site('raftkvs.tla', 770, 17, 'known.old');
-const $770_17b = site('raftkvs.tla', 770, 17, 'known.old = {}');
-const $771_15 = site('raftkvs.tla', 771, 15, 'known.new');
-const $771_15b = site('raftkvs.tla', 771, 15, 'known.new # Founders');
-const $771_45 = site('raftkvs.tla', 771, 45, 'LastIndex(log[srvId]) = 0');
-const $773_23 = site('raftkvs.tla', 773, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $776_49 = site('raftkvs.tla', 776, 49, 'request.mcmd');
-const $779_53 = site('raftkvs.tla', 779, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $779_53b = site('raftkvs.tla', 779, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $780_43 = site('raftkvs.tla', 780, 43, 'cmd.server');
-const $780_55 = site('raftkvs.tla', 780, 55, 'cmd.value');
-const $781_25 = site('raftkvs.tla', 781, 25, 'refusal = NoValue');
-const $781_64 = site('raftkvs.tla', 781, 64, 'request.msource');
-const $781_81 = site('raftkvs.tla', 781, 81, 'sm[srvId].sessions');
-const $782_60 = site('raftkvs.tla', 782, 60, 'cmd.server');
-const $782_72 = site('raftkvs.tla', 782, 72, 'cmd.value');
-const $783_27 = site('raftkvs.tla', 783, 27, 'request.msource');
-const $783_44 = site('raftkvs.tla', 783, 44, 'cmd @@ [refusal |-> refusal]');
-const $788_21 = site('raftkvs.tla', 788, 21, 'DOMAIN joining[srvId]');
-const $788_51 = site('raftkvs.tla', 788, 51, 'joining[srvId][j]');
-const $788_51b = site('raftkvs.tla', 788, 51, 'joining[srvId][j].name');
-const $791_15 = site('raftkvs.tla', 791, 15, 'config.incarnations');
-const $791_15b = site('raftkvs.tla', 791, 15, 'config.incarnations[j]');
-const $791_15c = site('raftkvs.tla', 791, 15, 'config.incarnations[j].name');
-const $791_15d = site('raftkvs.tla', 791, 15, 'config.incarnations[j].name = name');
-const $792_19 = site('raftkvs.tla', 792, 19, 'j \\notin config.voters');
-const $792_28 = site('raftkvs.tla', 792, 28, 'config.voters');
-const $792_45 = site('raftkvs.tla', 792, 45, 'joining[srvId][j]');
-const $792_45b = site('raftkvs.tla', 792, 45, 'joining[srvId][j].since');
-const $792_45c = site('raftkvs.tla', 792, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $795_54 = site('raftkvs.tla', 795, 54, 'LastIndex(log[srvId]) + 1');
-const $796_27 = site('raftkvs.tla', 796, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $801_21 = site('raftkvs.tla', 801, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $801_28 = site('raftkvs.tla', 801, 28, 'DOMAIN config.servers');
-const $801_28b = site('raftkvs.tla', 801, 28, 'DOMAIN config.servers \\ config.voters');
-const $801_35 = site('raftkvs.tla', 801, 35, 'config.servers');
-const $801_52 = site('raftkvs.tla', 801, 52, 'config.voters');
-const $803_17 = site('raftkvs.tla', 803, 17, 'j \\notin DOMAIN joining[srvId]');
-const $803_26 = site('raftkvs.tla', 803, 26, 'DOMAIN joining[srvId]');
-const $804_17 = site('raftkvs.tla', 804, 17, 'matchIndex[srvId][j]');
-const $804_17b = site('raftkvs.tla', 804, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $804_49 = site('raftkvs.tla', 804, 49, 'config.index');
-const $804_63 = site('raftkvs.tla', 804, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $805_27 = site('raftkvs.tla', 805, 27, 'heard[srvId] \\cup {j}');
-const $806_25 = site('raftkvs.tla', 806, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $806_51 = site('raftkvs.tla', 806, 51, '@ \\cup {j}');
-const $822_9 = site('raftkvs.tla', 822, 9, 'name # Unknown');
-const $823_11 = site('raftkvs.tla', 823, 11, 'j \\in DOMAIN learners');
-const $823_17 = site('raftkvs.tla', 823, 17, 'DOMAIN learners');
-const $823_36 = site('raftkvs.tla', 823, 36, 'learners[j]');
-const $823_36b = site('raftkvs.tla', 823, 36, 'learners[j].name');
-const $823_36c = site('raftkvs.tla', 823, 36, 'learners[j].name # name');
-const $824_27 = site('raftkvs.tla', 824, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $825_30 = site('raftkvs.tla', 825, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $827_16 = site('raftkvs.tla', 827, 16, 'j \\in DOMAIN learners');
-const $827_22 = site('raftkvs.tla', 827, 22, 'DOMAIN learners');
-const $827_41 = site('raftkvs.tla', 827, 41, 'm.msuccess');
-const $827_55 = site('raftkvs.tla', 827, 55, 'm.mmatchIndex');
-const $827_55b = site('raftkvs.tla', 827, 55, 'm.mmatchIndex > learners[j].since');
-const $827_71 = site('raftkvs.tla', 827, 71, 'learners[j]');
-const $827_71b = site('raftkvs.tla', 827, 71, 'learners[j].since');
-const $835_7 = site('raftkvs.tla', 835, 7, 'm.msource');
-const $835_7b = site('raftkvs.tla', 835, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $835_24 = site('raftkvs.tla', 835, 24, 'DOMAIN origins[srvId]');
-const $835_50 = site('raftkvs.tla', 835, 50, 'origin = "data"');
-const $835_69 = site('raftkvs.tla', 835, 69, 'origins[srvId][m.msource]');
-const $835_69b = site('raftkvs.tla', 835, 69, 'origins[srvId][m.msource] # "data"');
-const $835_84 = site('raftkvs.tla', 835, 84, 'm.msource');
-const $836_23 = site('raftkvs.tla', 836, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $836_24 = site('raftkvs.tla', 836, 24, 'm.msource');
-const $842_29 = site('raftkvs.tla', 842, 29, 'isLearner[srvId]');
-const $842_49 = site('raftkvs.tla', 842, 49, 'ClusterOf(m) # Unknown');
-const $846_7 = site('raftkvs.tla', 846, 7, 'isLearner[srvId]');
-const $847_9 = site('raftkvs.tla', 847, 9, 'm.msource');
-const $847_9b = site('raftkvs.tla', 847, 9, 'm.msource \\in versions.old');
-const $847_23 = site('raftkvs.tla', 847, 23, 'versions.old');
-const $847_55 = site('raftkvs.tla', 847, 55, 'm.mlastLogIndex');
-const $847_55b = site('raftkvs.tla', 847, 55, 'm.mlastLogIndex = 0');
-const $852_7 = site('raftkvs.tla', 852, 7, 'isLearner[srvId]');
-const $852_27 = site('raftkvs.tla', 852, 27, 'm.mincarnation');
-const $852_27b = site('raftkvs.tla', 852, 27, 'm.mincarnation = incarnation[srvId]');
-const $853_22 = site('raftkvs.tla', 853, 22, 'm.misEmpty');
-const $853_53 = site('raftkvs.tla', 853, 53, 'LearnerOf(m) = Unknown');
-const $859_22 = site('raftkvs.tla', 859, 22, 'silent \\ greeted');
-const $862_16 = site('raftkvs.tla', 862, 16, 'greeted \\cup {j}');
-const $865_11 = site('raftkvs.tla', 865, 11, 'greeted # {}');
-const $865_27 = site('raftkvs.tla', 865, 27, 'joinTimeout');
-const $874_34 = site('raftkvs.tla', 874, 34, 'commitIndex[srvId] + 1');
-const $874_58 = site('raftkvs.tla', 874, 58, 'last.index');
-const $875_17 = site('raftkvs.tla', 875, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $875_75 = site('raftkvs.tla', 875, 75, '{srvId}');
-const $876_26 = site('raftkvs.tla', 876, 26, 'applied[1]');
-const $877_23 = site('raftkvs.tla', 877, 23, 'alone.cluster');
-const $894_15 = site('raftkvs.tla', 894, 15, 'cluster[srvId] = Unknown');
-const $894_43 = site('raftkvs.tla', 894, 43, 'config.cluster');
-const $894_43b = site('raftkvs.tla', 894, 43, 'config.cluster # Unknown');
-const $895_15 = site('raftkvs.tla', 895, 15, 'commitIndex[srvId] >= config.index');
-const $895_37 = site('raftkvs.tla', 895, 37, 'config.index');
-const $896_27 = site('raftkvs.tla', 896, 27, 'config.cluster');
-const $898_15 = site('raftkvs.tla', 898, 15, 'isLearner[srvId]');
-const $898_35 = site('raftkvs.tla', 898, 35, 'srvId \\in DOMAIN config.incarnations');
-const $898_45 = site('raftkvs.tla', 898, 45, 'DOMAIN config.incarnations');
-const $898_52 = site('raftkvs.tla', 898, 52, 'config.incarnations');
-const $899_15 = site('raftkvs.tla', 899, 15, 'config.incarnations');
-const $899_15b = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId]');
-const $899_15c = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId].name');
-const $899_15d = site('raftkvs.tla', 899, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $900_15 = site('raftkvs.tla', 900, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $900_37 = site('raftkvs.tla', 900, 37, 'config.incarnations');
-const $900_37b = site('raftkvs.tla', 900, 37, 'config.incarnations[srvId]');
-const $900_37c = site('raftkvs.tla', 900, 37, 'config.incarnations[srvId].index');
-const $903_15 = site('raftkvs.tla', 903, 15, 'isLearner[srvId]');
-const $903_35 = site('raftkvs.tla', 903, 35, 'isVouchedFor[srvId]');
-const $905_15 = site('raftkvs.tla', 905, 15, 'config.index');
-const $905_15b = site('raftkvs.tla', 905, 15, 'config.index = 0');
-const $905_53 = site('raftkvs.tla', 905, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $905_53b = site('raftkvs.tla', 905, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $905_60 = site('raftkvs.tla', 905, 60, 'DOMAIN known');
-const $905_75 = site('raftkvs.tla', 905, 75, 'known[j]');
-const $905_75b = site('raftkvs.tla', 905, 75, 'known[j] # "new"');
-const $908_46 = site('raftkvs.tla', 908, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $908_55 = site('raftkvs.tla', 908, 55, 'DOMAIN known');
-const $908_70 = site('raftkvs.tla', 908, 70, 'known[j]');
-const $908_70b = site('raftkvs.tla', 908, 70, 'known[j] # "data"');
-const $909_19 = site('raftkvs.tla', 909, 19, 'foundingTimeout');
-const $911_27 = site('raftkvs.tla', 911, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $911_49 = site('raftkvs.tla', 911, 49, 'DOMAIN known');
-const $911_49b = site('raftkvs.tla', 911, 49, 'DOMAIN known \\cup {srvId}');
-const $914_15 = site('raftkvs.tla', 914, 15, 'isLearner[srvId]');
-const $914_35 = site('raftkvs.tla', 914, 35, 'srvId \\in Founders');
-const $915_15 = site('raftkvs.tla', 915, 15, 'LastIndex(log[srvId]) = 0');
-const $916_23 = site('raftkvs.tla', 916, 23, '(srvId :> "new") @@ origins[srvId]');
-const $917_17 = site('raftkvs.tla', 917, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $917_26 = site('raftkvs.tla', 917, 26, 'DOMAIN known');
-const $917_41 = site('raftkvs.tla', 917, 41, 'known[j]');
-const $917_41b = site('raftkvs.tla', 917, 41, 'known[j] # "data"');
-const $918_15 = site('raftkvs.tla', 918, 15, 'Contacts = {srvId}');
-const $918_26 = site('raftkvs.tla', 918, 26, '{srvId}');
-const $919_19 = site('raftkvs.tla', 919, 19, 'foundingTimeout');
-const $921_22 = site('raftkvs.tla', 921, 22, 'Contacts \\subseteq DOMAIN known');
-const $921_41 = site('raftkvs.tla', 921, 41, 'DOMAIN known');
-const $924_28 = site('raftkvs.tla', 924, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $924_35 = site('raftkvs.tla', 924, 35, 'DOMAIN known');
-const $924_50 = site('raftkvs.tla', 924, 50, 'known[j]');
-const $924_50b = site('raftkvs.tla', 924, 50, 'known[j] = "new"');
-const $925_19 = site('raftkvs.tla', 925, 19, 'foundingTimeout');
-const $927_27 = site('raftkvs.tla', 927, 27, 'Contacts \\ DOMAIN known');
-const $927_38 = site('raftkvs.tla', 927, 38, 'DOMAIN known');
-const $937_7 = site('raftkvs.tla', 937, 7, 'm.mterm');
-const $937_7b = site('raftkvs.tla', 937, 7, 'm.mterm < currentTerm[srvId]');
-const $939_75 = site('raftkvs.tla', 939, 75, 'm.msource');
-const $941_18 = site('raftkvs.tla', 941, 18, 'm.msource');
-const $942_9 = site('raftkvs.tla', 942, 9, 'm.mtype');
-const $942_9b = site('raftkvs.tla', 942, 9, 'm.mtype = AppendEntriesRequest');
-const $943_14 = site('raftkvs.tla', 943, 14, 'm.mtype');
-const $943_14b = site('raftkvs.tla', 943, 14, 'm.mtype = ReadIndexRequest');
-const $943_70 = site('raftkvs.tla', 943, 70, 'm.mterm');
-const $943_79 = site('raftkvs.tla', 943, 79, 'm.mround');
-const $943_96 = site('raftkvs.tla', 943, 96, 'm.msource');
-const $950_7 = site('raftkvs.tla', 950, 7, 'm.mterm');
-const $950_7b = site('raftkvs.tla', 950, 7, 'm.mterm = currentTerm[srvId]');
-const $950_39 = site('raftkvs.tla', 950, 39, 'state[srvId] = Leader');
-const $950_64 = site('raftkvs.tla', 950, 64, 'm.msource');
-const $950_64b = site('raftkvs.tla', 950, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $950_78 = site('raftkvs.tla', 950, 78, 'DOMAIN matchIndex[srvId]');
-const $951_9 = site('raftkvs.tla', 951, 9, 'm.mtype');
-const $951_9b = site('raftkvs.tla', 951, 9, 'm.mtype = AppendEntriesResponse');
-const $952_11 = site('raftkvs.tla', 952, 11, 'm.mmatchIndex');
-const $952_11b = site('raftkvs.tla', 952, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $952_66 = site('raftkvs.tla', 952, 66, 'm.msource');
-const $954_14 = site('raftkvs.tla', 954, 14, 'm.mtype');
-const $954_14b = site('raftkvs.tla', 954, 14, 'm.mtype = InstallSnapshotResponse');
-const $955_14 = site('raftkvs.tla', 955, 14, 'm.mround');
-const $955_14b = site('raftkvs.tla', 955, 14, 'm.mround = 0');
-const $955_46 = site('raftkvs.tla', 955, 46, 'heard[srvId] \\cup {m.msource}');
-const $955_65 = site('raftkvs.tla', 955, 65, 'm.msource');
-const $956_14 = site('raftkvs.tla', 956, 14, 'm.mround');
-const $956_14b = site('raftkvs.tla', 956, 14, 'm.mround = round');
-const $956_34 = site('raftkvs.tla', 956, 34, 'LearnerOf(m) = Unknown');
-const $956_73 = site('raftkvs.tla', 956, 73, 'confirmed \\cup {m.msource}');
-const $956_89 = site('raftkvs.tla', 956, 89, 'm.msource');
-const $961_7 = site('raftkvs.tla', 961, 7, 'm.mtype');
-const $961_7b = site('raftkvs.tla', 961, 7, 'm.mtype # PreVoteRequest');
-const $961_46 = site('raftkvs.tla', 961, 46, 'm.mterm');
-const $962_7 = site('raftkvs.tla', 962, 7, 'm.mtype');
-const $962_7b = site('raftkvs.tla', 962, 7, 'm.mtype \\in FollowerResponses');
-const $963_12 = site('raftkvs.tla', 963, 12, 'm.mtype');
-const $963_12b = site('raftkvs.tla', 963, 12, 'm.mtype \\in LeaderRequests');
-const $964_12 = site('raftkvs.tla', 964, 12, 'm.mtype');
-const $964_12b = site('raftkvs.tla', 964, 12, 'm.mtype = RequestVoteRequest');
-const $965_12 = site('raftkvs.tla', 965, 12, 'm.mtype');
-const $965_12b = site('raftkvs.tla', 965, 12, 'm.mtype = RequestVoteResponse');
-const $966_12 = site('raftkvs.tla', 966, 12, 'm.mtype');
-const $966_12b = site('raftkvs.tla', 966, 12, 'm.mtype = PreVoteRequest');
-const $967_12 = site('raftkvs.tla', 967, 12, 'm.mtype');
-const $967_12b = site('raftkvs.tla', 967, 12, 'm.mtype = PreVoteResponse');
-const $968_12 = site('raftkvs.tla', 968, 12, 'm.mtype');
-const $968_12b = site('raftkvs.tla', 968, 12, 'm.mtype = JoinRequest');
-const $969_60 = site('raftkvs.tla', 969, 60, 'LastIndex(log[srvId]) = 0');
-const $969_94 = site('raftkvs.tla', 969, 94, 'm.msource');
-const $973_7 = site('raftkvs.tla', 973, 7, 'Len(reply)');
-const $973_7b = site('raftkvs.tla', 973, 7, 'Len(reply) > 0');
-const $973_36 = site('raftkvs.tla', 973, 36, 'reply[1]');
-const $998_11 = site('raftkvs.tla', 998, 11, 'm.mtype');
-const $998_11b = site('raftkvs.tla', 998, 11, 'm.mtype \\in ClientRequests');
-const $1006_13 = site('raftkvs.tla', 1006, 13, 'reads # <<>>');
-const $1006_29 = site('raftkvs.tla', 1006, 29, 'asked = <<>>');
-const $1007_46 = site('raftkvs.tla', 1007, 46, 'arrived = 0');
-const $1007_61 = site('raftkvs.tla', 1007, 61, 'Len(reads)');
-const $1007_61b = site('raftkvs.tla', 1007, 61, 'Len(reads) >= MaxAppendEntries');
-const $1008_49 = site('raftkvs.tla', 1008, 49, 'round + 1');
-const $1009_20 = site('raftkvs.tla', 1009, 20, '{srvId}');
-const $1012_14 = site('raftkvs.tla', 1012, 14, 'next <= Len(matchIndex[srvId])');
-const $1012_22 = site('raftkvs.tla', 1012, 22, 'Len(matchIndex[srvId])');
-const $1014_13 = site('raftkvs.tla', 1014, 13, 'next # srvId');
-const $1014_29 = site('raftkvs.tla', 1014, 29, 'next \\in members[srvId].voters');
-const $1014_38 = site('raftkvs.tla', 1014, 38, 'members[srvId].voters');
-const $1017_17 = site('raftkvs.tla', 1017, 17, 'next + 1');
-const $1021_13 = site('raftkvs.tla', 1021, 13, 'asked # <<>>');
-const $1024_14 = site('raftkvs.tla', 1024, 14, 'asked # <<>>');
-const $1026_25 = site('raftkvs.tla', 1026, 25, 'Head(asked)');
-const $1027_15 = site('raftkvs.tla', 1027, 15, 'request.msource');
-const $1027_48 = site('raftkvs.tla', 1027, 48, 'request.mcmd');
-const $1027_97 = site('raftkvs.tla', 1027, 97, 'request.msource');
-const $1029_18 = site('raftkvs.tla', 1029, 18, 'Tail(asked)');
+const $ModelEnvironment_132_88 = site('ModelEnvironment.tla', 132, 88, '"old" \\o ToString(number)');
+const $ModelEnvironment_133_6 = site('ModelEnvironment.tla', 133, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
+const $RaftTypes_97_8 = site('RaftTypes.tla', 97, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_97_16 = site('RaftTypes.tla', 97, 16, '{InstallSnapshotResponse}');
+const $ModelEnvironment_134_9 = site('ModelEnvironment.tla', 134, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
+const $ModelEnvironment_134_41 = site('ModelEnvironment.tla', 134, 41, 'i = 1');
+const $ModelEnvironment_135_46 = site('ModelEnvironment.tla', 135, 46, 'i = 2');
+const $RaftTypes_101_3 = site('RaftTypes.tla', 101, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
+const $RaftTypes_101_3b = site('RaftTypes.tla', 101, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_101_3c = site('RaftTypes.tla', 101, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_101_3d = site('RaftTypes.tla', 101, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_101_11 = site('RaftTypes.tla', 101, 11, '{JoinRequest}');
+const $RaftTypes_102_8 = site('RaftTypes.tla', 102, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_102_16 = site('RaftTypes.tla', 102, 16, '{JoinRequest}');
+const $78_21 = site('raftkvs.tla', 78, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
+const $78_42 = site('raftkvs.tla', 78, 42, 'i \\in EmptiedServers');
+const $ModelEnvironment_141_16 = site('ModelEnvironment.tla', 141, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $RaftTypes_103_8 = site('RaftTypes.tla', 103, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_103_16 = site('RaftTypes.tla', 103, 16, '{JoinResponse}');
+const $ModelEnvironment_141_49 = site('ModelEnvironment.tla', 141, 49, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftTypes_104_8 = site('RaftTypes.tla', 104, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_104_16 = site('RaftTypes.tla', 104, 16, '{JoinResponse}');
+const $ModelEnvironment_146_3 = site('ModelEnvironment.tla', 146, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $ModelEnvironment_147_6 = site('ModelEnvironment.tla', 147, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
+const $ModelEnvironment_148_9 = site('ModelEnvironment.tla', 148, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
+const $ModelEnvironment_148_35 = site('ModelEnvironment.tla', 148, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
+const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $ModelEnvironment_148_68 = site('ModelEnvironment.tla', 148, 68, '[InitialMembers EXCEPT !.index = 1]');
+const $83_13 = site('raftkvs.tla', 83, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
+const $ModelEnvironment_149_42 = site('ModelEnvironment.tla', 149, 42, '6 * NumServers');
+const $ModelEnvironment_149_42b = site('ModelEnvironment.tla', 149, 42, '6 * NumServers + 1');
+const $83_77 = site('raftkvs.tla', 83, 77, '[n \\in NodeSet |-> FALSE]');
+const $RaftTypes_114_3 = site('RaftTypes.tla', 114, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_114_3b = site('RaftTypes.tla', 114, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_114_13 = site('RaftTypes.tla', 114, 13, '{ClientPutRequest, ClientGetRequest}');
+const $RaftTypes_115_18 = site('RaftTypes.tla', 115, 18, '{ClientCommandRequest}');
+const $RaftTypes_115_42 = site('RaftTypes.tla', 115, 42, 'Version2Command \\cup ChangeRequest');
+const $ModelEnvironment_152_22 = site('ModelEnvironment.tla', 152, 22, 'i = 1');
+const $ModelEnvironment_152_43 = site('ModelEnvironment.tla', 152, 43, 'i = 2');
+const $RaftTypes_116_18 = site('RaftTypes.tla', 116, 18, '{ClientPutRequest, ClientCommandRequest}');
+const $RaftTypes_118_17 = site('RaftTypes.tla', 118, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
+const $RaftTypes_121_3 = site('RaftTypes.tla', 121, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_121_3b = site('RaftTypes.tla', 121, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_122_8 = site('RaftTypes.tla', 122, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
+const $ModelEnvironment_156_72 = site('ModelEnvironment.tla', 156, 72, '[i \\in ServerSet |-> Unknown]');
+const $ModelEnvironment_157_34 = site('ModelEnvironment.tla', 157, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $RaftTypes_123_8 = site('RaftTypes.tla', 123, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
+const $ModelEnvironment_158_6 = site('ModelEnvironment.tla', 158, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
+const $91_22 = site('raftkvs.tla', 91, 22, 'Debug');
+const $RaftTypes_123_81 = site('RaftTypes.tla', 123, 81, 'Seq(STRING \\X STRING)');
+const $RaftTypes_123_85 = site('RaftTypes.tla', 123, 85, 'STRING \\X STRING');
+const $ModelEnvironment_159_12 = site('ModelEnvironment.tla', 159, 12, 'i = 1');
+const $93_29 = site('raftkvs.tla', 93, 29, 'ExploreFail');
+const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $93_50 = site('raftkvs.tla', 93, 50, 'netEnabled[srvId]');
+const $ModelEnvironment_159_76 = site('ModelEnvironment.tla', 159, 76, 'Command(Members) @@ [members |-> grown]');
+const $RaftTypes_126_70 = site('RaftTypes.tla', 126, 70, 'ServerId \\cup {Nil}');
+const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $97_7 = site('raftkvs.tla', 97, 7, 'ExploreFail');
+const $RaftTypes_127_75 = site('RaftTypes.tla', 127, 75, 'ServerId \\cup {Nil}');
+const $ModelProperties_139_36 = site('ModelProperties.tla', 139, 36, 'key \\in xsmDomain');
+const $ModelProperties_139_59 = site('ModelProperties.tla', 139, 59, 'xsm.data');
+const $ModelProperties_139_59b = site('ModelProperties.tla', 139, 59, 'xsm.data[key]');
+const $97_66 = site('raftkvs.tla', 97, 66, 'fd[dest]');
+const $RaftTypes_128_31 = site('RaftTypes.tla', 128, 31, 'Seq(STRING)');
+const $RaftTypes_132_3 = site('RaftTypes.tla', 132, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
+const $RaftTypes_132_16 = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage');
+const $RaftTypes_132_16b = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
+const $RaftTypes_132_16c = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_132_16d = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_133_6 = site('RaftTypes.tla', 133, 6, 'message.msource');
+const $RaftTypes_133_6b = site('RaftTypes.tla', 133, 6, 'message.msource # message.mdest');
+const $RaftTypes_133_24 = site('RaftTypes.tla', 133, 24, 'message.mdest');
+const $RaftTypes_133_41 = site('RaftTypes.tla', 133, 41, 'message.mtype');
+const $RaftTypes_133_41b = site('RaftTypes.tla', 133, 41, 'message.mtype = RequestVoteResponse');
+const $103_31 = site('raftkvs.tla', 103, 31, 'plain.mdest');
+const $104_10 = site('raftkvs.tla', 104, 10, 'isLearner[srvId]');
+const $RaftTypes_136_3 = site('RaftTypes.tla', 136, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $RaftTypes_136_14 = site('RaftTypes.tla', 136, 14, '{ClientPutResponse, ClientGetResponse}');
+const $RaftTypes_137_19 = site('RaftTypes.tla', 137, 19, '{ClientCommandResponse}');
+const $109_18 = site('raftkvs.tla', 109, 18, 'to \\in known.old');
+const $109_25 = site('raftkvs.tla', 109, 25, 'known.old');
+const $109_38 = site('raftkvs.tla', 109, 38, 'members[srvId].index');
+const $109_38b = site('raftkvs.tla', 109, 38, 'members[srvId].index = 0');
+const $109_66 = site('raftkvs.tla', 109, 66, 'plain.mtype');
+const $109_66b = site('raftkvs.tla', 109, 66, 'plain.mtype = AppendEntriesResponse');
+const $118_7 = site('raftkvs.tla', 118, 7, 'term > currentTerm[srvId]');
+const $119_9 = site('raftkvs.tla', 119, 9, 'state[srvId] = Leader');
+const $122_42 = site('raftkvs.tla', 122, 42, 'matchIndex[srvId][srvId]');
+const $123_13 = site('raftkvs.tla', 123, 13, 'written < LastIndex(xlog)');
+const $126_18 = site('raftkvs.tla', 126, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
+const $126_18b = site('raftkvs.tla', 126, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
+const $126_31 = site('raftkvs.tla', 126, 31, '{reads[k] : k \\in 1..Len(reads)}');
+const $126_32 = site('raftkvs.tla', 126, 32, 'reads[k]');
+const $126_49 = site('raftkvs.tla', 126, 49, '1..Len(reads)');
+const $126_52 = site('raftkvs.tla', 126, 52, 'Len(reads)');
+const $126_69 = site('raftkvs.tla', 126, 69, '{asked[k] : k \\in 1..Len(asked)}');
+const $126_70 = site('raftkvs.tla', 126, 70, 'asked[k]');
+const $126_87 = site('raftkvs.tla', 126, 87, '1..Len(asked)');
+const $126_90 = site('raftkvs.tla', 126, 90, 'Len(asked)');
+const $139_10 = site('raftkvs.tla', 139, 10, 'state[srvId] # Leader');
+const $140_7 = site('raftkvs.tla', 140, 7, 'state[srvId] = Candidate');
+const $141_7 = site('raftkvs.tla', 141, 7, 'leader[srvId] # source');
+const $147_51 = site('raftkvs.tla', 147, 51, 'currentTerm[srvId] + 1');
+const $156_9 = site('raftkvs.tla', 156, 9, 'SendPulses');
+const $156_23 = site('raftkvs.tla', 156, 23, 'quorumTimeout');
+const $157_9 = site('raftkvs.tla', 157, 9, 'netLen[srvId] = 0');
+const $158_34 = site('raftkvs.tla', 158, 34, 'heard[srvId] \\cup {srvId}');
+const $169_11 = site('raftkvs.tla', 169, 11, 'commitIndex[srvId] = last');
+const $169_40 = site('raftkvs.tla', 169, 40, 'sought # last');
+const $177_8 = site('raftkvs.tla', 177, 8, 'isHandingOver[srvId]');
+const $179_12 = site('raftkvs.tla', 179, 12, 'm.msuccess');
+const $179_26 = site('raftkvs.tla', 179, 26, 'm.mmatchIndex');
+const $179_26b = site('raftkvs.tla', 179, 26, 'm.mmatchIndex = last');
+const $179_50 = site('raftkvs.tla', 179, 50, 'commitIndex[srvId] = last');
+const $179_79 = site('raftkvs.tla', 179, 79, 'successor \\in {Nil, j}');
+const $179_93 = site('raftkvs.tla', 179, 93, '{Nil, j}');
+const $180_12 = site('raftkvs.tla', 180, 12, 'config.index');
+const $180_12b = site('raftkvs.tla', 180, 12, 'config.index > 0');
+const $180_32 = site('raftkvs.tla', 180, 32, 'j \\in config.voters');
+const $180_38 = site('raftkvs.tla', 180, 38, 'config.voters');
+const $180_55 = site('raftkvs.tla', 180, 55, 'LearnerOf(m) = Unknown');
+const $180_81 = site('raftkvs.tla', 180, 81, 'j \\in versions.current');
+const $180_87 = site('raftkvs.tla', 180, 87, 'versions.current');
+const $182_29 = site('raftkvs.tla', 182, 29, 'm.mterm');
+const $187_45 = site('raftkvs.tla', 187, 45, 'm.mterm');
+const $187_45b = site('raftkvs.tla', 187, 45, 'm.mterm + 1');
+const $191_41 = site('raftkvs.tla', 191, 41, 'srvId \\in config.leaving');
+const $191_51 = site('raftkvs.tla', 191, 51, 'config.leaving');
+const $191_69 = site('raftkvs.tla', 191, 69, 'commitIndex[srvId] < config.index');
+const $191_90 = site('raftkvs.tla', 191, 90, 'config.index');
+const $193_11 = site('raftkvs.tla', 193, 11, 'LastIndex(log[srvId]) > 0');
+const $195_9 = site('raftkvs.tla', 195, 9, 'Contacts \\cup config.voters');
+const $195_9b = site('raftkvs.tla', 195, 9, 'Contacts \\cup config.voters = {srvId}');
+const $195_23 = site('raftkvs.tla', 195, 23, 'config.voters');
+const $195_39 = site('raftkvs.tla', 195, 39, '{srvId}');
+const $195_56 = site('raftkvs.tla', 195, 56, 'foundingTimeout');
+const $195_75 = site('raftkvs.tla', 195, 75, 'origins[srvId] = <<>>');
+const $216_9 = site('raftkvs.tla', 216, 9, 'state[srvId] = Leader');
+const $217_11 = site('raftkvs.tla', 217, 11, 'isHandingOver[srvId]');
+const $220_11 = site('raftkvs.tla', 220, 11, 'nomination[srvId] = currentTerm[srvId] + 1');
+const $220_31 = site('raftkvs.tla', 220, 31, 'currentTerm[srvId] + 1');
+const $221_31 = site('raftkvs.tla', 221, 31, 'learns');
+const $224_31 = site('raftkvs.tla', 224, 31, 'learns');
+const $225_15 = site('raftkvs.tla', 225, 15, 'leaderTimeout');
+const $226_15 = site('raftkvs.tla', 226, 15, 'netLen[srvId] = 0');
+const $227_22 = site('raftkvs.tla', 227, 22, 'config.index');
+const $227_22b = site('raftkvs.tla', 227, 22, 'config.index > 0');
+const $227_42 = site('raftkvs.tla', 227, 42, 'learns');
+const $227_52 = site('raftkvs.tla', 227, 52, 'versions.new');
+const $227_52b = site('raftkvs.tla', 227, 52, 'versions.new = Founders');
+const $229_15 = site('raftkvs.tla', 229, 15, 'preVotes[srvId] # {}');
+const $229_39 = site('raftkvs.tla', 229, 39, 'leader[srvId] = Nil');
+const $229_62 = site('raftkvs.tla', 229, 62, 'term = currentTerm[srvId] + 1');
+const $229_69 = site('raftkvs.tla', 229, 69, 'currentTerm[srvId] + 1');
+const $233_15 = site('raftkvs.tla', 233, 15, 'currentTerm[srvId] + 1');
+const $238_11 = site('raftkvs.tla', 238, 11, 'isPreVote');
+const $240_28 = site('raftkvs.tla', 240, 28, '{srvId}');
+const $246_34 = site('raftkvs.tla', 246, 34, '{srvId}');
+const $247_32 = site('raftkvs.tla', 247, 32, '{srvId}');
+const $248_34 = site('raftkvs.tla', 248, 34, '{srvId}');
+const $253_12 = site('raftkvs.tla', 253, 12, 'idx <= Max(Electorate(members[srvId]))');
+const $255_11 = site('raftkvs.tla', 255, 11, 'idx # srvId');
+const $255_26 = site('raftkvs.tla', 255, 26, 'idx \\in Electorate(members[srvId])');
+const $256_13 = site('raftkvs.tla', 256, 13, 'isPreVote');
+const $258_20 = site('raftkvs.tla', 258, 20, 'state[srvId] = Candidate');
+const $258_48 = site('raftkvs.tla', 258, 48, 'currentTerm[srvId] = term');
+const $262_14 = site('raftkvs.tla', 262, 14, 'idx + 1');
+const $269_20 = site('raftkvs.tla', 269, 20, 'm.mterm');
+const $269_20b = site('raftkvs.tla', 269, 20, 'm.mterm = currentTerm[srvId]');
+const $270_20 = site('raftkvs.tla', 270, 20, 'votedFor[srvId] \\in {Nil, m.msource}');
+const $270_40 = site('raftkvs.tla', 270, 40, '{Nil, m.msource}');
+const $270_46 = site('raftkvs.tla', 270, 46, 'm.msource');
+const $273_26 = site('raftkvs.tla', 273, 26, 'm.msource');
+const $276_67 = site('raftkvs.tla', 276, 67, 'm.msource');
+const $281_7 = site('raftkvs.tla', 281, 7, 'LearnerOf(m) # Unknown');
+const $281_56 = site('raftkvs.tla', 281, 56, 'learnerVotes[srvId] \\cup {m.msource}');
+const $281_82 = site('raftkvs.tla', 281, 82, 'm.msource');
+const $286_7 = site('raftkvs.tla', 286, 7, 'm.mterm');
+const $286_7b = site('raftkvs.tla', 286, 7, 'm.mterm = currentTerm[srvId]');
+const $286_39 = site('raftkvs.tla', 286, 39, 'state[srvId] = Candidate');
+const $287_30 = site('raftkvs.tla', 287, 30, 'votesResponded[srvId] \\cup {m.msource}');
+const $287_58 = site('raftkvs.tla', 287, 58, 'm.msource');
+const $288_9 = site('raftkvs.tla', 288, 9, 'm.mvoteGranted');
+const $290_23 = site('raftkvs.tla', 290, 23, 'votesGranted[srvId] \\cup {m.msource}');
+const $290_49 = site('raftkvs.tla', 290, 49, 'm.msource');
+const $300_18 = site('raftkvs.tla', 300, 18, 'state[srvId] # Leader');
+const $300_44 = site('raftkvs.tla', 300, 44, 'leader[srvId] = Nil');
+const $300_67 = site('raftkvs.tla', 300, 67, 'leaseTimeout');
+const $301_27 = site('raftkvs.tla', 301, 27, 'm.mterm');
+const $301_27b = site('raftkvs.tla', 301, 27, 'm.mterm > currentTerm[srvId]');
+const $303_18 = site('raftkvs.tla', 303, 18, 'm.msource');
+const $303_18b = site('raftkvs.tla', 303, 18, 'm.msource < srvId');
+const $304_49 = site('raftkvs.tla', 304, 49, 'm.mterm');
+const $304_72 = site('raftkvs.tla', 304, 72, 'm.msource');
+const $309_7 = site('raftkvs.tla', 309, 7, 'm.mvoteGranted');
+const $309_25 = site('raftkvs.tla', 309, 25, 'm.masked');
+const $309_25b = site('raftkvs.tla', 309, 25, 'm.masked = currentTerm[srvId] + 1');
+const $309_36 = site('raftkvs.tla', 309, 36, 'currentTerm[srvId] + 1');
+const $309_62 = site('raftkvs.tla', 309, 62, 'preVotes[srvId] # {}');
+const $311_24 = site('raftkvs.tla', 311, 24, 'preVotes[srvId] \\cup {m.msource}');
+const $311_46 = site('raftkvs.tla', 311, 46, 'm.msource');
+const $329_11 = site('raftkvs.tla', 329, 11, 'signal');
+const $329_21 = site('raftkvs.tla', 329, 21, 'state[srvId] = Candidate');
+const $330_29 = site('raftkvs.tla', 330, 29, '[j \\in DOMAIN config.servers |-> LastIndex(xlog) + 1]');
+const $330_36 = site('raftkvs.tla', 330, 36, 'DOMAIN config.servers');
+const $330_43 = site('raftkvs.tla', 330, 43, 'config.servers');
+const $330_62 = site('raftkvs.tla', 330, 62, 'LastIndex(xlog) + 1');
+const $331_30 = site('raftkvs.tla', 331, 30, '[j \\in DOMAIN config.servers |-> IF j = srvId THEN LastIndex(xlog) EL...');
+const $331_37 = site('raftkvs.tla', 331, 37, 'DOMAIN config.servers');
+const $331_44 = site('raftkvs.tla', 331, 44, 'config.servers');
+const $331_66 = site('raftkvs.tla', 331, 66, 'j = srvId');
+const $335_75 = site('raftkvs.tla', 335, 75, 'config.voters');
+const $338_13 = site('raftkvs.tla', 338, 13, 'config.index');
+const $338_13b = site('raftkvs.tla', 338, 13, 'config.index > 0');
+const $350_44 = site('raftkvs.tla', 350, 44, 'm.msource');
+const $350_63 = site('raftkvs.tla', 350, 63, 'm.mcmd');
+const $351_52 = site('raftkvs.tla', 351, 52, 'Cardinality(config.voters)');
+const $351_52b = site('raftkvs.tla', 351, 52, 'Cardinality(config.voters) = 1');
+const $351_64 = site('raftkvs.tla', 351, 64, 'config.voters');
+const $354_9 = site('raftkvs.tla', 354, 9, '\\E j \\in 1..Len(matched) : matched[j] = LastIndex(xlog) /\\ (j # srvId...');
+const $354_18 = site('raftkvs.tla', 354, 18, '1..Len(matched)');
+const $354_21 = site('raftkvs.tla', 354, 21, 'Len(matched)');
+const $354_36 = site('raftkvs.tla', 354, 36, 'matched[j]');
+const $354_36b = site('raftkvs.tla', 354, 36, 'matched[j] = LastIndex(xlog)');
+const $354_69 = site('raftkvs.tla', 354, 69, 'j # srvId');
+const $363_17 = site('raftkvs.tla', 363, 17, 'matchIndex[srvId][j]');
+const $363_71 = site('raftkvs.tla', 363, 71, 'next[j]');
+const $363_71b = site('raftkvs.tla', 363, 71, 'next[j] - 1');
+const $365_33 = site('raftkvs.tla', 365, 33, 'j \\in config.leaving');
+const $365_39 = site('raftkvs.tla', 365, 39, 'config.leaving');
+const $365_57 = site('raftkvs.tla', 365, 57, 'match < config.index');
+const $365_65 = site('raftkvs.tla', 365, 65, 'config.index');
+const $367_11 = site('raftkvs.tla', 367, 11, 'heartbeat');
+const $367_24 = site('raftkvs.tla', 367, 24, 'SendPulses');
+const $368_11 = site('raftkvs.tla', 368, 11, 'prev >= xlog.index');
+const $368_19 = site('raftkvs.tla', 368, 19, 'xlog.index');
+const $370_28 = site('raftkvs.tla', 370, 28, 'match = prev');
+const $371_15 = site('raftkvs.tla', 371, 15, 'entries # <<>>');
+const $371_53 = site('raftkvs.tla', 371, 53, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $371_73 = site('raftkvs.tla', 371, 73, 'prev + Len(entries)');
+const $371_73b = site('raftkvs.tla', 371, 73, 'prev + Len(entries) + 1');
+const $371_80 = site('raftkvs.tla', 371, 80, 'Len(entries)');
+const $372_15 = site('raftkvs.tla', 372, 15, 'heartbeat');
+const $372_28 = site('raftkvs.tla', 372, 28, 'entries # <<>>');
+const $377_18 = site('raftkvs.tla', 377, 18, 'heartbeat');
+const $380_25 = site('raftkvs.tla', 380, 25, 'j \\in DOMAIN active');
+const $380_31 = site('raftkvs.tla', 380, 31, 'DOMAIN active');
+const $380_50 = site('raftkvs.tla', 380, 50, 'active[j]');
+const $381_54 = site('raftkvs.tla', 381, 54, 'sent.snapshot');
+const $381_69 = site('raftkvs.tla', 381, 69, 'sent.part');
+const $405_11 = site('raftkvs.tla', 405, 11, 'state[srvId] = Leader');
+const $406_9 = site('raftkvs.tla', 406, 9, 'isOwing');
+const $407_9 = site('raftkvs.tla', 407, 9, 'inBulk');
+const $409_10 = site('raftkvs.tla', 409, 10, 'heartbeat');
+const $409_24 = site('raftkvs.tla', 409, 24, 'inBulk');
+const $410_13 = site('raftkvs.tla', 410, 13, 'arrived = 0');
+const $410_28 = site('raftkvs.tla', 410, 28, 'LastIndex(log[srvId]) - commitIndex[srvId]');
+const $410_28b = site('raftkvs.tla', 410, 28, 'LastIndex(log[srvId]) - commitIndex[srvId] >= MaxAppendEntries');
+const $414_12 = site('raftkvs.tla', 414, 12, 'idx <= Len(matchIndex[srvId])');
+const $414_19 = site('raftkvs.tla', 414, 19, 'Len(matchIndex[srvId])');
+const $416_11 = site('raftkvs.tla', 416, 11, 'idx = srvId');
+const $416_26 = site('raftkvs.tla', 416, 26, 'state[srvId] # Leader');
+const $418_18 = site('raftkvs.tla', 418, 18, 'idx \\in spare[srvId]');
+const $418_43 = site('raftkvs.tla', 418, 43, 'heartbeat');
+const $418_57 = site('raftkvs.tla', 418, 57, 'inBulk');
+const $420_14 = site('raftkvs.tla', 420, 14, 'isOwing');
+const $424_14 = site('raftkvs.tla', 424, 14, 'idx + 1');
+const $427_9 = site('raftkvs.tla', 427, 9, 'state[srvId] = Leader');
+const $428_11 = site('raftkvs.tla', 428, 11, 'matched[srvId]');
+const $428_11b = site('raftkvs.tla', 428, 11, 'matched[srvId] < LastIndex(xlog)');
+const $429_16 = site('raftkvs.tla', 429, 16, 'isAnswering[srvId]');
+const $430_43 = site('raftkvs.tla', 430, 43, 'matched[srvId]');
+const $431_30 = site('raftkvs.tla', 431, 30, '[matched EXCEPT ![srvId] = LastIndex(xlog)]');
+const $439_35 = site('raftkvs.tla', 439, 35, 'm.mprevLogIndex');
+const $439_62 = site('raftkvs.tla', 439, 62, 'm.mentries');
+const $440_31 = site('raftkvs.tla', 440, 31, 'm.mprevLogTerm');
+const $442_37 = site('raftkvs.tla', 442, 37, 'm.mterm');
+const $443_44 = site('raftkvs.tla', 443, 44, 'm.msource');
+const $444_25 = site('raftkvs.tla', 444, 25, 'prev + Len(entries)');
+const $444_32 = site('raftkvs.tla', 444, 32, 'Len(entries)');
+const $445_37 = site('raftkvs.tla', 445, 37, 'm.mcommitIndex');
+const $446_11 = site('raftkvs.tla', 446, 11, 'agreed < last');
+const $446_38 = site('raftkvs.tla', 446, 38, 'SubSeq(entries, agreed - prev + 1, Len(entries))');
+const $446_54 = site('raftkvs.tla', 446, 54, 'agreed - prev');
+const $446_54b = site('raftkvs.tla', 446, 54, 'agreed - prev + 1');
+const $446_73 = site('raftkvs.tla', 446, 73, 'Len(entries)');
+const $449_13 = site('raftkvs.tla', 449, 13, 'agreed < LastIndex(xlog)');
+const $449_81 = site('raftkvs.tla', 449, 81, 'LastIndex(xlog) - agreed');
+const $454_13 = site('raftkvs.tla', 454, 13, 'members[srvId].index');
+const $454_13b = site('raftkvs.tla', 454, 13, 'members[srvId].index > agreed');
+const $455_49 = site('raftkvs.tla', 455, 49, 'snapshot[srvId].members');
+const $459_11 = site('raftkvs.tla', 459, 11, 'committed >= Greater(idx, commitIndex[srvId] + IF Len(entries) = 0 TH...');
+const $459_37 = site('raftkvs.tla', 459, 37, 'commitIndex[srvId] + IF Len(entries) = 0 THEN 1 ELSE MaxApply');
+const $459_61 = site('raftkvs.tla', 459, 61, 'Len(entries)');
+const $459_61b = site('raftkvs.tla', 459, 61, 'Len(entries) = 0');
+const $460_16 = site('raftkvs.tla', 460, 16, 'committed + 1');
+const $463_11 = site('raftkvs.tla', 463, 11, 'isLearner[srvId]');
+const $464_16 = site('raftkvs.tla', 464, 16, 'versions.old');
+const $464_16b = site('raftkvs.tla', 464, 16, 'versions.old # {}');
+const $464_37 = site('raftkvs.tla', 464, 37, 'members[srvId].index');
+const $464_37b = site('raftkvs.tla', 464, 37, 'members[srvId].index = 0');
+const $464_65 = site('raftkvs.tla', 464, 65, 'last >= m.mcommitIndex');
+const $464_73 = site('raftkvs.tla', 464, 73, 'm.mcommitIndex');
+const $465_16 = site('raftkvs.tla', 465, 16, 'last = 0');
+const $465_28 = site('raftkvs.tla', 465, 28, 'LastTerm(log[srvId]) = m.mterm');
+const $465_51 = site('raftkvs.tla', 465, 51, 'm.mterm');
+const $467_37 = site('raftkvs.tla', 467, 37, 'm.mterm');
+const $467_71 = site('raftkvs.tla', 467, 71, 'm.msource');
+const $474_13 = site('raftkvs.tla', 474, 13, 'm.msource');
+const $475_9 = site('raftkvs.tla', 475, 9, 'm.msuccess');
+const $477_13 = site('raftkvs.tla', 477, 13, 'j \\in DOMAIN active');
+const $477_19 = site('raftkvs.tla', 477, 19, 'DOMAIN active');
+const $477_36 = site('raftkvs.tla', 477, 36, 'm.mmatchIndex');
+const $477_36b = site('raftkvs.tla', 477, 36, 'm.mmatchIndex >= Lesser(active[j].snapshot.index, xlog.index)');
+const $477_60 = site('raftkvs.tla', 477, 60, 'active[j]');
+const $477_60b = site('raftkvs.tla', 477, 60, 'active[j].snapshot');
+const $477_60c = site('raftkvs.tla', 477, 60, 'active[j].snapshot.index');
+const $477_86 = site('raftkvs.tla', 477, 86, 'xlog.index');
+const $481_11 = site('raftkvs.tla', 481, 11, 'm.mmatchIndex');
+const $481_11b = site('raftkvs.tla', 481, 11, 'm.mmatchIndex > matched[j]');
+const $481_27 = site('raftkvs.tla', 481, 27, 'matched[j]');
+const $482_30 = site('raftkvs.tla', 482, 30, '[matched EXCEPT ![j] = m.mmatchIndex]');
+const $482_53 = site('raftkvs.tla', 482, 53, 'm.mmatchIndex');
+const $483_13 = site('raftkvs.tla', 483, 13, 'm.mmatchIndex');
+const $483_13b = site('raftkvs.tla', 483, 13, 'm.mmatchIndex >= next[j] - 1');
+const $483_30 = site('raftkvs.tla', 483, 30, 'next[j]');
+const $483_30b = site('raftkvs.tla', 483, 30, 'next[j] - 1');
+const $484_15 = site('raftkvs.tla', 484, 15, 'm.mmatchIndex');
+const $484_15b = site('raftkvs.tla', 484, 15, 'm.mmatchIndex >= next[j]');
+const $484_32 = site('raftkvs.tla', 484, 32, 'next[j]');
+const $484_63 = site('raftkvs.tla', 484, 63, '[next EXCEPT ![j] = m.mmatchIndex + 1]');
+const $484_83 = site('raftkvs.tla', 484, 83, 'm.mmatchIndex');
+const $484_83b = site('raftkvs.tla', 484, 83, 'm.mmatchIndex + 1');
+const $485_15 = site('raftkvs.tla', 485, 15, 'LastIndex(xlog) > m.mmatchIndex');
+const $485_33 = site('raftkvs.tla', 485, 33, 'm.mmatchIndex');
+const $487_18 = site('raftkvs.tla', 487, 18, 'asked # <<>>');
+const $487_34 = site('raftkvs.tla', 487, 34, 'j \\notin confirmed');
+const $488_30 = site('raftkvs.tla', 488, 30, 'm.mterm');
+const $490_16 = site('raftkvs.tla', 490, 16, 'm.mprevLogIndex');
+const $490_16b = site('raftkvs.tla', 490, 16, 'm.mprevLogIndex > 0');
+const $492_24 = site('raftkvs.tla', 492, 24, 'm.mprevLogIndex');
+const $492_24b = site('raftkvs.tla', 492, 24, 'm.mprevLogIndex > matched[j]');
+const $492_42 = site('raftkvs.tla', 492, 42, 'matched[j]');
+const $492_58 = site('raftkvs.tla', 492, 58, 'matched[j]');
+const $492_92 = site('raftkvs.tla', 492, 92, 'm.mmatchIndex');
+const $493_26 = site('raftkvs.tla', 493, 26, 'prev < xlog.index');
+const $493_33 = site('raftkvs.tla', 493, 33, 'xlog.index');
+const $494_13 = site('raftkvs.tla', 494, 13, 'known < matched[j]');
+const $494_21 = site('raftkvs.tla', 494, 21, 'matched[j]');
+const $494_56 = site('raftkvs.tla', 494, 56, '[matched EXCEPT ![j] = known]');
+const $495_29 = site('raftkvs.tla', 495, 29, '[next EXCEPT ![j] = prev + Len(entries) + 1]');
+const $495_49 = site('raftkvs.tla', 495, 49, 'prev + Len(entries)');
+const $495_49b = site('raftkvs.tla', 495, 49, 'prev + Len(entries) + 1');
+const $495_56 = site('raftkvs.tla', 495, 56, 'Len(entries)');
+const $496_13 = site('raftkvs.tla', 496, 13, 'prev >= xlog.index');
+const $496_21 = site('raftkvs.tla', 496, 21, 'xlog.index');
+const $497_36 = site('raftkvs.tla', 497, 36, 'm.mterm');
+const $498_20 = site('raftkvs.tla', 498, 20, 'j \\notin DOMAIN transfers[srvId]');
+const $498_29 = site('raftkvs.tla', 498, 29, 'DOMAIN transfers[srvId]');
+const $499_38 = site('raftkvs.tla', 499, 38, 'm.mterm');
+const $507_47 = site('raftkvs.tla', 507, 47, 'result[1]');
+const $507_78 = site('raftkvs.tla', 507, 78, 'result[2]');
+const $521_11 = site('raftkvs.tla', 521, 11, 'state[srvId] = Leader');
+const $523_37 = site('raftkvs.tla', 523, 37, 'members[srvId].voters');
+const $525_13 = site('raftkvs.tla', 525, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed})');
+const $525_13b = site('raftkvs.tla', 525, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2');
+const $525_13c = site('raftkvs.tla', 525, 13, 'Cardinality({k \\in DOMAIN matched : matched[k] > committed}) * 2 >= C...');
+const $525_25 = site('raftkvs.tla', 525, 25, '{k \\in DOMAIN matched : matched[k] > committed}');
+const $525_32 = site('raftkvs.tla', 525, 32, 'DOMAIN matched');
+const $525_49 = site('raftkvs.tla', 525, 49, 'matched[k]');
+const $525_49b = site('raftkvs.tla', 525, 49, 'matched[k] > committed');
+const $525_81 = site('raftkvs.tla', 525, 81, 'Cardinality(DOMAIN matched)');
+const $525_93 = site('raftkvs.tla', 525, 93, 'DOMAIN matched');
+const $527_15 = site('raftkvs.tla', 527, 15, 'agreed > committed');
+const $529_15 = site('raftkvs.tla', 529, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
+const $531_13 = site('raftkvs.tla', 531, 13, 'Thrifty');
+const $532_27 = site('raftkvs.tla', 532, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
+const $532_34 = site('raftkvs.tla', 532, 34, 'DOMAIN matched');
+const $532_51 = site('raftkvs.tla', 532, 51, 'matched[k]');
+const $532_51b = site('raftkvs.tla', 532, 51, 'matched[k] < agreed');
+const $533_33 = site('raftkvs.tla', 533, 33, 'agreed - committed');
+const $533_33b = site('raftkvs.tla', 533, 33, 'agreed - committed <= MaxAppendEntries');
+const $538_12 = site('raftkvs.tla', 538, 12, 'commitIndex[srvId] < newCommitIndex');
+const $542_42 = site('raftkvs.tla', 542, 42, 'from + MaxApply');
+const $542_68 = site('raftkvs.tla', 542, 68, 'TermAt(xlog, far) < ownTerm');
+const $542_110 = site('raftkvs.tla', 542, 110, 'from + 1');
+const $543_38 = site('raftkvs.tla', 543, 38, 'from + 1');
+const $545_13 = site('raftkvs.tla', 545, 13, 'entry.term');
+const $545_13b = site('raftkvs.tla', 545, 13, 'entry.term = ownTerm');
+const $545_73 = site('raftkvs.tla', 545, 73, 'applied[1]');
+const $545_85 = site('raftkvs.tla', 545, 85, 'applied[2]');
+const $546_15 = site('raftkvs.tla', 546, 15, 'Len(answer)');
+const $546_15b = site('raftkvs.tla', 546, 15, 'Len(answer) > 0');
+const $547_17 = site('raftkvs.tla', 547, 17, 'entry.cmd');
+const $547_17b = site('raftkvs.tla', 547, 17, 'entry.cmd.type');
+const $547_17c = site('raftkvs.tla', 547, 17, 'entry.cmd.type = OpenSession');
+const $547_49 = site('raftkvs.tla', 547, 49, 'entry.cmd');
+const $547_49b = site('raftkvs.tla', 547, 49, 'entry.cmd.type');
+const $547_49c = site('raftkvs.tla', 547, 49, 'entry.cmd.type = ChangeServer');
+const $548_19 = site('raftkvs.tla', 548, 19, 'entry.client');
+const $548_48 = site('raftkvs.tla', 548, 48, 'answer[1]');
+const $549_26 = site('raftkvs.tla', 549, 26, 'entry.client');
+const $549_43 = site('raftkvs.tla', 549, 43, 'answer[1]');
+const $556_9 = site('raftkvs.tla', 556, 9, 'state[srvId] = Leader');
+const $556_70 = site('raftkvs.tla', 556, 70, 'members[srvId].index');
+const $556_70b = site('raftkvs.tla', 556, 70, 'members[srvId].index <= commitIndex[srvId]');
+const $564_9 = site('raftkvs.tla', 564, 9, 'idx > 1');
+const $565_48 = site('raftkvs.tla', 565, 48, 'idx - 1');
+const $565_57 = site('raftkvs.tla', 565, 57, 'from + MaxApply');
+const $566_9 = site('raftkvs.tla', 566, 9, 'from < to');
+const $566_57 = site('raftkvs.tla', 566, 57, 'from + 1');
+const $569_9 = site('raftkvs.tla', 569, 9, 'to = idx - 1');
+const $569_14 = site('raftkvs.tla', 569, 14, 'idx - 1');
+const $577_7 = site('raftkvs.tla', 577, 7, 'state[srvId] # Leader');
+const $577_32 = site('raftkvs.tla', 577, 32, 'isHandingOver[srvId]');
+const $578_9 = site('raftkvs.tla', 578, 9, 'Cardinality(waiting)');
+const $578_9b = site('raftkvs.tla', 578, 9, 'Cardinality(waiting) <= MaxSessions');
+const $578_59 = site('raftkvs.tla', 578, 59, 'waiting \\cup {m}');
+const $579_14 = site('raftkvs.tla', 579, 14, '"mcluster" \\in DOMAIN m');
+const $579_29 = site('raftkvs.tla', 579, 29, 'DOMAIN m');
+const $579_41 = site('raftkvs.tla', 579, 41, 'm.mcluster');
+const $579_41b = site('raftkvs.tla', 579, 41, 'm.mcluster # config.cluster');
+const $579_54 = site('raftkvs.tla', 579, 54, 'config.cluster');
+const $581_14 = site('raftkvs.tla', 581, 14, 'm.mtype');
+const $581_14b = site('raftkvs.tla', 581, 14, 'm.mtype = ClientCommandRequest');
+const $581_48 = site('raftkvs.tla', 581, 48, 'config.index');
+const $581_48b = site('raftkvs.tla', 581, 48, 'config.index = 0');
+const $584_11 = site('raftkvs.tla', 584, 11, 'm.mcmd');
+const $584_11b = site('raftkvs.tla', 584, 11, 'm.mcmd.type');
+const $584_11c = site('raftkvs.tla', 584, 11, 'm.mcmd.type = OpenSession');
+const $584_40 = site('raftkvs.tla', 584, 40, 'm.mcmd');
+const $584_40b = site('raftkvs.tla', 584, 40, 'm.mcmd.value');
+const $584_40c = site('raftkvs.tla', 584, 40, 'm.mcmd.value # "guest"');
+const $584_66 = site('raftkvs.tla', 584, 66, 'known.new');
+const $584_66b = site('raftkvs.tla', 584, 66, 'known.new # Founders');
+const $585_13 = site('raftkvs.tla', 585, 13, 'm.msource');
+const $585_42 = site('raftkvs.tla', 585, 42, 'm.mcmd');
+const $585_62 = site('raftkvs.tla', 585, 62, 'm.msource');
+const $588_14 = site('raftkvs.tla', 588, 14, 'm.mcmd');
+const $588_14b = site('raftkvs.tla', 588, 14, 'm.mcmd.type');
+const $588_14c = site('raftkvs.tla', 588, 14, 'm.mcmd.type = ChangeServer');
+const $591_16 = site('raftkvs.tla', 591, 16, 'm.mcmd');
+const $591_27 = site('raftkvs.tla', 591, 27, 'TermAt(xlog, committed) = term');
+const $593_16 = site('raftkvs.tla', 593, 16, 'Append(reads, m)');
+const $594_16 = site('raftkvs.tla', 594, 16, 'isFull[srvId]');
+const $594_43 = site('raftkvs.tla', 594, 43, 'm.mcmd');
+const $594_51 = site('raftkvs.tla', 594, 51, 'm.msource');
+const $596_11 = site('raftkvs.tla', 596, 11, 'ClusterOf(m) # Unknown');
+const $596_37 = site('raftkvs.tla', 596, 37, 'm.mcmd');
+const $596_37b = site('raftkvs.tla', 596, 37, 'm.mcmd.session');
+const $596_37c = site('raftkvs.tla', 596, 37, 'm.mcmd.session <= sm[srvId].opened');
+const $596_55 = site('raftkvs.tla', 596, 55, 'sm[srvId].opened');
+const $597_13 = site('raftkvs.tla', 597, 13, 'm.msource');
+const $597_43 = site('raftkvs.tla', 597, 43, 'm.mcmd');
+const $597_69 = site('raftkvs.tla', 597, 69, 'm.msource');
+const $599_24 = site('raftkvs.tla', 599, 24, 'm.mcmd');
+const $602_16 = site('raftkvs.tla', 602, 16, 'TermAt(xlog, committed) = term');
+const $603_13 = site('raftkvs.tla', 603, 13, 'm.msource');
+const $603_43 = site('raftkvs.tla', 603, 43, 'm.mcmd');
+const $603_71 = site('raftkvs.tla', 603, 71, 'm.msource');
+const $605_16 = site('raftkvs.tla', 605, 16, 'Len(m.mcmd.value)');
+const $605_16b = site('raftkvs.tla', 605, 16, 'Len(m.mcmd.value) < LongValue');
+const $605_20 = site('raftkvs.tla', 605, 20, 'm.mcmd');
+const $605_20b = site('raftkvs.tla', 605, 20, 'm.mcmd.value');
+const $613_9 = site('raftkvs.tla', 613, 9, 'waiting # {}');
+const $614_43 = site('raftkvs.tla', 614, 43, 'LeaderHints(srvId, leader[srvId], config)');
+const $615_9 = site('raftkvs.tla', 615, 9, 'hint # srvId');
+const $615_32 = site('raftkvs.tla', 615, 32, 'fd[hint]');
+const $615_58 = site('raftkvs.tla', 615, 58, 'isHandingOver[srvId]');
+const $616_21 = site('raftkvs.tla', 616, 21, 'CHOOSE r \\in waiting : TRUE');
+const $617_18 = site('raftkvs.tla', 617, 18, 'waiting \\ {request}');
+const $618_11 = site('raftkvs.tla', 618, 11, 'request.msource');
+const $639_15 = site('raftkvs.tla', 639, 15, 'reqIdx + 1');
+const $641_9 = site('raftkvs.tla', 641, 9, 'isAbandoned');
+const $645_11 = site('raftkvs.tla', 645, 11, 'leader = Nil');
+const $645_37 = site('raftkvs.tla', 645, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $645_44 = site('raftkvs.tla', 645, 44, 'DOMAIN known');
+const $645_59 = site('raftkvs.tla', 645, 59, 'known[j]');
+const $645_59b = site('raftkvs.tla', 645, 59, 'known[j].isMember');
+const $646_25 = site('raftkvs.tla', 646, 25, 'fd[i]');
+const $646_45 = site('raftkvs.tla', 646, 45, 'timeout');
+const $649_11 = site('raftkvs.tla', 649, 11, 'session = Nil');
+const $649_28 = site('raftkvs.tla', 649, 28, 'leader \\in DOMAIN known');
+const $649_39 = site('raftkvs.tla', 649, 39, 'DOMAIN known');
+const $649_55 = site('raftkvs.tla', 649, 55, 'known[leader]');
+const $649_55b = site('raftkvs.tla', 649, 55, 'known[leader].isOld');
+const $649_89 = site('raftkvs.tla', 649, 89, 'req.session');
+const $650_11 = site('raftkvs.tla', 650, 11, 'leader \\in DOMAIN known');
+const $650_22 = site('raftkvs.tla', 650, 22, 'DOMAIN known');
+const $650_39 = site('raftkvs.tla', 650, 39, 'known[leader]');
+const $650_39b = site('raftkvs.tla', 650, 39, 'known[leader].isOld');
+const $650_62 = site('raftkvs.tla', 650, 62, 'session # Nil');
+const $651_39 = site('raftkvs.tla', 651, 39, 'session = Nil');
+const $652_39 = site('raftkvs.tla', 652, 39, 'session = Nil');
+const $652_58 = site('raftkvs.tla', 652, 58, 'req.nonce');
+const $652_81 = site('raftkvs.tla', 652, 81, 'known[leader]');
+const $652_81b = site('raftkvs.tla', 652, 81, 'known[leader].cluster');
+const $655_15 = site('raftkvs.tla', 655, 15, 'timeout');
+const $663_38 = site('raftkvs.tla', 663, 38, 'message.mresponse');
+const $665_13 = site('raftkvs.tla', 665, 13, 'result.session');
+const $665_13b = site('raftkvs.tla', 665, 13, 'result.session # session');
+const $665_41 = site('raftkvs.tla', 665, 41, 'result.idx');
+const $665_41b = site('raftkvs.tla', 665, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $665_58 = site('raftkvs.tla', 665, 58, 'session = Nil');
+const $665_77 = site('raftkvs.tla', 665, 77, 'req.nonce');
+const $667_21 = site('raftkvs.tla', 667, 21, 'message.msuccess');
+const $667_41 = site('raftkvs.tla', 667, 41, 'result.value');
+const $667_41b = site('raftkvs.tla', 667, 41, 'result.value \\in Refusals');
+const $668_40 = site('raftkvs.tla', 668, 40, 'result.value');
+const $670_21 = site('raftkvs.tla', 670, 21, 'message.mleaderHint');
+const $671_16 = site('raftkvs.tla', 671, 16, 'message.msuccess');
+const $671_37 = site('raftkvs.tla', 671, 37, 'leader # Nil');
+const $671_53 = site('raftkvs.tla', 671, 53, 'session = Nil');
+const $673_22 = site('raftkvs.tla', 673, 22, 'session = Nil');
+const $674_27 = site('raftkvs.tla', 674, 27, 'result.opened');
+const $674_27b = site('raftkvs.tla', 674, 27, 'result.opened = Nil');
+const $674_52 = site('raftkvs.tla', 674, 52, 'req.session');
+const $674_69 = site('raftkvs.tla', 674, 69, 'result.opened');
+const $676_22 = site('raftkvs.tla', 676, 22, 'message.msuccess');
+const $685_12 = site('raftkvs.tla', 685, 12, 'timeout');
+const $685_24 = site('raftkvs.tla', 685, 24, 'isAbandoned');
+const $685_45 = site('raftkvs.tla', 685, 45, 'fd[leader]');
+const $685_64 = site('raftkvs.tla', 685, 64, 'netLen[self] = 0');
+const $686_20 = site('raftkvs.tla', 686, 20, 'session # Nil');
+const $704_13 = site('raftkvs.tla', 704, 13, 'config.index');
+const $704_13b = site('raftkvs.tla', 704, 13, 'config.index > 0');
+const $706_26 = site('raftkvs.tla', 706, 26, 'state[srvId] = Leader');
+const $706_53 = site('raftkvs.tla', 706, 53, 'matchIndex[srvId][srvId]');
+const $709_15 = site('raftkvs.tla', 709, 15, 'start > xlog.index');
+const $709_23 = site('raftkvs.tla', 709, 23, 'xlog.index');
+const $709_37 = site('raftkvs.tla', 709, 37, 'written >= committed');
+const $709_61 = site('raftkvs.tla', 709, 61, 'config.index');
+const $709_61b = site('raftkvs.tla', 709, 61, 'config.index <= committed');
+const $711_50 = site('raftkvs.tla', 711, 50, 'start - xlog.index');
+const $711_58 = site('raftkvs.tla', 711, 58, 'xlog.index');
+const $712_13 = site('raftkvs.tla', 712, 13, 'state[srvId] = Leader');
+const $712_38 = site('raftkvs.tla', 712, 38, 'Cardinality(DOMAIN now.sessions)');
+const $712_38b = site('raftkvs.tla', 712, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $712_50 = site('raftkvs.tla', 712, 50, 'DOMAIN now.sessions');
+const $712_57 = site('raftkvs.tla', 712, 57, 'now.sessions');
+const $715_90 = site('raftkvs.tla', 715, 90, 'before.sm');
+const $725_49 = site('raftkvs.tla', 725, 49, 'last.index');
+const $726_17 = site('raftkvs.tla', 726, 17, 'last @@ [entries |-> <<>>]');
+const $727_22 = site('raftkvs.tla', 727, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $729_41 = site('raftkvs.tla', 729, 41, 'DOMAIN xsm.data');
+const $729_48 = site('raftkvs.tla', 729, 48, 'xsm.data');
+const $729_81 = site('raftkvs.tla', 729, 81, 'last.index');
+const $734_66 = site('raftkvs.tla', 734, 66, 'm.mterm');
+const $734_81 = site('raftkvs.tla', 734, 81, 'm.mindex');
+const $734_91 = site('raftkvs.tla', 734, 91, 'm.mindex');
+const $734_108 = site('raftkvs.tla', 734, 108, 'm.msource');
+const $735_30 = site('raftkvs.tla', 735, 30, 'm.mindex');
+const $735_40 = site('raftkvs.tla', 735, 40, 'm.mindexTerm');
+const $737_16 = site('raftkvs.tla', 737, 16, 'm.mcontent');
+const $737_16b = site('raftkvs.tla', 737, 16, 'm.mcontent = <<>>');
+const $737_37 = site('raftkvs.tla', 737, 37, 'm.mpart');
+const $737_37b = site('raftkvs.tla', 737, 37, 'm.mpart # had.part + 1');
+const $737_47 = site('raftkvs.tla', 737, 47, 'had.part');
+const $737_47b = site('raftkvs.tla', 737, 47, 'had.part + 1');
+const $738_39 = site('raftkvs.tla', 738, 39, 'm.mterm');
+const $738_51 = site('raftkvs.tla', 738, 51, 'had.part');
+const $739_28 = site('raftkvs.tla', 739, 28, 'm.mcontent');
+const $739_28b = site('raftkvs.tla', 739, 28, 'm.mcontent[1]');
+const $739_72 = site('raftkvs.tla', 739, 72, 'm.mopened');
+const $740_36 = site('raftkvs.tla', 740, 36, 'm.mindex');
+const $740_55 = site('raftkvs.tla', 740, 55, 'm.mindexTerm');
+const $741_12 = site('raftkvs.tla', 741, 12, 'content.isLast');
+const $742_21 = site('raftkvs.tla', 742, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
+const $742_28 = site('raftkvs.tla', 742, 28, '[had EXCEPT !.part = m.mpart]');
+const $742_49 = site('raftkvs.tla', 742, 49, 'm.mpart');
+const $743_41 = site('raftkvs.tla', 743, 41, 'm.mterm');
+const $743_53 = site('raftkvs.tla', 743, 53, 'm.mpart');
+const $745_23 = site('raftkvs.tla', 745, 23, 'm.mmembers');
+const $755_13 = site('raftkvs.tla', 755, 13, 'm.msource');
+const $756_18 = site('raftkvs.tla', 756, 18, 'j \\in DOMAIN active');
+const $756_24 = site('raftkvs.tla', 756, 24, 'DOMAIN active');
+const $756_43 = site('raftkvs.tla', 756, 43, 'active[j]');
+const $757_9 = site('raftkvs.tla', 757, 9, 'nextIndex[srvId][j]');
+const $757_9b = site('raftkvs.tla', 757, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $757_32 = site('raftkvs.tla', 757, 32, 'log[srvId].index');
+const $757_52 = site('raftkvs.tla', 757, 52, 'm.mindex');
+const $757_52b = site('raftkvs.tla', 757, 52, 'm.mindex = was.snapshot.index');
+const $757_63 = site('raftkvs.tla', 757, 63, 'was.snapshot');
+const $757_63b = site('raftkvs.tla', 757, 63, 'was.snapshot.index');
+const $757_85 = site('raftkvs.tla', 757, 85, 'm.masked');
+const $757_85b = site('raftkvs.tla', 757, 85, 'm.masked = was.part');
+const $757_96 = site('raftkvs.tla', 757, 96, 'was.part');
+const $758_39 = site('raftkvs.tla', 758, 39, 'm.mpart');
+const $758_79 = site('raftkvs.tla', 758, 79, 'acked.snapshot');
+const $758_79b = site('raftkvs.tla', 758, 79, 'acked.snapshot.sm');
+const $758_98 = site('raftkvs.tla', 758, 98, 'acked.to');
+const $760_29 = site('raftkvs.tla', 760, 29, '(j :> sent) @@ active');
+const $761_36 = site('raftkvs.tla', 761, 36, 'm.mterm');
+const $761_45 = site('raftkvs.tla', 761, 45, 'sent.snapshot');
+const $761_60 = site('raftkvs.tla', 761, 60, 'sent.part');
+const $772_9 = site('raftkvs.tla', 772, 9, 'config.index');
+const $772_9b = site('raftkvs.tla', 772, 9, 'config.index > 0');
+const $772_29 = site('raftkvs.tla', 772, 29, 'config.index');
+const $772_29b = site('raftkvs.tla', 772, 29, 'config.index <= commitIndex[srvId]');
+const $773_9 = site('raftkvs.tla', 773, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $778_38 = site('raftkvs.tla', 778, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $778_63 = site('raftkvs.tla', 778, 63, 'LastIndex(xlog) + 1');
+const $781_46 = site('raftkvs.tla', 781, 46, 'command @@ [members |-> indexed]');
+const $782_52 = site('raftkvs.tla', 782, 52, 'Len(indexed.servers)');
+const $782_56 = site('raftkvs.tla', 782, 56, 'indexed.servers');
+const $783_50 = site('raftkvs.tla', 783, 50, 'Len(indexed.servers)');
+const $783_54 = site('raftkvs.tla', 783, 54, 'indexed.servers');
+const $796_20 = site('raftkvs.tla', 796, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $797_11 = site('raftkvs.tla', 797, 11, 'state[srvId] # Leader');
+const $798_15 = site('raftkvs.tla', 798, 15, 'changesCh[srvId].msource');
+const $798_15b = site('raftkvs.tla', 798, 15, 'changesCh[srvId].msource # Nil');
+const $799_18 = site('raftkvs.tla', 799, 18, 'config.index');
+const $799_18b = site('raftkvs.tla', 799, 18, 'config.index = 0');
+const $803_17 = site('raftkvs.tla', 803, 17, 'known.old');
+const $803_17b = site('raftkvs.tla', 803, 17, 'known.old = {}');
+const $804_15 = site('raftkvs.tla', 804, 15, 'known.new');
+const $804_15b = site('raftkvs.tla', 804, 15, 'known.new # Founders');
+const $804_45 = site('raftkvs.tla', 804, 45, 'LastIndex(log[srvId]) = 0');
+const $806_23 = site('raftkvs.tla', 806, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $809_49 = site('raftkvs.tla', 809, 49, 'request.mcmd');
+const $812_53 = site('raftkvs.tla', 812, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $812_53b = site('raftkvs.tla', 812, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $813_43 = site('raftkvs.tla', 813, 43, 'cmd.server');
+const $813_55 = site('raftkvs.tla', 813, 55, 'cmd.value');
+const $814_25 = site('raftkvs.tla', 814, 25, 'refusal = NoValue');
+const $814_64 = site('raftkvs.tla', 814, 64, 'request.msource');
+const $814_81 = site('raftkvs.tla', 814, 81, 'sm[srvId].sessions');
+const $815_60 = site('raftkvs.tla', 815, 60, 'cmd.server');
+const $815_72 = site('raftkvs.tla', 815, 72, 'cmd.value');
+const $816_27 = site('raftkvs.tla', 816, 27, 'request.msource');
+const $816_44 = site('raftkvs.tla', 816, 44, 'cmd @@ [refusal |-> refusal]');
+const $821_21 = site('raftkvs.tla', 821, 21, 'DOMAIN joining[srvId]');
+const $821_51 = site('raftkvs.tla', 821, 51, 'joining[srvId][j]');
+const $821_51b = site('raftkvs.tla', 821, 51, 'joining[srvId][j].name');
+const $824_15 = site('raftkvs.tla', 824, 15, 'config.incarnations');
+const $824_15b = site('raftkvs.tla', 824, 15, 'config.incarnations[j]');
+const $824_15c = site('raftkvs.tla', 824, 15, 'config.incarnations[j].name');
+const $824_15d = site('raftkvs.tla', 824, 15, 'config.incarnations[j].name = name');
+const $825_19 = site('raftkvs.tla', 825, 19, 'j \\notin config.voters');
+const $825_28 = site('raftkvs.tla', 825, 28, 'config.voters');
+const $825_45 = site('raftkvs.tla', 825, 45, 'joining[srvId][j]');
+const $825_45b = site('raftkvs.tla', 825, 45, 'joining[srvId][j].since');
+const $825_45c = site('raftkvs.tla', 825, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $828_54 = site('raftkvs.tla', 828, 54, 'LastIndex(log[srvId]) + 1');
+const $829_27 = site('raftkvs.tla', 829, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $834_21 = site('raftkvs.tla', 834, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $834_28 = site('raftkvs.tla', 834, 28, 'DOMAIN config.servers');
+const $834_28b = site('raftkvs.tla', 834, 28, 'DOMAIN config.servers \\ config.voters');
+const $834_35 = site('raftkvs.tla', 834, 35, 'config.servers');
+const $834_52 = site('raftkvs.tla', 834, 52, 'config.voters');
+const $836_17 = site('raftkvs.tla', 836, 17, 'j \\notin DOMAIN joining[srvId]');
+const $836_26 = site('raftkvs.tla', 836, 26, 'DOMAIN joining[srvId]');
+const $837_17 = site('raftkvs.tla', 837, 17, 'matchIndex[srvId][j]');
+const $837_17b = site('raftkvs.tla', 837, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $837_49 = site('raftkvs.tla', 837, 49, 'config.index');
+const $837_63 = site('raftkvs.tla', 837, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $838_27 = site('raftkvs.tla', 838, 27, 'heard[srvId] \\cup {j}');
+const $839_25 = site('raftkvs.tla', 839, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $839_51 = site('raftkvs.tla', 839, 51, '@ \\cup {j}');
+const $855_9 = site('raftkvs.tla', 855, 9, 'name # Unknown');
+const $856_11 = site('raftkvs.tla', 856, 11, 'j \\in DOMAIN learners');
+const $856_17 = site('raftkvs.tla', 856, 17, 'DOMAIN learners');
+const $856_36 = site('raftkvs.tla', 856, 36, 'learners[j]');
+const $856_36b = site('raftkvs.tla', 856, 36, 'learners[j].name');
+const $856_36c = site('raftkvs.tla', 856, 36, 'learners[j].name # name');
+const $857_27 = site('raftkvs.tla', 857, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $858_30 = site('raftkvs.tla', 858, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $860_16 = site('raftkvs.tla', 860, 16, 'j \\in DOMAIN learners');
+const $860_22 = site('raftkvs.tla', 860, 22, 'DOMAIN learners');
+const $860_41 = site('raftkvs.tla', 860, 41, 'm.msuccess');
+const $860_55 = site('raftkvs.tla', 860, 55, 'm.mmatchIndex');
+const $860_55b = site('raftkvs.tla', 860, 55, 'm.mmatchIndex > learners[j].since');
+const $860_71 = site('raftkvs.tla', 860, 71, 'learners[j]');
+const $860_71b = site('raftkvs.tla', 860, 71, 'learners[j].since');
+const $868_7 = site('raftkvs.tla', 868, 7, 'm.msource');
+const $868_7b = site('raftkvs.tla', 868, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $868_24 = site('raftkvs.tla', 868, 24, 'DOMAIN origins[srvId]');
+const $868_50 = site('raftkvs.tla', 868, 50, 'origin = "data"');
+const $868_69 = site('raftkvs.tla', 868, 69, 'origins[srvId][m.msource]');
+const $868_69b = site('raftkvs.tla', 868, 69, 'origins[srvId][m.msource] # "data"');
+const $868_84 = site('raftkvs.tla', 868, 84, 'm.msource');
+const $869_23 = site('raftkvs.tla', 869, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $869_24 = site('raftkvs.tla', 869, 24, 'm.msource');
+const $875_29 = site('raftkvs.tla', 875, 29, 'isLearner[srvId]');
+const $875_49 = site('raftkvs.tla', 875, 49, 'ClusterOf(m) # Unknown');
+const $879_7 = site('raftkvs.tla', 879, 7, 'isLearner[srvId]');
+const $880_9 = site('raftkvs.tla', 880, 9, 'm.msource');
+const $880_9b = site('raftkvs.tla', 880, 9, 'm.msource \\in versions.old');
+const $880_23 = site('raftkvs.tla', 880, 23, 'versions.old');
+const $880_55 = site('raftkvs.tla', 880, 55, 'm.mlastLogIndex');
+const $880_55b = site('raftkvs.tla', 880, 55, 'm.mlastLogIndex = 0');
+const $885_7 = site('raftkvs.tla', 885, 7, 'isLearner[srvId]');
+const $885_27 = site('raftkvs.tla', 885, 27, 'm.mincarnation');
+const $885_27b = site('raftkvs.tla', 885, 27, 'm.mincarnation = incarnation[srvId]');
+const $886_22 = site('raftkvs.tla', 886, 22, 'm.misEmpty');
+const $886_53 = site('raftkvs.tla', 886, 53, 'LearnerOf(m) = Unknown');
+const $892_22 = site('raftkvs.tla', 892, 22, 'silent \\ greeted');
+const $895_16 = site('raftkvs.tla', 895, 16, 'greeted \\cup {j}');
+const $898_11 = site('raftkvs.tla', 898, 11, 'greeted # {}');
+const $898_27 = site('raftkvs.tla', 898, 27, 'joinTimeout');
+const $907_34 = site('raftkvs.tla', 907, 34, 'commitIndex[srvId] + 1');
+const $907_58 = site('raftkvs.tla', 907, 58, 'last.index');
+const $908_17 = site('raftkvs.tla', 908, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $908_75 = site('raftkvs.tla', 908, 75, '{srvId}');
+const $909_26 = site('raftkvs.tla', 909, 26, 'applied[1]');
+const $910_23 = site('raftkvs.tla', 910, 23, 'alone.cluster');
+const $936_15 = site('raftkvs.tla', 936, 15, 'cluster[srvId] = Unknown');
+const $936_43 = site('raftkvs.tla', 936, 43, 'config.cluster');
+const $936_43b = site('raftkvs.tla', 936, 43, 'config.cluster # Unknown');
+const $937_15 = site('raftkvs.tla', 937, 15, 'commitIndex[srvId] >= config.index');
+const $937_37 = site('raftkvs.tla', 937, 37, 'config.index');
+const $938_27 = site('raftkvs.tla', 938, 27, 'config.cluster');
+const $940_15 = site('raftkvs.tla', 940, 15, 'isLearner[srvId]');
+const $940_35 = site('raftkvs.tla', 940, 35, 'srvId \\in DOMAIN config.incarnations');
+const $940_45 = site('raftkvs.tla', 940, 45, 'DOMAIN config.incarnations');
+const $940_52 = site('raftkvs.tla', 940, 52, 'config.incarnations');
+const $941_15 = site('raftkvs.tla', 941, 15, 'config.incarnations');
+const $941_15b = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId]');
+const $941_15c = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId].name');
+const $941_15d = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $942_15 = site('raftkvs.tla', 942, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $942_37 = site('raftkvs.tla', 942, 37, 'config.incarnations');
+const $942_37b = site('raftkvs.tla', 942, 37, 'config.incarnations[srvId]');
+const $942_37c = site('raftkvs.tla', 942, 37, 'config.incarnations[srvId].index');
+const $945_15 = site('raftkvs.tla', 945, 15, 'isLearner[srvId]');
+const $945_35 = site('raftkvs.tla', 945, 35, 'isVouchedFor[srvId]');
+const $947_15 = site('raftkvs.tla', 947, 15, 'config.index');
+const $947_15b = site('raftkvs.tla', 947, 15, 'config.index = 0');
+const $947_53 = site('raftkvs.tla', 947, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $947_53b = site('raftkvs.tla', 947, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $947_60 = site('raftkvs.tla', 947, 60, 'DOMAIN known');
+const $947_75 = site('raftkvs.tla', 947, 75, 'known[j]');
+const $947_75b = site('raftkvs.tla', 947, 75, 'known[j] # "new"');
+const $950_46 = site('raftkvs.tla', 950, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $950_55 = site('raftkvs.tla', 950, 55, 'DOMAIN known');
+const $950_70 = site('raftkvs.tla', 950, 70, 'known[j]');
+const $950_70b = site('raftkvs.tla', 950, 70, 'known[j] # "data"');
+const $951_19 = site('raftkvs.tla', 951, 19, 'foundingTimeout');
+const $953_27 = site('raftkvs.tla', 953, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $953_49 = site('raftkvs.tla', 953, 49, 'DOMAIN known');
+const $953_49b = site('raftkvs.tla', 953, 49, 'DOMAIN known \\cup {srvId}');
+const $956_15 = site('raftkvs.tla', 956, 15, 'isLearner[srvId]');
+const $956_35 = site('raftkvs.tla', 956, 35, 'srvId \\in Founders');
+const $957_15 = site('raftkvs.tla', 957, 15, 'LastIndex(log[srvId]) = 0');
+const $958_23 = site('raftkvs.tla', 958, 23, '(srvId :> "new") @@ origins[srvId]');
+const $959_17 = site('raftkvs.tla', 959, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $959_26 = site('raftkvs.tla', 959, 26, 'DOMAIN known');
+const $959_41 = site('raftkvs.tla', 959, 41, 'known[j]');
+const $959_41b = site('raftkvs.tla', 959, 41, 'known[j] # "data"');
+const $960_15 = site('raftkvs.tla', 960, 15, 'Contacts = {srvId}');
+const $960_26 = site('raftkvs.tla', 960, 26, '{srvId}');
+const $961_19 = site('raftkvs.tla', 961, 19, 'foundingTimeout');
+const $963_22 = site('raftkvs.tla', 963, 22, 'Contacts \\subseteq DOMAIN known');
+const $963_41 = site('raftkvs.tla', 963, 41, 'DOMAIN known');
+const $966_28 = site('raftkvs.tla', 966, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $966_35 = site('raftkvs.tla', 966, 35, 'DOMAIN known');
+const $966_50 = site('raftkvs.tla', 966, 50, 'known[j]');
+const $966_50b = site('raftkvs.tla', 966, 50, 'known[j] = "new"');
+const $967_19 = site('raftkvs.tla', 967, 19, 'foundingTimeout');
+const $969_27 = site('raftkvs.tla', 969, 27, 'Contacts \\ DOMAIN known');
+const $969_38 = site('raftkvs.tla', 969, 38, 'DOMAIN known');
+const $979_7 = site('raftkvs.tla', 979, 7, 'm.mterm');
+const $979_7b = site('raftkvs.tla', 979, 7, 'm.mterm < currentTerm[srvId]');
+const $981_75 = site('raftkvs.tla', 981, 75, 'm.msource');
+const $983_18 = site('raftkvs.tla', 983, 18, 'm.msource');
+const $984_9 = site('raftkvs.tla', 984, 9, 'm.mtype');
+const $984_9b = site('raftkvs.tla', 984, 9, 'm.mtype = AppendEntriesRequest');
+const $985_14 = site('raftkvs.tla', 985, 14, 'm.mtype');
+const $985_14b = site('raftkvs.tla', 985, 14, 'm.mtype = ReadIndexRequest');
+const $985_70 = site('raftkvs.tla', 985, 70, 'm.mterm');
+const $985_79 = site('raftkvs.tla', 985, 79, 'm.mround');
+const $985_96 = site('raftkvs.tla', 985, 96, 'm.msource');
+const $986_14 = site('raftkvs.tla', 986, 14, 'm.mtype');
+const $986_14b = site('raftkvs.tla', 986, 14, 'm.mtype = TimeoutNowRequest');
+const $993_7 = site('raftkvs.tla', 993, 7, 'm.mterm');
+const $993_7b = site('raftkvs.tla', 993, 7, 'm.mterm = currentTerm[srvId]');
+const $993_39 = site('raftkvs.tla', 993, 39, 'state[srvId] = Leader');
+const $993_64 = site('raftkvs.tla', 993, 64, 'm.msource');
+const $993_64b = site('raftkvs.tla', 993, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $993_78 = site('raftkvs.tla', 993, 78, 'DOMAIN matchIndex[srvId]');
+const $994_9 = site('raftkvs.tla', 994, 9, 'm.mtype');
+const $994_9b = site('raftkvs.tla', 994, 9, 'm.mtype = AppendEntriesResponse');
+const $995_11 = site('raftkvs.tla', 995, 11, 'm.mmatchIndex');
+const $995_11b = site('raftkvs.tla', 995, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $996_22 = site('raftkvs.tla', 996, 22, 'm.msource');
+const $996_72 = site('raftkvs.tla', 996, 72, 'm.msource');
+const $999_14 = site('raftkvs.tla', 999, 14, 'm.mtype');
+const $999_14b = site('raftkvs.tla', 999, 14, 'm.mtype = InstallSnapshotResponse');
+const $1000_14 = site('raftkvs.tla', 1000, 14, 'm.mround');
+const $1000_14b = site('raftkvs.tla', 1000, 14, 'm.mround = 0');
+const $1000_46 = site('raftkvs.tla', 1000, 46, 'heard[srvId] \\cup {m.msource}');
+const $1000_65 = site('raftkvs.tla', 1000, 65, 'm.msource');
+const $1001_14 = site('raftkvs.tla', 1001, 14, 'm.mround');
+const $1001_14b = site('raftkvs.tla', 1001, 14, 'm.mround = round');
+const $1001_34 = site('raftkvs.tla', 1001, 34, 'LearnerOf(m) = Unknown');
+const $1001_73 = site('raftkvs.tla', 1001, 73, 'confirmed \\cup {m.msource}');
+const $1001_89 = site('raftkvs.tla', 1001, 89, 'm.msource');
+const $1006_7 = site('raftkvs.tla', 1006, 7, 'm.mtype');
+const $1006_7b = site('raftkvs.tla', 1006, 7, 'm.mtype # PreVoteRequest');
+const $1006_46 = site('raftkvs.tla', 1006, 46, 'm.mterm');
+const $1007_7 = site('raftkvs.tla', 1007, 7, 'm.mtype');
+const $1007_7b = site('raftkvs.tla', 1007, 7, 'm.mtype \\in FollowerResponses');
+const $1008_12 = site('raftkvs.tla', 1008, 12, 'm.mtype');
+const $1008_12b = site('raftkvs.tla', 1008, 12, 'm.mtype \\in LeaderRequests');
+const $1009_12 = site('raftkvs.tla', 1009, 12, 'm.mtype');
+const $1009_12b = site('raftkvs.tla', 1009, 12, 'm.mtype = RequestVoteRequest');
+const $1010_12 = site('raftkvs.tla', 1010, 12, 'm.mtype');
+const $1010_12b = site('raftkvs.tla', 1010, 12, 'm.mtype = RequestVoteResponse');
+const $1011_12 = site('raftkvs.tla', 1011, 12, 'm.mtype');
+const $1011_12b = site('raftkvs.tla', 1011, 12, 'm.mtype = PreVoteRequest');
+const $1012_12 = site('raftkvs.tla', 1012, 12, 'm.mtype');
+const $1012_12b = site('raftkvs.tla', 1012, 12, 'm.mtype = PreVoteResponse');
+const $1013_12 = site('raftkvs.tla', 1013, 12, 'm.mtype');
+const $1013_12b = site('raftkvs.tla', 1013, 12, 'm.mtype = JoinRequest');
+const $1014_60 = site('raftkvs.tla', 1014, 60, 'LastIndex(log[srvId]) = 0');
+const $1014_94 = site('raftkvs.tla', 1014, 94, 'm.msource');
+const $1018_7 = site('raftkvs.tla', 1018, 7, 'Len(reply)');
+const $1018_7b = site('raftkvs.tla', 1018, 7, 'Len(reply) > 0');
+const $1018_36 = site('raftkvs.tla', 1018, 36, 'reply[1]');
+const $1044_11 = site('raftkvs.tla', 1044, 11, 'm.mtype');
+const $1044_11b = site('raftkvs.tla', 1044, 11, 'm.mtype \\in ClientRequests');
+const $1052_13 = site('raftkvs.tla', 1052, 13, 'reads # <<>>');
+const $1052_29 = site('raftkvs.tla', 1052, 29, 'asked = <<>>');
+const $1053_46 = site('raftkvs.tla', 1053, 46, 'arrived = 0');
+const $1053_61 = site('raftkvs.tla', 1053, 61, 'Len(reads)');
+const $1053_61b = site('raftkvs.tla', 1053, 61, 'Len(reads) >= MaxAppendEntries');
+const $1054_49 = site('raftkvs.tla', 1054, 49, 'round + 1');
+const $1055_20 = site('raftkvs.tla', 1055, 20, '{srvId}');
+const $1058_14 = site('raftkvs.tla', 1058, 14, 'next <= Len(matchIndex[srvId])');
+const $1058_22 = site('raftkvs.tla', 1058, 22, 'Len(matchIndex[srvId])');
+const $1060_13 = site('raftkvs.tla', 1060, 13, 'next # srvId');
+const $1060_29 = site('raftkvs.tla', 1060, 29, 'next \\in members[srvId].voters');
+const $1060_38 = site('raftkvs.tla', 1060, 38, 'members[srvId].voters');
+const $1063_17 = site('raftkvs.tla', 1063, 17, 'next + 1');
+const $1067_13 = site('raftkvs.tla', 1067, 13, 'asked # <<>>');
+const $1070_14 = site('raftkvs.tla', 1070, 14, 'asked # <<>>');
+const $1072_25 = site('raftkvs.tla', 1072, 25, 'Head(asked)');
+const $1073_15 = site('raftkvs.tla', 1073, 15, 'request.msource');
+const $1073_48 = site('raftkvs.tla', 1073, 48, 'request.mcmd');
+const $1073_97 = site('raftkvs.tla', 1073, 97, 'request.msource');
+const $1075_18 = site('raftkvs.tla', 1075, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

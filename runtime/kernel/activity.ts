@@ -34,15 +34,19 @@ export function activityOfSections(
   });
 }
 
-/** A histogram of durations. */
+/** The bounds double from 1/8 ms to 8 s. */
+const boundsMilliseconds = [...Array.from({ length: 17 }, (_, power) => 2 ** power / 8), Infinity];
+
+/** A histogram of durations, cheap enough for every request. */
 export class Durations {
-  /** The inclusive upper bound of each bucket. The bounds double from 1/8 ms to 8 s. */
-  readonly boundsMilliseconds = [...Array.from({ length: 17 }, (_, power) => 2 ** power / 8), Infinity];
-  readonly counts = this.boundsMilliseconds.map(() => 0);
+  /** The inclusive upper bound of each bucket. */
+  readonly boundsMilliseconds: readonly number[] = boundsMilliseconds;
+  readonly counts = boundsMilliseconds.map(() => 0);
   totalMilliseconds = 0;
 
   add(milliseconds: number): void {
-    const bucket = this.boundsMilliseconds.findIndex((bound) => milliseconds <= bound);
+    let bucket = 0;
+    while (milliseconds > (boundsMilliseconds[bucket] as number)) bucket += 1;
     this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
     this.totalMilliseconds += milliseconds;
   }

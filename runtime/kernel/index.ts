@@ -15,6 +15,7 @@ export type {
   MPCalProc,
   MPCalProcTable,
 } from './archetype.ts';
+export { Durations } from './activity.ts';
 export { FairChooser } from './chooser.ts';
 export type { Chooser } from './chooser.ts';
 export {

@@ -8,6 +8,15 @@ export interface MetricSources {
   readonly scheduler: Scheduler;
   readonly hub?: Hub | undefined;
   readonly store?: DurableStore | undefined;
+  /** The program's own. */
+  readonly histograms?: readonly Histogram[] | undefined;
+}
+
+/** Rendered in seconds, so the name should end in `_seconds`. */
+interface Histogram {
+  readonly name: string;
+  readonly help: string;
+  readonly series: readonly (readonly [labels: Readonly<Record<string, string | number>>, Durations])[];
 }
 
 /** A metric in prom-client's JSON form. */
@@ -26,10 +35,19 @@ interface Metric {
  * Renders the commits and waits of each label, the syncs and the network's counters in Prometheus' text format. The
  * counts are kept anyway, so a process that never calls this pays nothing for it.
  */
-export async function runtimeMetrics({ scheduler, hub, store }: MetricSources): Promise<string> {
+export async function runtimeMetrics({
+  scheduler,
+  hub,
+  store,
+  histograms = [],
+}: MetricSources): Promise<string> {
+  const help = 'Time to write and sync a batch of durable changes.';
   const metrics = [
     ...labelMetrics(activityOf(scheduler)),
-    ...(store === undefined ? [] : [syncMetric(store.syncs)]),
+    ...(store === undefined
+      ? []
+      : [histogram({ name: 'mpcal_sync_seconds', help, series: [[{}, store.syncs]] })]),
+    ...histograms.map(histogram),
     ...(hub === undefined ? [] : networkMetrics(hub.counters)),
   ];
   const { AggregatorRegistry } = await import('prom-client');
@@ -59,24 +77,21 @@ function labelMetrics(activities: ReadonlyMap<string, LabelActivity>): Metric[] 
   ];
 }
 
-function syncMetric({ boundsMilliseconds, counts, totalMilliseconds }: Durations): Metric {
-  const name = 'mpcal_sync_seconds';
-  let count = 0;
-  const buckets = boundsMilliseconds.map((bound, bucket) => ({
-    metricName: `${name}_bucket`,
-    labels: { le: bound === Infinity ? '+Inf' : bound / 1000 },
-    value: (count += counts[bucket] ?? 0),
-  }));
-  return {
-    name,
-    help: 'Time to write and sync a batch of durable changes.',
-    type: 'histogram',
-    values: [
+function histogram({ name, help, series }: Histogram): Metric {
+  const values = series.flatMap(([labels, { boundsMilliseconds, counts, totalMilliseconds }]) => {
+    let count = 0;
+    const buckets = boundsMilliseconds.map((bound, bucket) => ({
+      metricName: `${name}_bucket`,
+      labels: { le: bound === Infinity ? '+Inf' : bound / 1000, ...labels },
+      value: (count += counts[bucket] ?? 0),
+    }));
+    return [
       ...buckets,
-      { metricName: `${name}_sum`, labels: {}, value: totalMilliseconds / 1000 },
-      { metricName: `${name}_count`, labels: {}, value: count },
-    ],
-  };
+      { metricName: `${name}_sum`, labels, value: totalMilliseconds / 1000 },
+      { metricName: `${name}_count`, labels, value: count },
+    ];
+  });
+  return { name, help, type: 'histogram', values };
 }
 
 function networkMetrics(counters: NetworkCounters): Metric[] {

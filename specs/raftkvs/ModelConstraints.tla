@@ -7,7 +7,7 @@ EXTENDS Integers, FiniteSets, Bags
 CONSTANTS NumServers, ServerSet, NodeSet, MaxTerm, MaxCommitIndex, MaxNodeFail, BufferSize,
           Follower, Leader, ClientRequests, JoinRequest, LastIndex(_)
 
-VARIABLES state, currentTerm, log, commitIndex, appendEntriesCh, heartbeat, network, pc
+VARIABLES state, currentTerm, log, commitIndex, appendEntriesCh, heartbeat, preVotes, isHandingOver, network, pc
 
 (* Bounds. *)
 
@@ -34,6 +34,12 @@ LeadersAsked ==
 
 \* Servers 1 and 2 take turns to stand for election. The others only vote.
 TwoCandidates == \A i \in ServerSet : state[i] # Follower => i = IF currentTerm[i] % 2 = 1 THEN 1 ELSE 2
+
+\* Only server 1 times out. It is elected in term 2, and all servers have its no-op before a request or a hand-over.
+FirstLeads ==
+  /\ \A i \in ServerSet \ {1} : preVotes[i] = {}
+  /\ (isHandingOver[1] \/ \E message \in BagToSet(network[1].bag) : message.mtype \in ClientRequests)
+       => \A i \in ServerSet : LastIndex(log[i]) >= 2
 
 \* Server 3 takes no part in founding the cluster.
 ThirdIsLate ==

@@ -16,7 +16,7 @@ CONSTANTS
 
 PerServer(value) == [i \in ServerSet |-> value]
 
-(* A configuration file may override the next seven definitions. *)
+(* A configuration file may override the next definitions. *)
 
 \* TRUE: no server runs version 1.
 AllAreNew == FALSE
@@ -33,6 +33,12 @@ EmptiedServers == {}
 \* Guests give each request one of these idempotency keys, if there are any.
 IdempotencyKeys == {}
 
+\* {0}: an operator tells server 1 to hand over, once it leads.
+OperatorSet == {}
+
+\* The servers of an earlier version, which know neither idempotency keys nor TimeoutNow.
+OutdatedServers == {}
+
 InitialTerm == 0
 InitialLogs == PerServer(EmptyLog)
 
@@ -41,7 +47,9 @@ InitialLogs == PerServer(EmptyLog)
 Always       == TRUE
 FirstServer  == {1}
 SecondServer == {2}
+ThirdServer  == {3}
 AllServers   == ServerSet
+OneOperator  == {0}
 TwoKeys      == {"a", "b"}
 OneReceipt   == 1
 
@@ -50,7 +58,7 @@ OneReceipt   == 1
 InitialPersistentLogs == [i \in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> InitialLogs[i].entries]]
 InitialConfigurations == [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]
 InitialIncarnations   == [i \in ServerSet |-> "directory" \o ToString(i)]
-InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders, current |-> ServerSet]
+InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders, current |-> ServerSet \ OutdatedServers]
                          ELSE [old |-> Founders, new |-> {}, current |-> {}]
 InitialKnownServers   == PerServer([isMember |-> TRUE, isOld |-> ~AllAreNew, cluster |-> Unknown])
 
@@ -126,6 +134,12 @@ DivergedLogs ==
         [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)>>
                                      ELSE IF i = 2 THEN <<Entry(1, 1), Entry(2, 3), Entry(2, 4)>>
                                      ELSE <<Entry(1, 1)>>]]
+
+\* All servers have the first configuration, of term 1.
+FoundedTerm == 1
+FoundedLogs ==
+  LET first == Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]
+  IN PerServer(AppendToLog(EmptyLog, InternalEntry(1, first)))
 
 \* Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
 LogsAfterLoss ==

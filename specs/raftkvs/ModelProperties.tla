@@ -9,12 +9,12 @@ CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, LogsAfterL
           Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded, KeyReused, MaxReceipts, IsKeyed(_),
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
-          ClientGetRequest, ClientGetResponse, ClientCommandResponse,
+          ClientGetRequest, ClientGetResponse, ClientCommandResponse, TimeoutNowRequest, OutdatedServers,
           Max(_), LastIndex(_), EntryAt(_, _), TermAt(_, _), EntriesFrom(_, _, _), SameUpTo(_, _, _),
           ApplyLog(_, _, _, _, _), HasQuorum(_, _), LastMembers(_, _), IsMembersEntry(_), LearnerOf(_), IsFailure(_)
 
 VARIABLES state, currentTerm, log, plog, commitIndex, nextIndex, matchIndex, knownLeader, sm, smDomain, snapshot,
-          members, isLearner, network, responses, pc
+          members, isLearner, isHandingOver, network, responses, pc
 
 (* Logs and state machines. *)
 
@@ -88,6 +88,17 @@ MessagesOK ==
        /\ message.mdest = n
        /\ (message.mtype \in ForClients) = (n \notin ServerSet)
        /\ (n \in ServerSet /\ ~AllAreNew) => message.mtype \in OfVersion1
+
+\* A leader nominates one successor, which knows the message and has its whole log. That log is committed, so no client
+\* waits for a write.
+HandOverOK ==
+  \A i \in ServerSet : state[i] = Leader =>
+    LET IsNomination(message) == message.mtype = TimeoutNowRequest /\ message.mterm = currentTerm[i]
+        nominees == {j \in ServerSet : \E message \in BagToSet(network[j].bag) : IsNomination(message)}
+    IN /\ Cardinality(nominees) <= 1
+       /\ \A j \in nominees : /\ j \notin OutdatedServers
+                              /\ commitIndex[i] = LastIndex(log[i])
+                              /\ LastIndex(log[j]) >= LastIndex(log[i]) /\ SameUpTo(log[i], log[j], commitIndex[i])
 
 (* Membership and lost data. *)
 
@@ -203,6 +214,9 @@ ClientsOK == \A c \in ClientSet : (pc[c] = "receiveResponse") ~> (pc[c] = "clien
 
 \* Some server becomes leader. This fails with several servers.
 ElectionLiveness == <>(\E i \in ServerSet : state[i] = Leader)
+
+\* Once server 1 hands over, it comes to follow another. With MaxElections = 1, no election timeout helps.
+HandOverEnds == isHandingOver[1] ~> knownLeader[1] \notin {Nil, 1}
 
 \* If there is eventually always a leader, the others recognise it and replicate its log.
 FollowersFollow ==

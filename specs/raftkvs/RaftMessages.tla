@@ -24,8 +24,12 @@ InstallSnapshotResponse == "isp"
 JoinRequest             == "jnq"
 JoinResponse            == "jnp"
 
+(* Only the servers in versions.current get this one. *)
+
+TimeoutNowRequest       == "tnq"
+
 ClientRequests    == {ClientPutRequest, ClientGetRequest, ClientCommandRequest}
-LeaderRequests    == {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest}
+LeaderRequests    == {AppendEntriesRequest, ReadIndexRequest, InstallSnapshotRequest, TimeoutNowRequest}
 FollowerResponses == {AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}
 
 \* Adds the sender's cluster once that is known, and its incarnation while it is a learner.
@@ -57,6 +61,9 @@ PreVote(term, xlog, source, dest) ==
 PreVoteReply(term, asked, granted, source, dest) ==
   [mtype |-> PreVoteResponse, mterm |-> term, masked |-> asked, mvoteGranted |-> granted,
    msource |-> source, mdest |-> dest]
+
+\* The leader tells a follower to start an election (thesis 3.10).
+TimeoutNow(term, source, dest) == [mtype |-> TimeoutNowRequest, mterm |-> term, msource |-> source, mdest |-> dest]
 
 \* `entries` follow index `prev` in the leader's log.
 AppendEntries(term, xlog, prev, entries, committed, source, dest) ==

@@ -11,6 +11,11 @@ NewSnapshot(xlog, index, start, members, xsm) ==
 EmptySnapshot ==
   [index |-> 0, term |-> 0, start |-> [index |-> 0, term |-> 0], members |-> InitialMembers, sm |-> EmptyStateMachine]
 
+\* The first snapshot of a new cluster with this name and these data. It stands for one entry, of term 1.
+RestoredSnapshot(name, data) ==
+  NewSnapshot([EmptyLog EXCEPT !.index = 1, !.term = 1], 1, 1,
+              [InitialMembers EXCEPT !.index = 1, !.cluster = name], [EmptyStateMachine EXCEPT !.data = data])
+
 (* The leader's side. *)
 
 \* A transfer records the last part sent: its number, and the cursors `from` and `to` of SnapshotPart around it.

@@ -69,6 +69,8 @@ ElectionMessage ==
   \cup [mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: ServerId, masked: Nat, mvoteGranted: BOOLEAN]
   \cup [mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: ServerId, masked: Nat, mvoteGranted: BOOLEAN,
         mcluster: STRING, mlearner: STRING]
+  \cup [mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]
+  \cup [mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: ServerId, mcluster: STRING, mlearner: STRING]
 
 ReplicationMessage ==
   [mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest: ServerId,

@@ -11,6 +11,7 @@
     3 Elections       Followers and candidates: time out, ask for votes  AServerRequestVote
                       RequestVote RPC; the election restriction (5.4.1)  OnRequestVoteRequest
                       Candidates: a majority of votes wins               OnRequestVoteResponse, AServerBecomeLeader
+                      Leadership transfer (thesis 3.10)                  Nominate, OnTimeoutNow
     4 Replication     Leaders: append a client's command                 AppendCommand
                       Leaders: send entries and heartbeats               Replicate, AServerAppendEntries
                       AppendEntries RPC                                  OnAppendEntriesRequest
@@ -61,6 +62,8 @@ variables
   heard           = PerServer({});                 \* the servers that answered a pulse since the last quorum check
   reachable       = PerServer(Founders);           \* `heard` at that check
   becomeLeaderCh  = PerServer(<<>>);               \* wakes AServerBecomeLeader
+  isHandingOver   = PerServer(FALSE);              \* an operator wants another server to lead
+  nomination      = PerServer(0);                  \* the term for which a leader has told this server to stand
   \* Replication and snapshots.
   appendEntriesCh = PerServer(<<>>);               \* wakes AServerAppendEntries; TRUE asks for a heartbeat
   spare           = PerServer({});                 \* the voters that the last commit did not need
@@ -158,6 +161,31 @@ macro CheckQuorum() {
   quorumTimeout := LeaderTimeoutReset;
 }
 
+\* Thesis 3.10: a leader hands over in four steps. It holds back new requests (OnClientRequest). Once its whole log is
+\* committed, so that no client waits for a write, it sends a heartbeat. It sends TimeoutNow to the first follower
+\* that acknowledges the whole log. That follower starts an election at once. The host limits the time for all this.
+macro SeekSuccessor() {
+  with (last = LastIndex(log[srvId])) {
+    await commitIndex[srvId] = last /\ sought # last;
+    sought := last;
+    appendEntriesCh[srvId] := TRUE;
+  };
+}
+
+\* Only one follower is nominated, because two could split the vote. Each later heartbeat repeats a lost TimeoutNow.
+macro Nominate(j) {
+  if (~isHandingOver[srvId]) { successor := Nil; }
+  else with (config = members[srvId], last = LastIndex(log[srvId])) {
+    if (/\ m.msuccess /\ m.mmatchIndex = last /\ commitIndex[srvId] = last /\ successor \in {Nil, j}
+        /\ config.index > 0 /\ j \in config.voters /\ LearnerOf(m) = Unknown /\ j \in versions.current) {
+      successor := j;
+      reply := <<TimeoutNow(m.mterm, srvId, j)>>;
+    };
+  };
+}
+
+macro OnTimeoutNow() { nomination[srvId] := m.mterm + 1; }
+
 macro AwaitEligible(config, learns) {
   \* Thesis 4.2.2: a removed server may still be needed to commit its own removal.
   if (~IsMember(config, srvId)) { await srvId \in config.leaving /\ commitIndex[srvId] < config.index; };
@@ -177,17 +205,22 @@ archetype AServerRequestVote(
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref quorumTimeout, ref cluster[_], ref incarnation[_], ref isLearner[_], ref versions,
   ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_], ref origins[_],
-  ref foundingTimeout)
-variables idx = 1, term = 0, isPreVote = FALSE;  \* the next server to ask, and the term to ask about
+  ref foundingTimeout, ref isHandingOver[_], ref nomination[_])
+variables
+  idx = 1, term = 0, isPreVote = FALSE,  \* the next server to ask, and the term to ask about
+  sought = 0;                            \* the last index at which this server sought a successor
 {
 serverRequestVoteLoop:
   while (TRUE) {
     StopIfCrashed();
     if (state[srvId] = Leader) {
-      CheckQuorum();
+      if (isHandingOver[srvId]) { either { SeekSuccessor(); } or { CheckQuorum(); }; } else { CheckQuorum(); };
       goto serverRequestVoteLoop;
     } else with (config = members[srvId], learns = isLearner[srvId]) {
-      either {  \* The timer has expired, and no message from a leader is waiting.
+      if (nomination[srvId] = currentTerm[srvId] + 1) {  \* The others follow a live leader, and would refuse a PreVote.
+        AwaitEligible(config, learns);
+        isPreVote := FALSE;
+      } else either {  \* The timer has expired, and no message from a leader is waiting.
         AwaitEligible(config, learns);
         await leaderTimeout;
         await netLen[srvId] = 0;
@@ -541,7 +574,7 @@ macro ApplyCommitted() {
 
 \* Section 8. A command that is logged twice takes effect once: see the sessions in RaftStateMachine.
 macro OnClientRequest(config) {
-  if (state[srvId] # Leader) {
+  if (state[srvId] # Leader \/ isHandingOver[srvId]) {
     if (Cardinality(waiting) <= MaxSessions) { waiting := waiting \cup {m}; };  \* Otherwise the client asks again.
   } else if ("mcluster" \in DOMAIN m /\ m.mcluster # config.cluster) {
     skip;  \* The client belongs to another cluster, which once had a server at this address.
@@ -579,7 +612,7 @@ macro OnClientRequest(config) {
 macro Redirect() {
   await waiting # {};
   with (config = members[srvId], hint \in LeaderHints(srvId, leader[srvId], config)) {
-    if (hint # srvId) { await ~fd[hint]; };
+    if (hint # srvId) { await ~fd[hint]; } else { await ~isHandingOver[srvId]; };
     with (request = CHOOSE r \in waiting : TRUE) {
       waiting := waiting \ {request};
       net[request.msource] := Redirection(request, hint, config);
@@ -879,6 +912,15 @@ macro ContinueAlone(config) {
   };
 }
 
+\* Fills the empty directory of one founder with the data of a backup. The server then starts as a learner whose log is
+\* the most recent, so it wins the unanimous election among the founders, and sends them this snapshot.
+archetype ARestore(name, data, ref currentTerm, ref plog, ref snapshot, ref cluster) {
+  restore:
+    currentTerm := 1;  cluster := name;
+    plog := [cmd |-> LogReset, dropped |-> 1];
+    snapshot := RestoredSnapshot(name, data);
+}
+
 \* Decides when a learner becomes a full member.
 archetype AServerJoin(
   srvId, ref net[_], ref netEnabled[_], ref fd[_], ref leaderTimeout, ref joinTimeout, ref foundingTimeout,
@@ -941,6 +983,7 @@ macro OnLeaderRequest() {
     AcceptLeader(m.msource);
     if (m.mtype = AppendEntriesRequest) { OnAppendEntriesRequest(); }
     else if (m.mtype = ReadIndexRequest) { reply := <<ReadIndexReply(m.mterm, m.mround, srvId, m.msource)>>; }
+    else if (m.mtype = TimeoutNowRequest) { OnTimeoutNow(); }
     else { OnInstallSnapshotRequest(); };
   };
 }
@@ -949,7 +992,9 @@ macro OnLeaderRequest() {
 macro OnFollowerResponse() {
   if (m.mterm = currentTerm[srvId] /\ state[srvId] = Leader /\ m.msource \in DOMAIN matchIndex[srvId]) {
     if (m.mtype = AppendEntriesResponse) {
-      if (m.mmatchIndex <= LastIndex(log[srvId])) { TrackLearner(m.msource);  OnAppendEntriesResponse(); };
+      if (m.mmatchIndex <= LastIndex(log[srvId])) {
+        TrackLearner(m.msource);  OnAppendEntriesResponse();  Nominate(m.msource);
+      };
     }
     else if (m.mtype = InstallSnapshotResponse) { OnInstallSnapshotResponse(); }
     else if (m.mround = 0) { heard[srvId] := heard[srvId] \cup {m.msource}; }  \* the reply to a pulse
@@ -980,7 +1025,7 @@ archetype AServer(
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref leaseTimeout, ref foundingTimeout, ref changesCh[_], ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref joining[_], ref origins[_], ref heard[_], ref snapshot[_],
-  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_])
+  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_])
 variables
   idx = 1,                   \* the entries below idx are committed; 1 once they are applied
   m, reply = <<>>,           \* the message being handled, and <<its reply>> if it has one
@@ -988,6 +1033,7 @@ variables
   reads = <<>>,              \* reads for the next ReadIndex round
   asked = <<>>, round = 0,   \* the reads of the round in progress, and its number
   confirmed = {}, next,      \* the servers that have confirmed that round, and the next one to ask
+  successor = Nil,           \* the follower to which this server hands over
   incoming = NoParts(0, 0);  \* the snapshot being received
 {
 serverLoop:
@@ -1124,7 +1170,7 @@ fair process (server \in ServerSet) == instance AServer(
   ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref leaseTimeout, ref foundingTimeout, ref changesCh[_], ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref joining[_], ref origins[_], ref heard[_], ref snapshot[_],
-  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_])
+  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_])
   mapping @2[_] via ReliableLink  mapping @3[_] via NetBufferLength  mapping @4[_] via NetworkToggle
   mapping fd[_] via UnreliableFD  mapping plog[_] via PersistentLog  mapping isFull[_] via Sometimes
   mapping elections via LeaderTimeout  mapping leaseTimeout via Timer  mapping foundingTimeout via Timer
@@ -1136,9 +1182,9 @@ fair process (serverRequestVote \in ServerRequestVoteSet) == instance AServerReq
   ref votesResponded[_], ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections,
   ref appendEntriesCh[_], ref becomeLeaderCh[_], ref quorumTimeout, ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref heard[_], ref reachable[_], ref preVotes[_], ref learnerVotes[_],
-  ref origins[_], ref foundingTimeout)
+  ref origins[_], ref foundingTimeout, ref isHandingOver[_], ref nomination[_])
   mapping @2[_] via ReliableLink  mapping @3[_] via NetBufferLength  mapping @4[_] via NetworkToggle
-  mapping fd[_] via UnreliableFD  mapping becomeLeaderCh[_] via Channel
+  mapping fd[_] via UnreliableFD  mapping appendEntriesCh[_] via Channel  mapping becomeLeaderCh[_] via Channel
   mapping elections via LeaderTimeout  mapping quorumTimeout via Timer  mapping foundingTimeout via Timer;
 
 fair process (serverAppendEntries \in ServerAppendEntriesSet) == instance AServerAppendEntries(
@@ -1191,6 +1237,10 @@ fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerT
 
 process (crasher \in ServerCrasherSet) == instance AServerCrasher(crasher - 5 * NumServers, ref network[_], ref fd[_])
   mapping network[_] via NetworkToggle  mapping fd[_] via PerfectFD;
+
+fair process (operator \in OperatorSet) {
+  signal: await state[1] = Leader;  isHandingOver[1] := TRUE;
+}
 
 fair process (client \in ClientSet) == instance AClient(ref network[_], ref network[_], ref fd[_],
   ref requests, ref responses, ref clientTimeouts, ref knownServers, ref isAbandoned)

@@ -13,6 +13,8 @@ export { ConfigError, loadConfig, parseConfig } from './config/config.ts';
 export type { ConfigProblem, RaftkvsConfig, ServerAddresses } from './config/config.ts';
 export { RaftkvsError } from './errors.ts';
 export type { RaftkvsErrorCode } from './errors.ts';
+export { restoreBackup } from './backup/restore.ts';
+export type { Restored } from './backup/restore.ts';
 export { startServer } from './server/bootstrap.ts';
 export type { RunningServer, ServerOptions } from './server/bootstrap.ts';
 export type { FollowerStatus, ServerHealth, ServerStatus } from './server/status.ts';

@@ -150,6 +150,13 @@ export class LocalCluster {
     }
   }
 
+  isReady(id: number): Promise<boolean> {
+    return fetch(`http://${this.statusAddress(id)}/ready`, { method: 'HEAD' }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  }
+
   async statuses(): Promise<readonly ServerStatus[]> {
     const all = await Promise.all(this.running.map((id) => this.status(id)));
     return all.filter((status) => status !== undefined);

@@ -3,6 +3,7 @@ import { addressFlag, durationFlag, idFlag, requiredFlag, FlagError } from '../s
 import type { Flag, FlagValues } from '../shared/flags.ts';
 import { makeLogger } from '../shared/log.ts';
 import { exitCodes, runProgram, stopSignal } from '../shared/program.ts';
+import { restoreBackup } from './backup/restore.ts';
 import { loadConfig, serversInWords } from './config/config.ts';
 import type { RaftkvsConfig } from './config/config.ts';
 import { explain } from './explain.ts';
@@ -15,6 +16,7 @@ import { serveStatus } from './server/status.ts';
 const usage = `raftkvs-server runs one server of a replicated key-value store.
 
   raftkvs-server -srvId ID -c FILE [--http HOST:PORT] [--status HOST:PORT]
+  raftkvs-server -srvId ID -c FILE --restore BACKUP
 
   -srvId, --srv-id ID  this server's id in the configuration, from 1
   -c, --config FILE    the configuration, in YAML; the same for all processes
@@ -24,17 +26,19 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
                        the same for its monitorAddr
   --http HOST:PORT     serves the store as JSON; see /v1/openapi.json there
   --http-timeout TIME  fails an HTTP request after this time; 5s by default
-  --status HOST:PORT   serves GET /status (JSON) and GET /metrics (Prometheus)
+  --status HOST:PORT   serves GET /status, /health, /ready and /metrics
   --json               logs in JSON, also on a terminal
+  --restore BACKUP     fills this server's empty data directory for a new
+                       cluster, and exits
   --trust-data NAME    lets a new or copied data directory vote although the
                        cluster has not accepted it; the log gives its NAME.
                        If no other server with data answers, it continues
                        alone. A last resort: acknowledged writes may be lost
   -h, --help           prints this help
 
-It stops on SIGINT or SIGTERM. Exit codes: 0 stopped, 1 the configuration or
-something it names cannot be used, 2 wrong usage, 70 internal error or failed
-storage.
+It stops on SIGINT or SIGTERM; a leader hands over first. Exit codes: 0 stopped,
+1 the configuration or something it names cannot be used, 2 wrong usage,
+70 internal error or failed storage.
 
 Example: raftkvs-server -srvId 1 -c configs/local-3.yaml`;
 
@@ -46,6 +50,7 @@ const flags: readonly Flag[] = [
   { name: 'http', aliases: [], kind: 'text' },
   { name: 'http-timeout', aliases: [], kind: 'text' },
   { name: 'status', aliases: [], kind: 'text' },
+  { name: 'restore', aliases: [], kind: 'text' },
   { name: 'trust-data', aliases: [], kind: 'text' },
   { name: 'json', aliases: [], kind: 'switch' },
 ];
@@ -57,6 +62,8 @@ async function main(values: FlagValues): Promise<number> {
   if (!config.servers.has(id)) {
     throw new FlagError(`-srvId ${id}: the configuration has servers ${serversInWords(config)}`);
   }
+  const backup = values.text('restore');
+  if (backup !== undefined) return await restore(config, id, backup);
   const statusAddress = addressFlag(values, 'status');
   const address = addressFlag(values, 'http');
   const timeoutMilliseconds = durationFlag(values, 'http-timeout') ?? 5_000;
@@ -81,6 +88,17 @@ async function main(values: FlagValues): Promise<number> {
   );
 }
 
+async function restore(config: RaftkvsConfig, id: number, backup: string): Promise<number> {
+  const { cluster, directory, keys } = await restoreBackup(config, id, backup);
+  const others =
+    config.numServers > 1 ? 'When it has logged its start, start the others with empty directories.\n' : '';
+  process.stdout.write(
+    `Restored ${keys} ${keys === 1 ? 'key' : 'keys'} into ${directory}.\nThe new cluster is ${cluster}.\n` +
+      `Now start server ${id} without --restore.\n${others}`,
+  );
+  return exitCodes.ok;
+}
+
 /** Runs until a signal arrives or the server fails. */
 async function serve(
   config: RaftkvsConfig,
@@ -96,6 +114,7 @@ async function serve(
       // Only a server with the API pays for loading its libraries.
       if (http !== undefined) api = await (await import('./http/serve.ts')).serveApi(config, server, http);
       await Promise.race([stopped, server.failed]);
+      await server.handOver();
     } finally {
       await api?.close();
       await status?.close();

@@ -70,6 +70,7 @@ describe.each([
   'durability.md',
   'contexts.md',
   'crdts.md',
+  'monitoring.md',
   'nested-archetypes.md',
   'replicated-variables.md',
   'values.md',

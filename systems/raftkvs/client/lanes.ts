@@ -19,6 +19,7 @@ import { clientMessageSchema, senderOf } from '../protocol/messages.ts';
 import { lowestGuest } from '../protocol/node-ids.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
+import { nil } from '../protocol/server-variables.ts';
 import { guestStart } from '../protocol/sessions.ts';
 import { startFailure } from '../start-failure.ts';
 import { scheduling } from '../protocol/scheduling.ts';
@@ -53,6 +54,8 @@ export class ClientLanes {
   private readonly schema: Schema<Plain> = clientMessageSchema();
   private readonly lanes: ClientLane[] = [];
   private readonly nets: Mailboxes[] = [];
+  /** The leader that the last response named. */
+  private leader: Value | undefined = undefined;
 
   private constructor(config: RaftkvsConfig, hub: Hub, node: number, options: ClientLanesOptions) {
     const { environment, onFailure } = options;
@@ -81,6 +84,8 @@ export class ClientLanes {
       environment: hubEnvironment(options.environment),
       transport: options.transport,
       frameLimitBytes,
+      // A server may lead soon after its restart. A request that is dropped during a backoff would cost a timeout.
+      backoffMilliseconds: 0,
     }).catch((error: unknown) => {
       throw startFailure(error, `the address ${listen?.address} of ${listen?.owner}`);
     });
@@ -169,8 +174,13 @@ export class ClientLanes {
     return net;
   }
 
-  /** Records any server addresses in a message that fits the schema. */
+  /** Records the leader and any server addresses in a message that fits the schema. */
   private admit(message: Value): boolean {
+    const leader = fieldOf(message, 'mleaderHint');
+    // The detector of a new leader may not have polled since that server restarted.
+    if (leader !== this.leader && leader !== nil && fieldOf(message, 'msuccess') === false)
+      this.failureDetector.readdress(leader as number);
+    if (leader !== nil) this.leader = leader;
     const servers = asFunction(message).get('mservers');
     if (servers !== undefined) this.servers.noteHint(fieldOf(message, 'msource') as number, servers);
     return true;

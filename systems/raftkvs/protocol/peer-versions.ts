@@ -6,7 +6,7 @@ import { NodeIds } from './node-ids.ts';
 /** Announced by servers that have snapshots, membership and sessions. Servers of the first version announce nothing. */
 export const versionFeature = 'raftkvs/2';
 
-/** Announced by servers that know idempotency keys. */
+/** Announced by servers that know idempotency keys and TimeoutNow. */
 export const currentFeature = 'raftkvs/4';
 
 const askIntervalMilliseconds = 100;

@@ -40,7 +40,7 @@ export class ServerDetectors extends Resource {
     return detector.index(id, attempt);
   }
 
-  /** Looks up the server's monitor again. */
+  /** Looks up the server's monitor again, and trusts the server until the first poll. */
   readdress(id: number): void {
     void this.detectors.get(id)?.close();
     this.detectors.delete(id);

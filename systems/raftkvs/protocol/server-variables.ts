@@ -25,6 +25,7 @@ type VariableName =
   | 'votesGranted'
   | 'preVotes'
   | 'learnerVotes'
+  | 'nomination'
   | 'leader'
   | 'sm'
   | 'smDomain'
@@ -75,6 +76,7 @@ export function newServerVariables(
     votesGranted: emptySet,
     preVotes: emptySet,
     learnerVotes: emptySet,
+    nomination: 0,
     leader: nil,
     sm,
     smDomain: domain(fieldOf(sm, 'data')),

@@ -81,6 +81,8 @@ export async function startServer(
       advertisedAddress: options.listen?.mailboxAddr && addresses.mailboxAddr,
       frameLimitBytes,
       connectionLimit,
+      // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
+      backoffMilliseconds: config.appendEntriesSendInterval / 2,
       features: [versionFeature, descriptionFeature, currentFeature],
     };
     const listening = <T>(port: keyof ServerAddresses, open: (address: string) => Promise<T>): Promise<T> => {

@@ -35,9 +35,9 @@ export class Health {
     return this.storage.isLearner.value === true || !votersOf(this.variables.members.value).includes(this.id);
   }
 
-  check(isStopping: boolean): ServerHealth {
+  check(isLeaving: boolean): ServerHealth {
     const illness = this.illness();
-    const cause = illness ?? (isStopping ? 'the server is stopping' : this.delay());
+    const cause = illness ?? (isLeaving ? 'the server is handing over or stopping' : this.delay());
     return { isHealthy: illness === undefined, isReady: cause === undefined, cause: cause ?? null };
   }
 

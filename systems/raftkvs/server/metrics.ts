@@ -1,13 +1,13 @@
-import { runtimeMetrics } from 'mpcal-ts/runtime';
+import { Durations, runtimeMetrics } from 'mpcal-ts/runtime';
 import type { Hub, MetricSources } from 'mpcal-ts/runtime';
-import { Counter, exponentialBuckets, Gauge, Histogram, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from 'prom-client';
 import type { Observable, ServerHealth, ServerStatus } from './status.ts';
 
 /** The events that a server counts itself. */
 export interface ServerMetrics {
   electionStarted(): void;
   leadershipWon(): void;
-  requestServed(type: string, seconds: number): void;
+  requestServed(type: string, milliseconds: number): void;
   requestUnserved(outcome: 'redirected' | 'refused'): void;
   httpRequestServed(operation: string, statusCode: number, seconds: number): void;
   /**
@@ -19,9 +19,6 @@ export interface ServerMetrics {
 
 const roles = ['follower', 'candidate', 'leader'] as const;
 
-/** From 1/8 ms to 8 s, like those of the runtime's syncs. */
-const buckets = exponentialBuckets(0.000125, 2, 17);
-
 export function newServerMetrics(
   server: Pick<Observable, 'status' | 'health'>,
   sources: MetricSources & { readonly hub: Hub },
@@ -29,37 +26,54 @@ export function newServerMetrics(
   const events = new Registry();
   const counter = (name: string, help: string, ...labelNames: string[]): Counter =>
     new Counter({ name, help, labelNames, registers: [events] });
-  const histogram = (name: string, help: string, ...labelNames: string[]): Histogram =>
-    new Histogram({ name, help, labelNames, buckets, registers: [events] });
   const elections = counter('raftkvs_elections_started_total', 'Elections this server stood for.');
   const wins = counter('raftkvs_elections_won_total', 'Elections this server won.');
-  const served = histogram(
-    'raftkvs_request_seconds',
-    'Time from a request to its successful response.',
-    'type',
-  );
   const unserved = counter('raftkvs_unserved_requests_total', 'Requests that were turned away.', 'outcome');
-  const http = histogram(
-    'raftkvs_http_request_seconds',
-    'Time to answer an HTTP request.',
-    'operation',
-    'code',
-  );
+  const served = new Timings('raftkvs_request_seconds', 'Time from a request to its successful response.');
+  const http = new Timings('raftkvs_http_request_seconds', 'Time to answer an HTTP request.');
   return {
     electionStarted: () => elections.inc(),
     leadershipWon: () => wins.inc(),
-    requestServed: (type, seconds) => served.observe({ type }, seconds),
+    requestServed: (type, milliseconds) => (served.at(type) ?? served.open(type, { type })).add(milliseconds),
     requestUnserved: (outcome) => unserved.inc({ outcome }),
-    httpRequestServed: (operation, code, seconds) => http.observe({ operation, code }, seconds),
+    httpRequestServed: (operation, code, seconds) => {
+      const key = `${operation} ${code}`;
+      (http.at(key) ?? http.open(key, { operation, code })).add(1000 * seconds);
+    },
     text: async () => {
       const readings = new Readings();
       readServer(readings, server.status(), server.health());
       readProcess(readings, sources.hub);
-      return (
-        await Promise.all([readings.registry.metrics(), events.metrics(), runtimeMetrics(sources)])
-      ).join('\n');
+      const ofRuntime = runtimeMetrics({ ...sources, histograms: [served, http] });
+      return (await Promise.all([readings.registry.metrics(), events.metrics(), ofRuntime])).join('\n');
     },
   };
+}
+
+type Labels = Readonly<Record<string, string | number>>;
+
+/** A histogram with labels. That of prom-client would cost a busy server two percent. */
+class Timings {
+  readonly name: string;
+  readonly help: string;
+  readonly series: (readonly [Labels, Durations])[] = [];
+  private readonly byKey = new Map<string, Durations>();
+
+  constructor(name: string, help: string) {
+    this.name = name;
+    this.help = help;
+  }
+
+  at(key: string): Durations | undefined {
+    return this.byKey.get(key);
+  }
+
+  open(key: string, labels: Labels): Durations {
+    const durations = new Durations();
+    this.byKey.set(key, durations);
+    this.series.push([labels, durations]);
+    return durations;
+  }
 }
 
 /** The figures of one scrape. */

@@ -4,7 +4,7 @@ import type { RaftkvsConfig } from '../config/config.ts';
 import type { Description } from '../protocol/descriptions.ts';
 import { linkOptions, mailboxesOptions } from '../protocol/links.ts';
 import { senderOf, serverMessageSchema, suitsServer } from '../protocol/messages.ts';
-import { PeerVersions } from '../protocol/peer-versions.ts';
+import { currentFeature, PeerVersions } from '../protocol/peer-versions.ts';
 import { ServerDetectors } from '../protocol/server-detectors.ts';
 import { AddressBook } from './address-book.ts';
 import { Describer } from './describer.ts';
@@ -80,6 +80,15 @@ export class ServerNetwork {
   get resources(): Pick<ServerResources, 'net' | 'netLen' | 'fd' | 'versions'> {
     const { net, fd, versions } = this;
     return { net, netLen: mailboxLength(net), fd, versions };
+  }
+
+  isCurrent(server: number): boolean {
+    return this.net.featuresOf(server)?.includes(currentFeature) === true;
+  }
+
+  /** Call when a server has become leader. Its detector may not have polled since it restarted. */
+  trust(server: number): void {
+    this.fd.readdress(server);
   }
 
   async close(): Promise<void> {

@@ -20,6 +20,7 @@ export interface ServerResources {
   readonly versions: Resource;
   readonly compaction: Resource;
   readonly isFull: Resource;
+  readonly isHandingOver: Resource;
   readonly storage: Readonly<
     Record<'currentTerm' | 'votedFor' | 'log' | 'snapshot' | 'cluster' | 'isLearner', Resource>
   > & { readonly incarnation: string };
@@ -43,7 +44,7 @@ export function serverParameters(
   timing: Pick<RaftkvsConfig, 'leaderElection' | 'appendEntriesSendInterval'>,
   server: number,
   variables: ServerVariables,
-  { storage, compaction, isFull, circumstances, ...network }: ServerResources,
+  { storage, compaction, isFull, isHandingOver, circumstances, ...network }: ServerResources,
   environment: Environment,
 ): ReadonlyMap<string, Resource> {
   const { timeout, timeoutOffset } = timing.leaderElection;
@@ -62,6 +63,7 @@ export function serverParameters(
     incarnation: newImmutableResource(storage.incarnation),
     isVouchedFor: newImmutableResource(circumstances.isVouchedFor),
     isFull,
+    isHandingOver,
     compaction,
     appendEntriesCh: signals,
     'AServerAppendEntries.appendEntriesCh': newCustomInChan(signals, heartbeat, {

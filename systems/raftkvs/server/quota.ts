@@ -12,7 +12,7 @@ function bytesOfText(text: string): number {
   return Buffer.byteLength(text) === text.length ? text.length : 2 * text.length;
 }
 
-function bytesOfPair(key: Value, value: Value | undefined): number {
+export function bytesOfPair(key: Value, value: Value | undefined): number {
   return value === undefined
     ? 0
     : pairOverheadBytes + bytesOfText(key as string) + bytesOfText(value as string);

@@ -1,19 +1,23 @@
-import { asFunction, fieldOf } from 'mpcal-ts/runtime';
+import { fieldOf } from 'mpcal-ts/runtime';
 import type { Clock, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { nil } from '../protocol/server-variables.ts';
 import type { ServerMetrics } from './metrics.ts';
 
-/** Some requests get no response, and their clients never return. */
-const mostPending = 65_536;
+/** Clients come and go without a word. */
+const mostClients = 65_536;
+
+interface LastRequest {
+  /** Undefined once the request has its response. */
+  type: string | undefined;
+  arrivalMilliseconds: number;
+}
 
 /** Times each client request, from its arrival until its response leaves. A client has one request at a time. */
 export class RequestTimes {
   private readonly metrics: ServerMetrics;
   private readonly clock: Clock;
-  private readonly pending = new Map<
-    Value | undefined,
-    { readonly type: string; readonly milliseconds: number }
-  >();
+  /** Entries are reused, because a map that changes with every request is slow. */
+  private readonly clients = new Map<Value, LastRequest>();
 
   constructor(metrics: ServerMetrics, clock: Clock) {
     this.metrics = metrics;
@@ -23,19 +27,25 @@ export class RequestTimes {
   received(message: TlaFunctionLike): void {
     const command = message.get('mcmd');
     if (command === undefined) return;
-    if (this.pending.size >= mostPending) this.pending.clear();
-    const type = fieldOf(command, 'type') as string;
-    this.pending.set(message.get('msource'), { type, milliseconds: this.clock.nowMilliseconds() });
+    const client = fieldOf(message, 'msource');
+    const request = this.clients.get(client) ?? this.add(client);
+    request.type = fieldOf(command, 'type') as string;
+    request.arrivalMilliseconds = this.clock.nowMilliseconds();
   }
 
   sent(message: Value): void {
-    const fields = asFunction(message);
-    const client = fields.get('mdest');
-    const request = this.pending.get(client);
-    if (request === undefined) return;
-    this.pending.delete(client);
-    if (fields.get('msuccess') === true)
-      this.metrics.requestServed(request.type, (this.clock.nowMilliseconds() - request.milliseconds) / 1000);
-    else this.metrics.requestUnserved(fields.get('mleaderHint') === nil ? 'refused' : 'redirected');
+    const request = this.clients.get(fieldOf(message, 'mdest'));
+    if (request?.type === undefined) return;
+    if (fieldOf(message, 'msuccess') === true)
+      this.metrics.requestServed(request.type, this.clock.nowMilliseconds() - request.arrivalMilliseconds);
+    else this.metrics.requestUnserved(fieldOf(message, 'mleaderHint') === nil ? 'refused' : 'redirected');
+    request.type = undefined;
+  }
+
+  private add(client: Value): LastRequest {
+    if (this.clients.size >= mostClients) this.clients.clear();
+    const request = { type: undefined, arrivalMilliseconds: NaN };
+    this.clients.set(client, request);
+    return request;
   }
 }

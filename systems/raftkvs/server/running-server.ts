@@ -1,5 +1,14 @@
 import { asSet, ensureMPCalContextConfigs, fieldOf, withDurability, withScheduler } from 'mpcal-ts/runtime';
-import type { Environment, Hub, Monitor, MPCalContext, Scheduler, Timer, Value } from 'mpcal-ts/runtime';
+import type {
+  Environment,
+  Hub,
+  Monitor,
+  MPCalContext,
+  Resource,
+  Scheduler,
+  Timer,
+  Value,
+} from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf } from '../../shared/text.ts';
 import { BackupSource } from '../backup/source.ts';
@@ -19,6 +28,7 @@ import { CompactionPolicy } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
 import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
+import { HandOver } from './hand-over.ts';
 import { Health } from './health.ts';
 import { ServerLog } from './log.ts';
 import type { MemoryBudget } from './memory.ts';
@@ -42,6 +52,11 @@ export interface RunningServer extends Observable {
   readonly failed: Promise<never>;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
+  /**
+   * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
+   * to false if the server does not lead, or if none has taken over within the election timeout; it then serves again.
+   */
+  handOver(): Promise<boolean>;
   /** Flushes to disk and releases the addresses and the directory. Idempotent. */
   stop(): Promise<void>;
 }
@@ -72,11 +87,13 @@ export class Server implements RunningServer {
   private readonly parts: ServerParts;
   private readonly variables: ServerVariables;
   private readonly network: ServerNetwork;
+  private readonly resources: readonly Resource[];
   private readonly contexts: readonly MPCalContext[];
   private readonly serverMetrics: ServerMetrics;
   private readonly contacts: Contacts;
   private readonly quota: Quota;
   private readonly checkup: Health;
+  private readonly succession: HandOver;
   private readonly backups: BackupSource;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
@@ -114,9 +131,24 @@ export class Server implements RunningServer {
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
     this.checkup = new Health(id, this.variables, storage);
     this.backups = new BackupSource(id, { ...parts, link: linkOptions(config), variables: this.variables });
+    this.succession = new HandOver(id, {
+      variables: this.variables,
+      isCurrent: (server) => this.network.isCurrent(server),
+      timeoutMilliseconds: config.leaderElection.timeout,
+      clock: environment.clock,
+      logger,
+    });
     const circumstances = { ...this.contacts.circumstances, isVouchedFor };
-    const resources = { ...this.network.resources, storage, compaction, isFull: this.quota, circumstances };
+    const resources = {
+      ...this.network.resources,
+      storage,
+      compaction,
+      isFull: this.quota,
+      isHandingOver: this.succession,
+      circumstances,
+    };
     const parameters = serverParameters(config, id, this.variables, resources, environment);
+    this.resources = [...parameters.values()];
     const shared = ensureMPCalContextConfigs(
       clusterConstants(config, this.contacts.ids),
       withScheduler(scheduler),
@@ -157,7 +189,11 @@ export class Server implements RunningServer {
   }
 
   health(): ServerHealth {
-    return this.checkup.check(this.stopping !== undefined);
+    return this.checkup.check(this.succession.isRunning || this.stopping !== undefined);
+  }
+
+  handOver(): Promise<boolean> {
+    return this.stopping === undefined ? this.succession.run() : Promise.resolve(false);
   }
 
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void {
@@ -203,6 +239,8 @@ export class Server implements RunningServer {
       leader: (leader) =>
         queueMicrotask(() => {
           this.log.leader(leader, this.id);
+          this.network.trust(leader as number);
+          this.succession.leaderChanged();
           this.network.describer.announce();
         }),
       members: (members) => {
@@ -309,11 +347,17 @@ export class Server implements RunningServer {
     for (const report of this.reports) report.cancel();
     this.reportDrops();
     this.backups.close();
-    await Promise.all([monitor.close(), ...this.contexts.map((context) => context.stop())]);
+    void this.succession.close();
+    // Clients turn elsewhere at once, even if this address no longer refuses connections, as when a container ends.
+    monitor.markFinished(this.id);
+    await Promise.all(this.contexts.map((context) => context.stop()));
     // Committed messages are sent once the disk has synced. After a storage failure, none are sent.
     if (storage.store.failure === undefined) await storage.store.whenIdle();
     await this.network.close();
+    // A running timer would keep the process alive for seconds.
+    await Promise.all(this.resources.map((resource) => resource.close()));
     await hub.close();
+    await monitor.close();
     if (storage.store.failure === undefined) await storage.store.close();
     else await storage.store.storage.close();
     logger.info({ event: 'stopped' }, `server ${this.id} stopped`);

@@ -53,6 +53,10 @@ export interface ServerStorage {
   readonly memberNote: MemberNote | undefined;
 }
 
+export function dataDirectory(config: RaftkvsConfig, server: number): string {
+  return join(config.dataDir, `server-${server}`);
+}
+
 /**
  * Opens a server's data directory and recovers what is in it. Rejects with RAFTKVS_CANNOT_START when the directory cannot be used, belongs to
  * another server or holds data that is damaged.
@@ -63,7 +67,7 @@ export async function openServerStorage(
   scheduler: Scheduler,
   notes: NoteFiles = realNoteFiles,
 ): Promise<ServerStorage> {
-  const directory = config.persist ? join(config.dataDir, `server-${server}`) : undefined;
+  const directory = config.persist ? dataDirectory(config, server) : undefined;
   try {
     const storage = await openStorage(
       directory,

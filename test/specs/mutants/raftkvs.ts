@@ -91,6 +91,38 @@ const ofReceipts: readonly SpecMutant[] = [
   },
 ];
 
+const handedOver = { model: 'MC_handover.cfg', caughtBy: ['HandOverOK'] } as const;
+
+/** These cost an election timeout or a retry, which the simulation tolerates. */
+const ofHandOver: readonly SpecMutant[] = [
+  {
+    name: 'successor_behind',
+    defect: 'a leader nominates a follower that lacks entries',
+    edits: [['m.mmatchIndex = last /\\ commitIndex[srvId] = last', 'commitIndex[srvId] = last']],
+    ...handedOver,
+    constants: { BufferSize: '2' },
+  },
+  {
+    name: 'successor_outdated',
+    defect: 'a leader sends TimeoutNow to a server that does not know it',
+    edits: [[' /\\ j \\in versions.current) {', ') {']],
+    ...handedOver,
+  },
+  {
+    name: 'leaving_leader_appends',
+    defect: 'a leader accepts requests while it hands over',
+    edits: [['state[srvId] # Leader \\/ isHandingOver[srvId]', 'state[srvId] # Leader']],
+    ...handedOver,
+  },
+  {
+    name: 'nomination_ignored',
+    defect: 'a successor waits for its election timer',
+    edits: [['nomination[srvId] := m.mterm + 1;', 'skip;']],
+    model: 'LIVE_handover.cfg',
+    caughtBy: ['HandOverEnds'],
+  },
+];
+
 const simulated = mutants.map(({ name, defect, edits, caughtBy }) => ({
   name: name.replaceAll('-', '_'),
   defect,
@@ -98,4 +130,4 @@ const simulated = mutants.map(({ name, defect, edits, caughtBy }) => ({
   ...(found[name] ?? { model: 'SIM.cfg', caughtBy, isCaughtElsewhere: true }),
 }));
 
-export const raftkvsMutants: readonly SpecMutant[] = [...simulated, ...ofReceipts];
+export const raftkvsMutants: readonly SpecMutant[] = [...simulated, ...ofReceipts, ...ofHandOver];

@@ -70,6 +70,7 @@ export interface Surroundings {
   /** The servers that clients may ask. */
   readonly servers: Gauge;
   readonly isFull: Gauge;
+  readonly isHandingOver: Gauge;
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -216,6 +217,7 @@ export class Server extends Process {
       compaction,
       storage,
       isFull: around.isFull,
+      isHandingOver: around.isHandingOver,
       // The whole disk may be lost, so nothing reminds a server of an earlier directory.
       circumstances: {
         isAlone: around.options.numServers + (around.options.numSpares ?? 0) === 1,

@@ -15,6 +15,7 @@ export const calm: Events = {
   dataLoss: 0,
   serverChange: 0,
   failure: 0,
+  handOver: 0,
 };
 
 export const crashes: Events = {
@@ -88,6 +89,9 @@ export const serverChanges: Events = {
 
 /** Requests are refused and abandoned. */
 export const failures: Events = { ...crashes, straggling: 0.005, failure: 0.005 };
+
+/** Leaders hand over, or give that up, while servers come and go. */
+export const handOvers: Events = { ...serverChanges, dataLoss: 0.001, handOver: 0.005 };
 
 /** A cluster grows, and its servers lose their data while the others are slow or far away. */
 export const growth: Events = { ...serverChanges, dataLoss: 0.003, partition: 0.001, delay: 0.1 };

@@ -6,6 +6,7 @@ import {
   dataLosses,
   elections,
   everything,
+  handOvers,
   failures,
   growth,
   partitions,
@@ -45,6 +46,7 @@ describe('compiled servers under a random schedule keep the properties of Raft a
       events: growth,
     },
     { what: 'three servers whose requests are refused or abandoned', numServers: 3, events: failures },
+    { what: 'leaders that hand over', numServers: 3, numSpares: 2, events: handOvers },
     { what: 'servers that come, go and lose their data', numServers: 3, numSpares: 2, events: everything },
   ];
   for (const { what, ...cluster } of cases) {

@@ -39,6 +39,8 @@ export interface Events {
   readonly serverChange: number;
   /** The store becomes full or has room again. Users abandon requests at the same rate. */
   readonly failure: number;
+  /** Operators ask leaders to hand over, or stop asking. */
+  readonly handOver: number;
 }
 
 export interface SimulationOptions extends ClusterOptions {
@@ -104,9 +106,11 @@ export class Simulation {
       versions: new Gauge(),
       servers: new Gauge(),
       isFull: new Gauge(),
+      isHandingOver: new Gauge(),
       onFailure: (error) => void (this.failure ??= error),
     };
     this.around.isFull.show(false);
+    this.around.isHandingOver.show(false);
     const { numServers, numSpares = 0, upgradeStep } = options;
     this.monitor = new SafetyMonitor(numServers, options.events.serverChange > 0);
     this.directories = Array.from({ length: numServers + numSpares }, (_, position) => ({
@@ -177,6 +181,7 @@ export class Simulation {
     else if (isNext(events.serverChange)) this.changeServer();
     else if (isNext(events.failure)) this.around.isFull.show(this.random() < 0.5);
     else if (isNext(events.failure)) this.users.abandon();
+    else if (isNext(events.handOver)) this.around.isHandingOver.show(this.random() < 0.4);
     else this.work();
   }
 
@@ -257,9 +262,9 @@ export class Simulation {
 
   private announceVersions(areNew: boolean): void {
     const founders = interval(1, this.options.numServers);
-    this.around.versions.show(
-      makeRecordFromObject(areNew ? { old: emptySet, new: founders } : { old: founders, new: emptySet }),
-    );
+    const current = areNew ? interval(1, this.servers.length) : emptySet;
+    const versions = areNew ? { old: emptySet, new: founders } : { old: founders, new: emptySet };
+    this.around.versions.show(makeRecordFromObject({ ...versions, current }));
     const server = makeRecordFromObject({ isMember: true, isOld: !areNew, cluster: '' });
     this.around.servers.show(makeFunction(interval(1, this.servers.length), () => server));
     this.users.areUpgraded = areNew;
@@ -352,6 +357,7 @@ export class Simulation {
   private makePeace(): void {
     this.network.partition(new Set());
     this.around.isFull.show(false);
+    this.around.isHandingOver.show(false);
     const hasLearner = this.directories.some(isUnaccepted);
     const { leavesLeaderDeaf = false, events } = this.options;
     if (leavesLeaderDeaf && !hasLearner)

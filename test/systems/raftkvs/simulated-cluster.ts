@@ -24,6 +24,8 @@ class Site {
   readonly history = newHistory();
   /** The configuration file, which the operator keeps up to date. */
   config: RaftkvsConfig;
+  /** The longest time that `work` has waited for an answer. */
+  longestMilliseconds = 0;
   private readonly world: World;
   private readonly founders: readonly number[];
   private readonly servers = new Map<number, SimulatedNode<RunningServer>>();
@@ -58,8 +60,10 @@ class Site {
   async work(client: SimulatedNode<RaftkvsClient>, count: number): Promise<void> {
     for (let answered = 0; answered < count;) {
       const request = randomRequest(this.world.random, `value${(this.requests += 1)}`);
+      const start = this.world.nowMilliseconds;
       try {
         await client.call((store) => this.history.record(request, () => ask(store, request)));
+        this.longestMilliseconds = Math.max(this.longestMilliseconds, this.world.nowMilliseconds - start);
         answered += 1;
       } catch (error) {
         if (!(error instanceof SimulationError)) throw error;
@@ -81,6 +85,16 @@ class Site {
       });
     });
     await this.allVote();
+  }
+
+  /** Stops a server as SIGTERM does, starts it again after a time, and waits until it is ready. */
+  async restart(id: number, downMilliseconds: number): Promise<void> {
+    const server = this.server(id);
+    await server.call((running) => running.handOver().then(() => running.stop()));
+    // A crash may be a loss of power, which would swallow the last packets.
+    await this.world.sleep(5);
+    await server.crash({ milliseconds: downMilliseconds });
+    await this.world.until(async () => (await server.retry((running) => running.health())).isReady);
   }
 
   async allVote(): Promise<void> {
@@ -174,6 +188,34 @@ export const steadyClusterWith = (hooks: Site['hooks']): Trial => [
 ];
 
 export const steadyCluster = steadyClusterWith({});
+
+/** Servers are restarted in any order. No request waits as long as an election timeout, and the spec explains all. */
+export const rollingRestart: Trial = [
+  { spec: specFile('recorded.tla'), assumptions: specFile('recorded.json'), faults: [] },
+  async (world) => {
+    const site = new Site(world, [1, 2, 3]);
+    const clients = [site.startClient('client1', 1), site.startClient('client2', 2)];
+    await Promise.all([site.allVote(), ...clients.map((client) => site.work(client, 1))]);
+    site.longestMilliseconds = 0;
+    let isRestarting = true;
+    const restartAll = async (): Promise<void> => {
+      for (let round = 0; round < 6; round += 1)
+        await site.restart(1 + Math.floor(3 * world.random()), 200 + 3_000 * world.random() ** 3);
+      isRestarting = false;
+    };
+    const load = clients.map(async (client, position) => {
+      // The second client pauses, and so misses redirects.
+      for (; isRestarting; await world.sleep(position * 1_000 * world.random())) await site.work(client, 1);
+    });
+    await Promise.all([restartAll(), ...load]);
+    site.history.assertLinearizable(keyValueModel);
+    const { longestMilliseconds, config } = site;
+    assert.ok(
+      longestMilliseconds < config.leaderElection.timeout,
+      `a request waited ${longestMilliseconds} ms`,
+    );
+  },
+];
 
 /**
  * One server grows to three. After a blackout, one of them has lost its data, and they return in any order. In the end,

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { KnownServers } from '../../../systems/raftkvs/client/known-servers.ts';
 import type * as contacts from '../../../systems/raftkvs/server/contacts.ts';
 import { failureOf } from '../../simulation/hosts.ts';
-import { growingCluster, steadyCluster } from './simulated-cluster.ts';
+import { growingCluster, rollingRestart, steadyCluster } from './simulated-cluster.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 4) }, (_, index) => firstSeed + index);
@@ -29,6 +29,7 @@ describe(
   () => {
     it.each([
       ['in a cluster of three, which the spec explains', steadyCluster],
+      ['in a rolling restart, without waiting for an election', rollingRestart],
       ['in a cluster that grows and loses a disk', growingCluster],
     ])('%s', (_, [options, scenario]) => simulate({ ...options, seeds }, scenario));
   },

@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto';
+import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeFunctionFromEntries, nodeEnvironment, Scheduler, withScheduler } from 'mpcal-ts/runtime';
+import { ensureArchetypeRefParam, ensureArchetypeValueParam, newMPCalContext } from 'mpcal-ts/runtime';
+import type { Value } from 'mpcal-ts/runtime';
+import { ARestore } from '../../../generated/raftkvs/raftkvs.ts';
+import { showSize } from '../../shared/size.ts';
+import { codeOf, messageOf } from '../../shared/text.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { RaftkvsError } from '../errors.ts';
+import { clusterConstants } from '../protocol/constants.ts';
+import type { KeyValue } from '../protocol/requests.ts';
+import { memoryBudget } from '../server/memory.ts';
+import { notePath } from '../server/note-files.ts';
+import { bytesOfPair } from '../server/quota.ts';
+import { dataDirectory, openServerStorage } from '../server/storage.ts';
+import { startFailure } from '../start-failure.ts';
+import { BadBackup, decodeBackup } from './format.ts';
+import { syncFolder } from './new-file.ts';
+
+export interface Restored {
+  /** The name of the new cluster. */
+  readonly cluster: string;
+  readonly directory: string;
+  readonly keys: number;
+}
+
+/**
+ * Creates the data directory of one founder of a new cluster from a backup. The other founders start with empty
+ * directories. Rejects with RAFTKVS_CANNOT_START, before it writes anything, if the backup is damaged or the server has
+ * data. The directory appears only when it is complete.
+ */
+export async function restoreBackup(config: RaftkvsConfig, id: number, path: string): Promise<Restored> {
+  const directory = dataDirectory(config, id);
+  try {
+    requireNewCluster(config, id, directory);
+    const pairs = await readPairs(config, path);
+    const [cluster, keys] = [randomBytes(8).toString('hex'), pairs.length];
+    const data = makeFunctionFromEntries(pairs.splice(0));
+    await mkdir(config.dataDir, { recursive: true });
+    const draft = { ...config, dataDir: await mkdtemp(join(config.dataDir, '.restoring-')) };
+    try {
+      await write(draft, id, cluster, data);
+      await rename(dataDirectory(draft, id), directory);
+      await syncFolder(config.dataDir);
+    } finally {
+      await rm(draft.dataDir, { recursive: true, force: true });
+    }
+    return { cluster, directory, keys };
+  } catch (error) {
+    throw startFailure(error, `the data directory ${directory}`);
+  }
+}
+
+function refusal(message: string, cause?: unknown): RaftkvsError {
+  return new RaftkvsError('RAFTKVS_CANNOT_START', `nothing was restored: ${message}`, { cause });
+}
+
+function requireNewCluster(config: RaftkvsConfig, id: number, directory: string): void {
+  if (!config.persist) throw refusal('the configuration keeps nothing on disk. Set persist: true');
+  if (config.servers.size > config.numServers)
+    throw refusal('a new cluster has no addedServers. List all servers under servers, and set numServers');
+  if (!config.servers.has(id)) throw refusal(`the configuration has no server ${id}`);
+  // The notes would make the server wait for the members of its former cluster.
+  const traces = [
+    ...(existsSync(directory) && readdirSync(directory).length > 0 ? [directory] : []),
+    ...[notePath(directory, 'last'), notePath(directory, 'members')].filter((note) => existsSync(note)),
+  ];
+  if (traces.length > 0)
+    throw refusal(`${traces[0]} belongs to another cluster. Move ${config.dataDir} away on every server`);
+}
+
+async function readPairs(config: RaftkvsConfig, path: string): Promise<KeyValue[]> {
+  // The data may exceed the quota, but the server must be able to hold them twice.
+  const limitBytes = 2 * Math.max(memoryBudget().quotaBytes, config.quota ?? 0);
+  const pairs: KeyValue[] = [];
+  let bytes = 0;
+  try {
+    await decodeBackup(createReadStream(path, { highWaterMark: 1024 * 1024 }), (pair) => {
+      bytes += bytesOfPair(...pair);
+      if (bytes <= limitBytes) pairs.push(pair);
+    });
+  } catch (error) {
+    if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);
+    const cause = codeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read: ${messageOf(error)}`;
+    throw refusal(`${path} ${cause}`, error);
+  }
+  if (bytes <= limitBytes) return pairs;
+  throw refusal(
+    `the data of ${path} take ${showSize(bytes)}, but the heap holds only ${showSize(limitBytes)}. ` +
+      'Raise it with NODE_OPTIONS=--max-old-space-size=MEGABYTES',
+  );
+}
+
+async function write(config: RaftkvsConfig, id: number, name: string, data: Value): Promise<void> {
+  const scheduler = new Scheduler(nodeEnvironment());
+  const { store, currentTerm, log, snapshot, cluster } = await openServerStorage(config, id, scheduler);
+  try {
+    await newMPCalContext(
+      id,
+      ARestore,
+      clusterConstants(config, []),
+      withScheduler(scheduler),
+      ensureArchetypeValueParam('name', name),
+      ensureArchetypeValueParam('data', data),
+      ...Object.entries({ currentTerm, plog: log, snapshot, cluster }).map((bound) =>
+        ensureArchetypeRefParam(...bound),
+      ),
+    ).run();
+  } finally {
+    await store.close();
+  }
+}
