@@ -12,7 +12,7 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-view bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 .PHONY: run-cart crdt-faults bench-crdt run-counter run-pbstore replication-faults bench-replicated
 
@@ -140,6 +140,9 @@ playground: $(MODULES) ## Build site/, a static page that edits, checks and runs
 
 picture: $(MODULES) ## Take the README's picture of the playground (needs Chromium)
 	npx tsx test/web/picture.ts docs/playground.png
+
+bench-view: $(DIST) ## Measure the trace view on a recorded run of 100,000 events (needs Chromium)
+	npx tsx bench/trace-view.ts
 
 bench-compiler: $(DIST) ## Measure how the compiler scales, and time it on raftkvs (ARGS='--only labels --size 300')
 	npx tsx bench/compiler.ts $(ARGS)

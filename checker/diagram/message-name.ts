@@ -6,6 +6,7 @@ import type { SpecIndex } from './spec-index.ts';
 /** The box of the receiver has the whole message. */
 const longestArguments = 240;
 const tagField = /(?:type|kind|tag)$|^op$/i;
+const addressField = /^m?(?:from|to|src|dst|source|dest|sender|receiver)$/i;
 
 /**
  * Names a message by its tag: the field `type`, `mtype`, `kind`, `tag` or `op` of a record, the first element of a
@@ -20,6 +21,7 @@ export function messageName(message: Value, variable: string, spec: SpecIndex): 
   );
   const args = parts
     .filter((part) => part !== tag)
+    .sort((a, b) => rankOf(a) - rankOf(b))
     .map(([field, value]) => (field === undefined ? '' : `${field} = `) + toTlaString(value))
     .join(', ');
   return {
@@ -28,7 +30,15 @@ export function messageName(message: Value, variable: string, spec: SpecIndex): 
   };
 }
 
-function partsOf(message: Value): readonly (readonly [field: string | undefined, value: Value])[] {
+type Part = readonly [field: string | undefined, value: Value];
+
+/** A line has room for a few fields. Numbers and flags say most in least space, and the arrow shows the addresses. */
+function rankOf([field, value]: Part): number {
+  if (field === undefined) return 0;
+  return addressField.test(field) ? 2 : Number(typeof value !== 'number' && typeof value !== 'boolean');
+}
+
+function partsOf(message: Value): readonly Part[] {
   if (message instanceof TlaRecord)
     return Array.from({ length: message.size }, (_, at) => [String(message.keyAt(at)), message.valueAt(at)]);
   const elements = message instanceof TlaTuple && message.length > 0 ? message.toArray() : [message];

@@ -1,18 +1,19 @@
-import { Graph as Layout, layout } from '@dagrejs/dagre';
+import { boxChanges } from '../diagram/index.ts';
+import { differences, variableText, variablesIn } from '../trace/index.ts';
 import { areAllFaults } from '../trace/moves.ts';
-import { variableText, variablesIn } from '../trace/index.ts';
-import type { Graph, GraphEdge, GraphNode } from './protocol.ts';
+import { laidOut, longestLine } from './graph-layout.ts';
+import type { Graph } from './protocol.ts';
 import { routeTo } from './walker.ts';
 import type { Position, Walker } from './walker.ts';
 
 /** Larger graphs are unreadable, and slow to lay out. */
-const whole = { states: 120, steps: 360 };
-const part = { states: 24, steps: 72 };
-/** The text of a node, and the size of its monospace letters in pixels. */
-const [mostLines, longestLine, letterWidth, lineHeight, padding] = [5, 36, 6.7, 14, 12];
+const whole = { states: 200, steps: 800 };
+const part = { states: 20, steps: 80 };
+const mostLines = 5;
 
 interface Found {
   readonly position: Position;
+  /** The steps to each successor, by its id. */
   readonly targets: Map<string, Set<number>>;
   problem: string | undefined;
   isCut: boolean;
@@ -27,31 +28,21 @@ export function graphOf(
   const initial = walker
     .movesAfter(undefined)
     .positions.filter((start) => walker.excludedBy(start) === undefined);
-  const all = reachable(walker, initial, whole);
+  const all = reachable(walker, initial, whole, true);
   const isWhole = initial.length <= whole.states && ![...all.values()].some(({ isCut }) => isCut);
-  const found = isWhole ? all : reachable(walker, position === undefined ? initial : [position], part);
-  const texts = linesOf(walker, [...found.values()]);
-  const graph = new Layout().setGraph({ nodesep: 24, edgesep: 12, ranksep: 36, marginx: 16, marginy: 24 });
-  [...found].forEach(([id, { position, problem, isCut }], at) => {
-    const lines = texts[at] ?? [];
-    graph.setNode(id, { id, path: routeTo(position), lines, problem, isCut, ...sizeOf(lines, padding) });
+  const found = [
+    ...(isWhole ? all : reachable(walker, position === undefined ? initial : [position], part, false)),
+  ];
+  const positions = found.map(([, node]) => node.position);
+  const states = stateLines(walker, positions);
+  const nodes = found.map(([id, { position: own, problem, isCut }], at) => {
+    const lines = states?.[at] ?? changeLines(walker, own);
+    return { id, path: routeTo(own), lines, problem, isCut };
   });
-  for (const [from, { targets }] of found)
-    for (const [to, steps] of targets) {
-      const [first = '', ...others] = new Set([...steps].map(nameOf));
-      const label = shortened(first) + (others.length > 0 ? ` +${others.length}` : '');
-      graph.setEdge(from, to, { from, to, label, labelpos: 'c', ...sizeOf([label], 0) });
-    }
-  layout(graph);
-  const { width = 0, height = 0 } = found.size === 0 ? {} : graph.graph();
-  const nodes = [...found.keys()].map((id) => graph.node(id) as GraphNode);
-  return {
-    isWhole,
-    width,
-    height,
-    nodes,
-    edges: graph.edges().map((edge: object) => graph.edge(edge) as GraphEdge),
-  };
+  const edges = found.flatMap(([from, { targets }]) =>
+    [...targets].map(([to, steps]) => ({ from, to, label: [...new Set([...steps].map(nameOf))].join(', ') })),
+  );
+  return { isWhole, showsChanges: states === undefined, ...laidOut(nodes, edges) };
 }
 
 /** Searches breadth-first inside the constraints. Unlike a check, it goes on after a violation. */
@@ -59,6 +50,7 @@ function reachable(
   walker: Walker,
   starts: readonly Position[],
   most: typeof whole,
+  endsAtCut: boolean,
 ): ReadonlyMap<string, Found> {
   const { model } = walker;
   const found = new Map<string, Found>();
@@ -87,31 +79,35 @@ function reachable(
       node.targets.get(id)?.add(move.step);
       node.isCut ||= !node.targets.has(id);
     }
+    if (node.isCut && endsAtCut) break;
   }
   return found;
 }
 
-function linesOf({ model }: Walker, nodes: readonly Found[]): readonly (readonly string[])[] {
-  const states = nodes.map(({ position }) =>
-    [...variablesIn(model, position.state)].map(([name, value]) => `${name} = ${variableText(name, value)}`),
+/** For each state, the variables that differ between the states. Undefined if they do not fit into a node. */
+function stateLines(
+  { model }: Walker,
+  positions: readonly Position[],
+): readonly (readonly string[])[] | undefined {
+  const states = positions.map(({ state }) =>
+    [...variablesIn(model, state)].map(([name, value]) => `${name} = ${variableText(name, value)}`),
   );
   const varies = (states[0] ?? []).map(
     (line, at) => states.length === 1 || states.some((state) => state[at] !== line),
   );
-  return states.map((state) => {
-    const lines = state.filter((_, at) => varies[at]).map(shortened);
-    return lines.length <= mostLines ? lines : [...lines.slice(0, mostLines - 1), '…'];
-  });
+  const texts = states.map((state) => state.filter((_, at) => varies[at]));
+  const fits = texts.every(
+    (lines) => lines.length <= mostLines && lines.every(({ length }) => length <= longestLine),
+  );
+  return fits ? texts : undefined;
 }
 
-function shortened(text: string): string {
-  return text.length <= longestLine ? text : `${text.slice(0, longestLine - 1)}…`;
-}
-
-function sizeOf(
-  lines: readonly string[],
-  margin: number,
-): { readonly width: number; readonly height: number } {
-  const longest = Math.max(1, ...lines.map(({ length }) => length));
-  return { width: longest * letterWidth + margin, height: lines.length * lineHeight + margin };
+/** The shortest changes of the step that first reached a state. */
+function changeLines({ model }: Walker, { before, state, index }: Position): readonly string[] {
+  if (before === undefined) return [`initial state ${index + 1}`];
+  const lines = differences(variablesIn(model, before.state), variablesIn(model, state))
+    .flatMap(boxChanges)
+    .map(([path, sign, value]) => `${path} ${sign} ${value}`)
+    .sort((a, b) => a.length - b.length);
+  return lines.length <= 3 ? lines : [...lines.slice(0, 2), `and ${lines.length - 2} more`];
 }

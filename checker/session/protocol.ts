@@ -113,6 +113,8 @@ export interface Finding {
 export interface Graph {
   /** False if the model is too large, so that the graph has only the states just after the requested one. */
   readonly isWhole: boolean;
+  /** True if the states are too large for their nodes, which then list the changes of the step that led there. */
+  readonly showsChanges: boolean;
   readonly width: number;
   readonly height: number;
   readonly nodes: readonly GraphNode[];
@@ -122,7 +124,7 @@ export interface Graph {
 export interface GraphNode {
   readonly id: string;
   readonly path: Route;
-  /** The variables that differ between the states of the graph, shortened. */
+  /** The variables that differ between the states of the graph, or the changes. */
   readonly lines: readonly string[];
   /** A violated invariant, a failing step or a deadlock. */
   readonly problem: string | undefined;
@@ -139,6 +141,10 @@ export interface GraphEdge {
   readonly from: string;
   readonly to: string;
   readonly label: string;
+  /** True if it leads to a state that is no deeper. */
+  readonly isMinor: boolean;
+  /** True if the layout has left room for the label. */
+  readonly isNamed: boolean;
   /** The centre of the label. */
   readonly x: number;
   readonly y: number;

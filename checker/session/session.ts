@@ -3,7 +3,7 @@ import type { CheckOptions } from '../check.ts';
 import { counted } from '../conformance/index.ts';
 import { SpecIndex, drawTrace, packDiagram } from '../diagram/index.ts';
 import { hostSurroundings } from '../host.ts';
-import { readsStatistics } from '../model/index.ts';
+import { ExpressionProblem, readsStatistics } from '../model/index.ts';
 import type { BuiltModel, State } from '../model/index.ts';
 import { SpecProblem, prepareModel } from '../prepare.ts';
 import type { PreparedModel, SpecTexts } from '../prepare.ts';
@@ -37,13 +37,18 @@ export function startSession(
 ): (request: SessionRequest) => void {
   let session: Session | undefined;
   let latest = Promise.resolve();
-  const failed = (error: unknown): void =>
-    send({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+  const failed = (error: unknown): void => send({ kind: 'failed', message: messageOf(error) });
   return (request) => {
     latest = latest
       .then(() => (session ??= new Session(texts, send, options)).answer(request))
       .then(send, failed);
   };
+}
+
+function messageOf(error: unknown): string {
+  if (!(error instanceof ExpressionProblem)) return error instanceof Error ? error.message : String(error);
+  const lines = error.diagnostics.map(({ message, hint = '' }) => `  ${message} ${hint}`.trimEnd());
+  return ['The expression is invalid:', ...lines].join('\n');
 }
 
 class Session {
@@ -130,7 +135,11 @@ class Session {
     const shown = [...this.alias, ...expressions.map((text) => this.expression(text))];
     const path = { ...pathThrough(positions), end: finding?.end };
     const trace = traceOf(model, path, { result: 'walk', violated: undefined }, shown);
-    const diagram = drawTrace(trace, finding?.verdict, this.index);
+    const diagram = drawTrace(
+      trace,
+      finding?.result === 'incomplete' ? undefined : finding?.verdict,
+      this.index,
+    );
     const problems = this.problemsOn(positions);
     const boxes = diagram.boxes.map((box, at) => ({ ...box, problem: box.problem ?? problems[at] }));
     const last = path.states.length - 1;

@@ -43,7 +43,8 @@ export class StepLister {
   /** `Client(1) request`, or `Send(2)` for an instance of an action. */
   nameOf(step: number): string {
     const { process, label } = this.model.steps[step] as ModelStep;
-    if (process !== NOBODY) return `${this.processOf(step)} ${label}`;
+    if (process !== NOBODY)
+      return this.model.processes.length > 1 ? `${this.processOf(step)} ${label}` : label;
     const elements = (this.values ??= this.model.newValueModel()).elementsOf(step);
     return elements.length === 0 ? label : `${label}(${elements.map(toTlaString).join(', ')})`;
   }

@@ -85,7 +85,7 @@ export class Walker {
     const positions = this.known.slice(0, differs < 0 ? undefined : differs);
     if (positions.length === route.length) return positions;
     for (const index of route.slice(positions.length)) {
-      const next = this.movesAfter(positions.at(-1)).positions[index];
+      const next = this.movesAfter(positions.at(-1)).positions.find((move) => move.index === index);
       if (next === undefined) break;
       positions.push(next);
     }

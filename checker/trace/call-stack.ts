@@ -40,7 +40,8 @@ export function variableText(variable: string, value: Value): string {
   const own = framesIn(value);
   if (own !== undefined) return stackText(own);
   const stacks = Array.from({ length: value.size }, (_, at) => framesIn(value.valueAt(at)));
-  if (!stacks.every((frames) => frames !== undefined) || stacks.flat().length === 0) return toTlaString(value);
+  if (!stacks.every((frames) => frames !== undefined) || stacks.flat().length === 0)
+    return toTlaString(value);
   if (value instanceof TlaTuple) return `<<${stacks.map(stackText).join(', ')}>>`;
   return `(${stacks.map((frames, at) => `${toTlaString(value.keyAt(at))} :> ${stackText(frames)}`).join(' @@ ')})`;
 }

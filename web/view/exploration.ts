@@ -40,16 +40,17 @@ export interface ExplorerState {
   /** A box of the diagram. -1 lies before the initial states. */
   readonly selected: number;
   readonly expressions: readonly string[];
-  /** The result of the latest check. It stays while the user branches off. */
+  /** The verdict on the shown behaviour. */
   readonly finding?: Finding | undefined;
-  readonly showsFinding: boolean;
+  /** The latest one. It stays while the user branches off. */
+  readonly counterexample?: Finding | undefined;
   /** The steps after `path`, which lags behind the selection while they load. */
   readonly steps?: (Steps & { readonly path: Route }) | undefined;
   readonly mostMoves: number;
   readonly showsGraph: boolean;
   readonly graph?: Graph | undefined;
-  /** The work that the session is doing. */
-  readonly activity?: string | undefined;
+  /** The request that the session is working on. */
+  readonly activity?: { readonly kind: SessionRequest['kind']; readonly text: string } | undefined;
   readonly notice?: string | undefined;
 }
 
@@ -74,7 +75,6 @@ export class Exploration {
     ids: [],
     selected: -1,
     expressions: [],
-    showsFinding: false,
     mostMoves: movesAtFirst,
     showsGraph: false,
   };
@@ -121,7 +121,7 @@ export class Exploration {
   }
 
   select(selected: number): void {
-    this.update({ selected, mostMoves: movesAtFirst });
+    this.update({ selected, mostMoves: movesAtFirst, notice: undefined });
     void this.work();
   }
 
@@ -129,16 +129,16 @@ export class Exploration {
     this.enqueue(() => this.find({ kind: 'check', path }));
   }
 
-  returnToFinding(): void {
-    const { finding } = this.state;
-    this.enqueue(() => this.show(finding?.path ?? [], finding));
+  showCounterexample(): void {
+    const { counterexample } = this.state;
+    this.enqueue(() => this.show(counterexample?.path ?? [], counterexample));
   }
 
   /** The expressions stay as they are if a new one is invalid, or is stopped. */
   evaluate(expressions: readonly string[], onDone?: () => void): void {
     this.enqueue(async () => {
-      const { path, showsFinding, finding } = this.state;
-      const { diagram } = await this.traced(path, expressions, showsFinding ? finding : undefined);
+      const { path, finding } = this.state;
+      const { diagram } = await this.traced(path, expressions, finding);
       this.update({ diagram: unpackDiagram(diagram), expressions });
       onDone?.();
     });
@@ -154,9 +154,7 @@ export class Exploration {
 
   stop(): void {
     const { activity } = this.state;
-    if (activity === undefined) return;
-    this.disconnect();
-    this.receive?.({ kind: 'failed', message: `Stopped before the end. ${activity}.` });
+    this.receive?.({ kind: 'failed', message: `Stopped while ${activity?.text.toLowerCase()}.` });
   }
 
   close(): void {
@@ -166,8 +164,9 @@ export class Exploration {
   }
 
   private disconnect(): void {
-    this.connection?.close();
+    const { connection } = this;
     this.connection = undefined;
+    connection?.close();
   }
 
   private update(changes: Partial<ExplorerState>): void {
@@ -222,27 +221,38 @@ export class Exploration {
   }
 
   private ask<Request extends SessionRequest>(request: Request): Promise<Answers[Request['kind']]> {
-    const activity = activities[request.kind];
-    this.update({ activity });
+    const { kind } = request;
+    this.update({ activity: { kind, text: activities[kind] } });
     return new Promise((resolve, reject) => {
       if (this.isClosed) throw new Error('The view is closed.');
       this.receive = (reply) => {
         if (reply.kind === 'progress') {
-          const states = reply.distinct.toLocaleString('en');
-          return this.update({ activity: `${activity}: ${states} distinct states, depth ${reply.depth}` });
+          const text = `${activities[kind]}: ${reply.distinct.toLocaleString('en')} distinct states, depth ${reply.depth}`;
+          return this.update({ activity: { kind, text } });
         }
         this.receive = undefined;
-        if (reply.kind === 'failed') reject(new Error(reply.message));
-        else resolve(reply as Answers[Request['kind']]);
+        if (reply.kind !== 'failed') return resolve(reply as Answers[Request['kind']]);
+        // The session may be dead, or may never end.
+        this.disconnect();
+        reject(new Error(reply.message));
       };
-      const connection: Connection = (this.connection ??= this.options.connect((reply) => {
-        // A session that was stopped may still have a reply on its way.
-        if (this.connection !== connection) return;
-        if (reply.kind === 'failed' && this.receive === undefined) this.disconnect();
-        this.receive?.(reply);
-      }));
-      connection.send(request);
+      (this.connection ?? this.connect()).send(request);
     });
+  }
+
+  private connect(): Connection {
+    let isOpen = true;
+    const connection = this.options.connect((reply) => {
+      // A session that was stopped may still have a reply on its way.
+      if (!isOpen) return;
+      if (this.receive === undefined) this.disconnect();
+      else this.receive(reply);
+    });
+    const close = (): void => {
+      isOpen = false;
+      connection.close();
+    };
+    return (this.connection = { send: (request) => connection.send(request), close });
   }
 
   private async beginning(): Promise<Route> {
@@ -264,7 +274,7 @@ export class Exploration {
     const misfit = `The path does not fit this spec. It is shown up to state ${path.length} of ${wanted.length}.`;
     this.update({
       ...{ path, ids, diagram, selected: diagram.boxes.length - 1, mostMoves: movesAtFirst },
-      showsFinding: finding !== undefined,
+      finding,
       ...(path.length < wanted.length && { notice: misfit }),
     });
     this.options.onPath?.(finding?.closedPath ?? path);
@@ -272,19 +282,17 @@ export class Exploration {
 
   private async find(request: SessionRequest & { kind: 'check' | 'replay' }): Promise<void> {
     // An earlier verdict must not pass for that of a check that is running, or was stopped.
-    if (this.state.finding?.path === undefined) this.update({ finding: undefined, showsFinding: false });
+    if (this.state.finding?.path === undefined) this.update({ finding: undefined });
     const { finding } = await this.ask(request);
     if (finding.path !== undefined) {
-      this.update({ finding, showsFinding: false });
+      this.update({ counterexample: finding });
       return this.show(finding.path, finding);
     }
     const { path, selected } = this.state;
-    if (finding.result === 'ok' || path.length > 0)
-      await this.show(path.length > 0 ? path : await this.beginning());
-    this.update({
-      finding,
-      showsFinding: true,
-      ...(selected >= 0 && { selected: Math.min(selected, path.length - 1) }),
-    });
+    if (path.length > 0) {
+      await this.show(path);
+      this.update({ selected: Math.min(selected, path.length - 1) });
+    } else if (finding.result === 'ok') await this.show(await this.beginning());
+    this.update({ finding });
   }
 }

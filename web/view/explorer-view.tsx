@@ -49,8 +49,7 @@ interface Props {
 }
 
 function Explorer({ exploration, onSource }: Props & TraceOptions): JSX.Element {
-  const { spec, diagram: drawn, selected, showsFinding, showsGraph, graph } = exploration.state;
-  const finding = showsFinding ? exploration.state.finding : undefined;
+  const { spec, diagram: drawn, selected, finding, showsGraph, graph } = exploration.state;
   const diagram = useMemo(
     (): Diagram => ({
       ...drawn,
@@ -78,9 +77,9 @@ function Explorer({ exploration, onSource }: Props & TraceOptions): JSX.Element 
 }
 
 function Controls({ exploration }: Props): JSX.Element {
-  const { activity, notice, finding, showsFinding, showsGraph } = exploration.state;
+  const { activity, notice, finding, counterexample, showsGraph } = exploration.state;
   const { here } = exploration;
-  const isChecking = activity?.startsWith('Checking') === true;
+  const isChecking = activity?.kind === 'check';
   // A button that is really disabled would lose the focus.
   const button = (text: string, isEnabled: boolean, act: () => void): JSX.Element => (
     <button aria-disabled={!isEnabled} onClick={() => isEnabled && act()}>
@@ -98,12 +97,12 @@ function Controls({ exploration }: Props): JSX.Element {
         <button aria-pressed={showsGraph} onClick={() => exploration.load({ showsGraph: !showsGraph })}>
           State graph
         </button>
-        {finding?.path && !showsFinding && (
-          <button class="link" onClick={() => exploration.returnToFinding()}>
+        {counterexample && counterexample !== finding && (
+          <button class="link" onClick={() => exploration.showCounterexample()}>
             Return to the counterexample
           </button>
         )}
-        <span role="status">{activity && <span class="activity faint">{activity}…</span>}</span>
+        <span role="status">{activity && <span class="activity faint">{activity.text}…</span>}</span>
       </div>
       <div role="alert">
         {notice !== undefined && (

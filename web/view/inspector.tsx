@@ -40,7 +40,7 @@ export function Inspector(props: InspectorProps): JSX.Element {
         {source && <SourceLink position={source} open={openSource} />} {(!source || !state) && place}
       </p>
       {problem !== undefined && <pre class="problem">{problem}</pre>}
-      {arrows.map(({ from, to, isMessage, name = 'Message' }) => {
+      {arrows.map(({ from, to, isMessage, name = 'Message', args }) => {
         const other = to === selected ? from : to;
         const words = isMessage ? `${name} ${to === selected ? 'from' : 'to'}` : 'After';
         return (
@@ -48,6 +48,7 @@ export function Inspector(props: InspectorProps): JSX.Element {
             <button class="link" onClick={() => reveal(other)}>
               {words} {nameOf(diagram, other)} ({other + 1})
             </button>
+            {args && <code class="fields">{args}</code>}
           </p>
         );
       })}

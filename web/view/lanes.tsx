@@ -29,28 +29,30 @@ export function Lanes({ diagram, rows, selected, first, end, gutter, laneWidth }
   const yOf = (box: number): number => (rowOf(box) - first + 0.5) * rowHeight;
   const arrows = rows.arrows.filter(({ from, to }) => rowOf(from) < end && rowOf(to) >= first);
 
-  const line = ({ from, to, isMessage }: Arrow): JSX.Element => {
+  const arrow = ({ from, to, isMessage }: Arrow, part: 'line' | 'head'): JSX.Element => {
     const [x1, y1, x2, y2] = [xOf(columnOf(from)), yOf(from), xOf(columnOf(to)), yOf(to)];
     const degrees = (Math.atan2(y2 - y1, x2 - x1) * 180) / Math.PI;
     return (
       <g
         class={`${isMessage ? 'message' : 'dependency'} ${from === selected || to === selected ? 'selected' : ''}`}
       >
-        <line x1={x1} y1={y1} x2={x2} y2={y2} />
-        <path d="M-5 0l-8 -3.5v7z" transform={`translate(${x2} ${y2}) rotate(${degrees})`} />
+        {part === 'line' && <line x1={x1} y1={y1} x2={x2} y2={y2} />}
+        {part === 'head' && (
+          <path d="M-5 0l-7 -3.5v7z" transform={`translate(${x2} ${y2}) rotate(${degrees})`} />
+        )}
       </g>
     );
   };
   // A name sits on its arrow, half a row above the receiver. So names cover neither dots nor each other.
   const named = new Map(
-    arrows.filter(({ name, to }) => name !== undefined && rowOf(to) < end).map((arrow) => [arrow.to, arrow]),
+    arrows.filter(({ name, to }) => name !== undefined && rowOf(to) < end).map((one) => [one.to, one]),
   );
   const caption = ({ from, to, name = '', args = '' }: Arrow): JSX.Element => {
     const text = args.length <= 8 ? `${name} ${args}` : name;
     const [x1, x2, half] = [xOf(columnOf(from)), xOf(columnOf(to)), (text.length * letterWidth) / 2];
     const onLine = x2 + (x1 - x2) / (2 * Math.max(1, rowOf(to) - rowOf(from)));
     return (
-      <text x={Math.max(gutter + half, Math.min(width - half, onLine))} y={yOf(to) - rowHeight / 2}>
+      <text x={Math.max(gutter + half, Math.min(width - half, onLine))} y={yOf(to) - rowHeight / 2 - 2}>
         {text}
       </text>
     );
@@ -79,8 +81,9 @@ export function Lanes({ diagram, rows, selected, first, end, gutter, laneWidth }
           d={`M16 ${yOf(loop.from)}h-5q-6 0 -6 -6V${yOf(loop.to) + 6}q0 -6 6 -6h6m-5 -4l5 4l-5 4`}
         />
       )}
-      {arrows.map(line)}
+      {arrows.map((one) => arrow(one, 'line'))}
       {[...named.values()].map(caption)}
+      {arrows.map((one) => arrow(one, 'head'))}
       {dots}
     </svg>
   );

@@ -85,9 +85,9 @@ function Enabled({
             onClick={() => exploration.goTo([...path, index])}
           >
             {name}
-            {argumentsText(args)}
             {startsWith(exploration.state.path, [...path, index]) && <span class="badge">taken</span>}
-            {excludedBy !== undefined && <span class="badge">outside {excludedBy}</span>}
+            {excludedBy !== undefined && <span class="badge">outside {excludedBy}</span>}{' '}
+            {argumentsText(args)}
             <span class="part faint">{changesText(changes) || (path.length > 0 && 'changes nothing')}</span>
           </button>
         ))}
@@ -125,8 +125,13 @@ function Blocked({
     text: (
       <>
         : <code>{clipped(text)}</code> {kind === 'with' ? 'is empty' : value ? 'is TRUE' : 'is FALSE'}
-        <span class="part faint">
-          {clipped(values.map((named) => `${named.name} = ${named.value}`).join('; '))}
+        <span class="reads faint">
+          {clipped(
+            values
+              .filter(({ name }) => !name.startsWith('$'))
+              .map((named) => `${named.name} = ${named.value}`)
+              .join('; '),
+          )}
         </span>
       </>
     ),

@@ -15,11 +15,12 @@ export function StateGraph({
   readonly exploration: Exploration;
   readonly graph: Graph;
 }): JSX.Element {
-  const { nodes, edges, width, height, isWhole } = graph;
+  const { nodes, edges, width, height, isWhole, showsChanges } = graph;
   const { ids, path, diagram } = exploration.state;
   const current = ids[exploration.here.length - 1];
   const scroller = useRef<HTMLDivElement>(null);
   const [zoom, setZoom] = useState(1);
+  const [pointed, point] = useState<string>();
   const fitting = (): number => {
     const { clientWidth = 0, clientHeight = 0 } = scroller.current ?? {};
     return Math.min(1, clientWidth / width, (clientHeight - 4) / height);
@@ -59,6 +60,7 @@ export function StateGraph({
     (next as SVGElement | null)?.focus();
     event.preventDefault();
   };
+  const isActive = ({ from }: GraphEdge): boolean => from === (pointed ?? current);
   const entry = nodes.find(({ id }) => id === current) ?? nodes[0];
   return (
     <div class="graph">
@@ -74,6 +76,7 @@ export function StateGraph({
           {isWhole
             ? `The whole model: ${counted(nodes.length, 'state')}.`
             : `The model is too large to draw. These ${counted(nodes.length, 'state')} come next; dashed ones lead further.`}
+          {showsChanges && ' Each shows what the step to it changed.'}
         </span>
       </div>
       <div class="scroller" ref={scroller}>
@@ -85,7 +88,10 @@ export function StateGraph({
           aria-label="State graph"
         >
           {edges.map((edge) => (
-            <Edge edge={edge} isTaken={taken.has(`${edge.from}>${edge.to}`)} />
+            <Edge
+              edge={edge}
+              look={taken.has(`${edge.from}>${edge.to}`) ? 'taken' : isActive(edge) ? 'active' : ''}
+            />
           ))}
           <g>
             {nodes.map((node) => (
@@ -97,6 +103,10 @@ export function StateGraph({
                 aria-current={node.id === current}
                 aria-label={[...node.lines, node.problem ?? ''].join(' ')}
                 onClick={() => visit(node)}
+                onPointerEnter={() => point(node.id)}
+                onPointerLeave={() => point(undefined)}
+                onFocusIn={() => point(node.id)}
+                onFocusOut={() => point(undefined)}
                 onKeyDown={(event) => onKeyDown(event, node)}
               >
                 {node.problem && <title>{node.problem}</title>}
@@ -109,6 +119,15 @@ export function StateGraph({
               </g>
             ))}
           </g>
+          <g class="edge" pointer-events="none">
+            {edges
+              .filter((edge) => edge.isNamed || isActive(edge))
+              .map(({ x, y, label }) => (
+                <text x={x} y={y}>
+                  {label}
+                </text>
+              ))}
+          </g>
         </svg>
       </div>
     </div>
@@ -116,13 +135,8 @@ export function StateGraph({
 }
 
 /** A smooth line through the points of the layout. */
-function Edge({
-  edge: { points, label, x, y },
-  isTaken,
-}: {
-  readonly edge: GraphEdge;
-  readonly isTaken: boolean;
-}): JSX.Element {
+function Edge({ edge, look }: { readonly edge: GraphEdge; readonly look: string }): JSX.Element {
+  const { points, isMinor, x, y } = edge;
   const curves = points.map((point, at) => {
     const next = points[at + 1];
     if (at === 0 || next === undefined) return `${at === 0 ? 'M' : 'L'}${point.x} ${point.y}`;
@@ -131,16 +145,13 @@ function Edge({
   const [before = { x, y }, last = before] = points.slice(-2);
   const degrees = (Math.atan2(last.y - before.y, last.x - before.x) * 180) / Math.PI;
   return (
-    <g class={`edge ${isTaken ? 'taken' : ''}`}>
+    <g class={`edge ${look} ${isMinor ? 'minor' : ''}`}>
       <path d={curves.join('')} />
       <path
         class="head"
         d="M0 0l-8 -3.5v7z"
         transform={`translate(${last.x} ${last.y}) rotate(${degrees})`}
       />
-      <text x={x} y={y}>
-        {label}
-      </text>
     </g>
   );
 }

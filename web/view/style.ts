@@ -48,7 +48,7 @@ const rules = `.trace-view {
 
   .panes { display: grid; grid-template: "main aside" minmax(0, 1fr) / minmax(0, 1fr) clamp(340px, 31%, 620px); }
   &.explorer .panes { grid-template-areas: "main aside" "steps aside"; grid-template-rows: minmax(0, 3fr) minmax(0, 2fr); }
-  .timeline, .graph { grid-area: main; display: flex; min-width: 0; }
+  .timeline, .graph { grid-area: main; display: flex; min-width: 0; min-height: 80px; }
   .scroller { position: relative; flex: 1; min-width: 0; overflow: auto; }
   .headings, .sheet { min-width: calc(var(--gutter) + var(--lanes) + 200px); }
   .headings { position: sticky; top: 0; z-index: 2; display: flex; padding-left: var(--gutter); background: var(--panel); border-bottom: 1px solid var(--rule); }
@@ -61,10 +61,12 @@ const rules = `.trace-view {
   .row.looping { background: color-mix(in srgb, var(--loop) 8%, transparent); }
   .row:hover { background: var(--panel); }
   .row[aria-selected=true] { background: var(--chosen); }
+  .scroller[aria-activedescendant]:focus-visible { outline: none; .row[aria-selected=true] { outline: 2px solid var(--accent); outline-offset: -2px; } }
   .number { flex: none; width: var(--gutter); padding-right: 5px; font-size: 11px; color: var(--faint); text-align: right; }
   .text { margin-left: calc(var(--lanes) + 6px); }
-  .text, .move, .fold, .bar span { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+  .text, .move, .fold, .reads, .bar span { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
   .text i { font-style: normal; font-weight: 600; }
+  .spoken { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
   .life { stroke: currentColor; opacity: 0.3; }
   .dot { fill: currentColor; stroke: currentColor; stroke-width: 1.5; }
   .dot.aborted, .dot.folded { fill: var(--paper); } .dot.marker { fill: var(--paper); stroke: var(--ink); stroke-width: 2.5; }
@@ -84,6 +86,7 @@ const rules = `.trace-view {
   .tabs button { padding: 4px 12px; background: none; border: 0; border-radius: 0; }
   .tabs [aria-pressed=true] { font-weight: 600; box-shadow: inset 0 -2px var(--accent); }
   .panel { flex: 1; display: flex; flex-direction: column; min-height: 0; padding: 8px 12px; overflow: auto; overflow-wrap: anywhere; }
+  .fields { display: block; margin-bottom: 4px; padding-left: 12px; }
   .values, .values ul { font: var(--mono); list-style: none; }
   .values li { padding-left: 12px; }
   .values li.changed > b, .values li.changed > .fold > b { color: light-dark(#8a5a00, #f0c85a); }
@@ -101,17 +104,21 @@ const rules = `.trace-view {
   .steps .step { display: grid; grid-template-columns: minmax(0, 1fr) auto; align-items: baseline; gap: 10px; margin-top: 3px; }
   .steps .step > .link { font-size: 12px; }
   .move { display: block; width: 100%; margin-top: 2px; text-align: left; }
+  .move:focus-visible { white-space: normal; overflow-wrap: anywhere; }
+  .reads { display: block; padding-left: 12px; }
   .blocked p { overflow-wrap: anywhere; } .blocked code { background: var(--bad-paper); }
   .graph { flex-direction: column; } .graph .controls { padding: 4px 12px; }
   .graph .scroller { min-height: 0; } .graph svg { display: block; margin: auto; }
   .edge { color: var(--faint); path { fill: none; stroke: currentColor; } .head { fill: currentColor; } }
+  .edge.minor path { opacity: 0.3; }
+  .edge.active { color: var(--ink); } .edge:is(.active, .taken) path { opacity: 1; }
   .edge.taken { color: var(--accent); stroke-width: 2.5; }
   .node { cursor: pointer; outline-offset: 3px; rect { fill: var(--panel); stroke: var(--faint); } text { font: 11px ui-monospace, monospace; fill: var(--ink); white-space: pre; } }
   .node.taken rect { fill: var(--chosen); stroke: var(--accent); } .node.cut rect { stroke-dasharray: 4 3; }
   .node.failed rect { fill: var(--bad-paper); stroke: var(--bad); } .node[aria-current=true] rect { stroke-width: 3; }
 
   @container (width < 900px) {
-    .panes { grid-template: "main" minmax(0, 3fr) "aside" minmax(0, 2fr) / minmax(0, 1fr); }
+    .panes { grid-template: "main" fit-content(60%) "aside" minmax(0, 1fr) / minmax(0, 1fr); }
     &.explorer .panes { grid-template: "main main" minmax(0, 1fr) "steps aside" minmax(0, 1fr) / minmax(0, 5fr) minmax(0, 4fr); }
   }
   @container (width < 560px) {

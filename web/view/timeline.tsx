@@ -7,8 +7,10 @@ import { processOf, variableOf } from './rows.ts';
 import type { Filters, Row, Rows, Survey } from './rows.ts';
 import { argumentsText, changesText, clipped, counted } from './words.tsx';
 
-/** In pixels. Lanes narrower than `named` have their headings upright. */
-const laneWidths = { least: 18, named: 64, most: 150 };
+/** In pixels. Narrow lanes have their headings upright. */
+const laneWidths = { least: 18, wide: 64, most: 120, perLetter: 8 };
+/** Shorter runs need no map. */
+const fewRows = 100;
 /** The share of the width that the lanes may take. */
 const lanesShare = 0.5;
 
@@ -88,6 +90,12 @@ export function Timeline(props: TimelineProps): JSX.Element {
   const hasArrows = survey.hasMessages || (survey.hasDependencies && filters.showsDependencies);
   const fitting = hasArrows ? Math.floor((width * lanesShare) / rows.columns.length) : 0;
   const laneWidth = Math.max(laneWidths.least, Math.min(laneWidths.most, fitting));
+  const headings = rows.columns.map((lane) => heading(diagram, lane, filters.isGrouped));
+  const longestWord = Math.max(
+    0,
+    ...headings.flatMap((text) => text.split(/(?=[( ])/).map(({ length }) => length)),
+  );
+  const hasWideLanes = laneWidth >= Math.max(laneWidths.wide, longestWord * laneWidths.perLetter);
   const sizes = {
     '--gutter': `${gutter}px`,
     '--lane': `${laneWidth}px`,
@@ -108,9 +116,9 @@ export function Timeline(props: TimelineProps): JSX.Element {
         onKeyDown={onKeyDown}
       >
         {hasArrows && (
-          <div class={`headings ${laneWidth < laneWidths.named ? 'upright' : ''}`} aria-hidden>
-            {rows.columns.map((lane, column) => (
-              <div class={`hue${column % 6}`}>{heading(diagram, lane, filters.isGrouped)}</div>
+          <div class={`headings ${hasWideLanes ? '' : 'upright'}`} aria-hidden>
+            {headings.map((text, column) => (
+              <div class={`hue${column % 6}`}>{text.replace('(', '\u200b(')}</div>
             ))}
           </div>
         )}
@@ -135,14 +143,14 @@ export function Timeline(props: TimelineProps): JSX.Element {
               {row.isFolded ? (
                 <FoldedText diagram={diagram} run={row.run ?? []} />
               ) : (
-                <StepText {...props} number={row.box} />
+                <StepText {...props} number={row.box} hasWideLanes={hasWideLanes} />
               )}
             </div>
           ))}
           <Lanes {...{ diagram, rows, selected, first, end, gutter, laneWidth }} />
         </div>
       </div>
-      {height > 0 && count * rowHeight > 2 * height && (
+      {count > fewRows && (
         <Minimap
           {...{ diagram, rows }}
           from={top / (count * rowHeight)}
@@ -174,13 +182,15 @@ function FoldedText({
   );
 }
 
+/** Wide lanes name the process and the message, which leaves more room here for the arguments. */
 function StepText({
+  hasWideLanes,
   diagram,
   survey,
   filters,
   rows,
   number,
-}: TimelineProps & { readonly number: number }): JSX.Element {
+}: TimelineProps & { readonly number: number; readonly hasWideLanes: boolean }): JSX.Element {
   const box = diagram.boxes[number] as Box;
   const { label, kind, problem, args, changes, lane } = box;
   const messages = (survey.arrowsAt[number] ?? []).filter(({ isMessage }) => isMessage);
@@ -188,20 +198,25 @@ function StepText({
   const sent = new Set(messages.filter(({ from }) => from === number).map(({ name = 'a message' }) => name));
   const shown = changes?.filter(([path]) => !filters.hiddenVariables.has(variableOf(path)));
   const process = processOf(diagram.lanes, box);
-  // The lane already names a process that has one to itself.
-  const isNamedAbove = survey.hasMessages && rows.columns.length <= 6 && rows.columns.includes(lane);
+  const hue = `hue${(rows.columnOf[lane] ?? 0) % 6}`;
+  const before = new Map(diagram.boxes[number - 1]?.expressions);
   return (
     <span class={`text ${kind}`} title={process}>
-      {!isNamedAbove && <span class={`hue${(rows.columnOf[lane] ?? 0) % 6}`}>{process} </span>}
-      <b class={problem === undefined ? '' : 'failed'}>{label}</b>
+      {!hasWideLanes && <span class={hue}>{process} </span>}
+      <b class={problem !== undefined ? 'failed' : hasWideLanes && kind === 'step' ? hue : ''}>{label}</b>
       {received.length === 0 && kind !== 'marker' && argumentsText(args)}
       {kind === 'aborted' && ' (aborted)'}
       {diagram.loop?.from === number && <span class="badge">back to state {diagram.loop.to + 1}</span>}
       {problem !== undefined && <span class="badge failed">{clipped(problem.split('\n')[0] ?? '')}</span>}
-      {received.map(({ name = 'a message', args = '' }) => (
+      {box.expressions?.map(([name, value]) => (
         <span class="part">
-          gets <i>{name}</i>
-          {args !== '' && `(${args})`}
+          {name}: {(before.get(name) ?? value) === value ? clipped(value) : <mark>{clipped(value)}</mark>}
+        </span>
+      ))}
+      {received.map(({ from, name = 'a message', args = '' }) => (
+        <span class="part">
+          gets <i class={hasWideLanes && args !== '' && rows.rowOf[from] !== -1 ? 'spoken' : ''}>{name}</i>{' '}
+          {args}
         </span>
       ))}
       {sent.size > 0 && (

@@ -24,9 +24,12 @@ export function argumentsText(args: readonly Detail[] = []): string {
 
 export const signs = { '=': ' = ', '+': ' gains ', '-': ' loses ', ':': ' ' } as const;
 
-/** The changes in one line. The program counter comes last, because nearly every step changes it. */
+/** The changes in one line. Long values, such as mailboxes, come late. The program counter comes last. */
 export function changesText(changes: readonly BoxChange[] = []): string {
-  const rank = ([path]: BoxChange): number => Number(/^\.?pc\b/.test(path));
+  const rank = ([path, sign, value, before = '']: BoxChange): number => {
+    if (/^\.?pc\b/.test(path) || value === 'defaultInitValue') return 2;
+    return Number(sign !== ':' && Math.max(value.length, before.length) > 24);
+  };
   const sorted = changes.toSorted((a, b) => rank(a) - rank(b));
   return clipped(sorted.map(([path, sign, value]) => path + signs[sign] + value).join('; '));
 }

@@ -6,7 +6,6 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { explorerScript, pageOf } from '../../../checker/diagram/index.ts';
 import type { ExplorerPage } from '../../../checker/session/protocol.ts';
@@ -103,7 +102,7 @@ export async function serveExplorer(
       cause,
     });
   }
-  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const origin = `http://127.0.0.1:${(server.address() as { port: number }).port}`;
   return {
     address: `${origin}/${token}/`,
     oneTimeAddress: `${origin}/${invitation}`,

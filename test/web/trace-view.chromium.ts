@@ -1,0 +1,137 @@
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { Page } from 'playwright-core';
+import { describe, expect, it } from 'vitest';
+import { diagramOfLogs, diagramPage, validateRun } from '../../checker/index.ts';
+import type { Diagram } from '../../checker/index.ts';
+import { logsOf } from '../checker/conformance/log-lines.ts';
+import { a, mailSpec, parsed, send, take } from '../checker/conformance/mail.ts';
+import { runIn, temporaryFolder } from '../cli/harness.ts';
+import { eachWithPage, tabTo, use } from './page.ts';
+
+let page: Page;
+eachWithPage((next) => (page = next));
+
+const texts = (selector: string): Promise<string[]> => page.locator(selector).allTextContents();
+const shows = (selector: string): ReturnType<typeof expect.poll<string>> =>
+  expect.poll(async () => (await texts(selector)).join('|'), { timeout: 20_000 });
+
+async function showCheck(command: string, spec: string, ...args: readonly string[]): Promise<void> {
+  const folder = temporaryFolder();
+  await runIn(folder, command, resolve(spec), ...args, '--html', 'page.html');
+  await page.setContent(readFileSync(join(folder, 'page.html'), 'utf8'));
+}
+
+describe('the trace page', { timeout: 120_000 }, () => {
+  it('opens a failed validation at the failure, filters, and follows a message', async () => {
+    const logs = parsed(logsOf([send(a, 1), send(a, 2), take(1, 0, { [a]: 1 }), take(7, 1, { [a]: 2 })]));
+    await page.setContent(diagramPage(diagramOfLogs('run', logs, validateRun(mailSpec(), logs), mailSpec())));
+    await shows('aside pre').toContain('is 2 in the spec; the log has 7');
+    await shows('.sheet text').toBe('net 1');
+    await tabTo(page, 'Filter by label, message or value');
+    await page.keyboard.type('send');
+    await shows('.row b').toBe('send|send');
+    await use(page, 'Steps of the run', 'Home');
+    await use(page, /^net to/);
+    await shows('aside').toContain('read net["box"] = 1');
+    await use(page, /\.tla:\d+$/);
+    await shows('.source mark').toContain('take:');
+  });
+
+  it('draws only the visible part of 10,000 events, and has an overview', async () => {
+    const attempts = Array.from({ length: 5000 }, (_, count) => [
+      send(a, count + 1),
+      take(count + 1, 0, { [a]: count + 1 }),
+    ]);
+    await page.setContent(diagramPage(diagramOfLogs('long', parsed(logsOf(attempts.flat())))));
+    await shows('[aria-label=Messages] button').toBe('net 5,000');
+    await page.keyboard.press('End');
+    await shows('aside h2').toContain('10000.');
+    await shows('.row[aria-selected=true] .number').toBe('10000');
+    expect(await page.locator('.row').count()).toBeLessThan(40);
+    await page.click('.minimap');
+    await shows('.row .number').toContain('|5000|');
+  });
+
+  it.each([['check'], ['simulate', '--seed', '1']])(
+    'shows a counterexample of %s with its messages',
+    async (command, ...seed) => {
+      await showCheck(command, 'specs/locksvc/locksvc.tla', '--inv', 'Holders = {}', ...seed);
+      await shows('.row b.failed').toBe('enterCriticalSection');
+      await shows('aside').toMatch(/LockGranted from Server\(0\).*hasLock\[\d\] = TRUE was FALSE/);
+      await shows('[aria-label=State] mark').toContain('TRUE');
+    },
+  );
+
+  it('filters by process and by variable, and folds values', async () => {
+    await showCheck('check', 'specs/locksvc/locksvc.tla', '--inv', 'Holders = {}');
+    await use(page, /^network = /);
+    await shows('[aria-label=State] [aria-expanded=false] b').toMatch(/^network/);
+    await use(page, 'Variables');
+    await use(page, 'None');
+    await use(page, 'waiting', 'Space');
+    await page.keyboard.press('Escape');
+    await shows('.row b').toBe('(initial state)|serverLoop|enterCriticalSection');
+    await shows('[aria-label=State] b').toBe('waiting');
+    await use(page, 'Processes');
+    await use(page, 'Server(0)', 'Space');
+    await shows('.row b').toBe('(initial state)|enterCriticalSection');
+  });
+
+  it('shows the loop of a lasso', async () => {
+    await showCheck(
+      'check',
+      'test/oracle/pluscal/TrafficC.tla',
+      '-c',
+      resolve('test/oracle/pluscal/TrafficC_weak.cfg'),
+    );
+    await shows('.looping .number').toBe('5|6|7|8|9|10|11');
+    await shows('.badge').toContain('back to state 5');
+  });
+
+  it('folds local steps, in a diagram that has only the released fields', async () => {
+    const boxes = Array.from(
+      { length: 70 },
+      (_, at) => ({ lane: at % 2, label: `l${at}`, kind: 'step', place: 'log', details: [] }) as const,
+    );
+    const arrows = [{ from: 0, to: 69, isMessage: true }];
+    await page.setContent(
+      diagramPage({ title: '', verdict: '', notes: [], lanes: ['A', 'B'], boxes, arrows, focus: undefined }),
+    );
+    await shows('.row').toMatch(/^1l0.*\|2▸ 68 local steps: l1, l2.*\|70l69/);
+    for (const key of ['Home', 'ArrowDown', 'ArrowRight', 'ArrowDown']) await page.keyboard.press(key);
+    await shows('aside h2').toBe('3. A l2');
+    await page.keyboard.press('ArrowLeft');
+    await shows('.row .number').toBe('1|2|70');
+  });
+
+  it('keeps all text as text', async () => {
+    const text = '</script><!--<i id="markup">';
+    const entry = [text, `<<${JSON.stringify(text)}, ${JSON.stringify(text)}>>`] as const;
+    const box = {
+      lane: 0,
+      label: text,
+      kind: 'step',
+      place: text,
+      details: [entry],
+      args: [entry],
+      problem: text,
+    } as const;
+    const diagram: Diagram = {
+      ...{ title: text, verdict: text, notes: [text, text], lanes: [text, 'B'], focus: 1 },
+      boxes: [
+        box,
+        { ...box, lane: 1, source: { file: text, line: 1, column: 1 }, changes: [[text, '=', text]] },
+      ],
+      arrows: [{ from: 0, to: 1, isMessage: true, name: text, args: text }],
+      sources: [{ name: text, text }],
+    };
+    await page.setContent(diagramPage(diagram));
+    for (const tab of ['Step', 'Source', 'Overview']) {
+      await page.click(`.tabs >> text=${tab}`);
+      await shows(`.panel[aria-label=${tab}]`).toContain(text);
+      expect(await page.locator('#markup').count()).toBe(0);
+    }
+    expect([await page.title(), ...(await texts('h1'))]).toEqual([text, text]);
+  });
+});
