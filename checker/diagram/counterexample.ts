@@ -4,7 +4,7 @@ import { differences, faultDetails, stepName, variableText } from '../trace/inde
 import type { WritableTrace, TraceEnd, TraceState, TraceStep } from '../trace/index.ts';
 import { boxChanges } from './changes.ts';
 import type { Box, Detail, Diagram } from './diagram.ts';
-import { inferredArrows } from './inferred-arrows.ts';
+import { inferredMessages } from './inferred-arrows.ts';
 import { indexOfSpec } from './spec-index.ts';
 import type { SpecFiles, SpecIndex } from './spec-index.ts';
 
@@ -42,7 +42,9 @@ export function drawTrace(
       args: argumentsOf(step),
     };
   };
-  const boxes: Box[] = states.map((state) => ({
+  const { arrows, unread } = inferredMessages(states, index);
+  const boxes: Box[] = states.map((state, at) => ({
+    unread: unread.get(at),
     ...boxOf(state.step, '(initial state)'),
     ...valuesOf(state),
   }));
@@ -63,7 +65,7 @@ export function drawTrace(
     notes: [],
     lanes,
     boxes,
-    arrows: inferredArrows(states, index),
+    arrows,
     focus: last,
     loop,
   };

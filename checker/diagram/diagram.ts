@@ -46,6 +46,8 @@ export interface Box {
   /** The arguments and choices of the step. A branch, and an argument given by position, have an empty name. */
   readonly args?: readonly Detail[] | undefined;
   readonly changes?: readonly BoxChange[] | undefined;
+  /** The messages that the step sent and that nobody has received, each with its name and arguments. */
+  readonly unread?: readonly Detail[] | undefined;
   /** The variables after the step. */
   readonly state?: readonly Detail[] | undefined;
   readonly expressions?: readonly Detail[] | undefined;

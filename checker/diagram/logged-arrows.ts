@@ -1,6 +1,6 @@
-import { Digest } from '../conformance/logs/log.ts';
 import { loggedText, splitName } from '../conformance/index.ts';
 import type { LoggedAccess, TimelineEvent } from '../conformance/index.ts';
+import { Digest } from '../conformance/logs/log.ts';
 import type { Arrow } from './diagram.ts';
 import { messageName } from './message-name.ts';
 import type { SpecIndex } from './spec-index.ts';
@@ -47,18 +47,19 @@ export function loggedArrows(
       from: numbers.get(cause) as number,
       to,
       isMessage: senders.has(cause),
-      ...nameOf(senders.get(cause), spec),
+      ...(senders.has(cause) && loggedMessage(senders.get(cause) as LoggedAccess, spec)),
     }));
   });
   return { arrows, delivered };
 }
 
-function nameOf(read: LoggedAccess | undefined, spec: SpecIndex): Pick<Arrow, 'name' | 'args'> {
-  if (read === undefined) return {};
-  const [, name] = splitName(read.variable);
-  return read.value instanceof Digest
-    ? { name, args: loggedText(read.value) }
-    : messageName(read.value, name, spec);
+/** Names the message that an access carries. */
+export function loggedMessage(
+  { variable, value }: LoggedAccess,
+  spec: SpecIndex,
+): ReturnType<typeof messageName> {
+  const [, name] = splitName(variable);
+  return value instanceof Digest ? { name, args: loggedText(value) } : messageName(value, name, spec);
 }
 
 function follows({ needs }: TimelineEvent, { process, position }: TimelineEvent): boolean {

@@ -14,7 +14,7 @@ import {
 import type { ConformanceReport, Difference, Log, LoggedAccess, LoggedStep } from '../conformance/index.ts';
 import { plainPainter } from '../trace/index.ts';
 import type { Box, BoxChange, Detail, Diagram } from './diagram.ts';
-import { loggedArrows } from './logged-arrows.ts';
+import { loggedArrows, loggedMessage } from './logged-arrows.ts';
 import { indexOfSpec } from './spec-index.ts';
 import type { SpecFiles, SpecIndex } from './spec-index.ts';
 
@@ -93,6 +93,17 @@ function drawEvents(logs: readonly Log[], spec: SpecIndex): Drawing {
   const timeline = timelineOf(histories, lanes.length, ({ context }) => lanes.indexOf(context.name));
   const origin = timeline[0]?.logged.time ?? 0;
   const { arrows, delivered } = loggedArrows(timeline, spec);
+  const mailboxes = new Set([...delivered].map(({ variable }) => variable));
+  const effectsOf = (accesses: readonly LoggedAccess[]): Pick<Box, 'changes' | 'unread'> => {
+    const writes = accesses.filter((access) => access.kind === 'write' && !delivered.has(access));
+    const unread = writes
+      .filter(({ variable }) => mailboxes.has(variable))
+      .map((write) => loggedMessage(write, spec));
+    return {
+      changes: writes.filter(({ variable }) => !mailboxes.has(variable)).map(changeOf),
+      unread: unread.length === 0 ? undefined : unread.map(({ name, args }) => [name, args]),
+    };
+  };
   const boxes = timeline.map(
     ({ process, restarted, logged: { label, next, isAborted, place, accesses, choices, time } }): Box => ({
       lane: process,
@@ -100,9 +111,7 @@ function drawEvents(logs: readonly Log[], spec: SpecIndex): Drawing {
       kind: restarted !== undefined ? 'marker' : isAborted ? 'aborted' : 'step',
       place: placeText(place),
       source: spec.placeOf(label),
-      changes: isAborted
-        ? []
-        : accesses.filter((access) => access.kind === 'write' && !delivered.has(access)).map(changeOf),
+      ...effectsOf(isAborted ? [] : accesses),
       details: [
         ...accesses.map((access): Detail => [`${access.kind} ${nameOf(access)}`, loggedText(access.value)]),
         ...(choices.length === 0 ? [] : [['choices', choices.join(', ')] as const]),

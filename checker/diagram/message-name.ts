@@ -12,7 +12,11 @@ const addressField = /^m?(?:from|to|src|dst|source|dest|sender|receiver)$/i;
  * Names a message by its tag: the field `type`, `mtype`, `kind`, `tag` or `op` of a record, the first element of a
  * tuple, or the message itself. A message without a tag is named after `variable`.
  */
-export function messageName(message: Value, variable: string, spec: SpecIndex): Pick<Arrow, 'name' | 'args'> {
+export function messageName(
+  message: Value,
+  variable: string,
+  spec: SpecIndex,
+): Required<Pick<Arrow, 'name' | 'args'>> {
   const parts = partsOf(message);
   const tag = parts.find(
     ([field, value], index) =>

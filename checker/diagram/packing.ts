@@ -1,31 +1,56 @@
-import type { Box, Diagram } from './diagram.ts';
+import type { Arrow, Box, Diagram } from './diagram.ts';
 
-const lists = ['details', 'args', 'changes', 'state', 'expressions'] as const;
+/** For each field, its value in each item: an index into the table, a list of them, or -1 if the item lacks the field. */
+type Columns = Readonly<Record<string, readonly (number | readonly number[])[]>>;
 
-/** A diagram whose lists hold indices into `table`. Steps repeat most values, so this is a fraction of the size. */
-export interface PackedDiagram extends Omit<Diagram, 'boxes'> {
-  readonly boxes: readonly object[];
+/** A diagram that holds each value once. Steps repeat most values, so it is much smaller, and faster to parse. */
+export interface PackedDiagram extends Omit<Diagram, 'boxes' | 'arrows'> {
+  readonly boxes: Columns;
+  readonly arrows: Columns;
   readonly table: readonly unknown[];
-}
-
-function withLists(box: object, convert: (entry: never) => unknown): object {
-  const copy: Record<string, unknown> = { ...box };
-  for (const list of lists) copy[list] &&= (copy[list] as readonly never[]).map(convert);
-  return copy;
 }
 
 export function packDiagram(diagram: Diagram): PackedDiagram {
   const table: unknown[] = [];
   const indices = new Map<string, number>();
-  const indexOf = (entry: readonly string[]): number => {
-    const key = JSON.stringify(entry);
-    if (!indices.has(key)) indices.set(key, table.push(entry) - 1);
+  const indexOf = (value: unknown): number => {
+    const key = JSON.stringify(value);
+    if (!indices.has(key)) indices.set(key, table.push(value) - 1);
     return indices.get(key) as number;
   };
-  const boxes = diagram.boxes.map((box) => withLists(box.state ? { ...box, details: [] } : box, indexOf));
-  return { ...diagram, boxes, table };
+  const columnsOf = (items: readonly object[]): Columns => {
+    const columns: Record<string, (number | readonly number[])[]> = {};
+    items.forEach((item, at) => {
+      for (const [field, value] of Object.entries(item).filter(([, given]) => given !== undefined))
+        (columns[field] ??= items.map(() => -1))[at] = Array.isArray(value)
+          ? value.map(indexOf)
+          : indexOf(value);
+    });
+    return columns;
+  };
+  // Places share their file, and the view shows no `details` beside a state.
+  const boxes = diagram.boxes.map((box) => ({
+    ...box,
+    place: box.place.split(':'),
+    details: box.state ? [] : box.details,
+  }));
+  return { ...diagram, boxes: columnsOf(boxes), arrows: columnsOf(diagram.arrows), table };
 }
 
-export function unpackDiagram({ boxes, table, ...diagram }: PackedDiagram): Diagram {
-  return { ...diagram, boxes: boxes.map((box) => withLists(box, (index: number) => table[index]) as Box) };
+export function unpackDiagram({ boxes, arrows, table, ...diagram }: PackedDiagram): Diagram {
+  const itemsOf = <Item>(columns: Columns): Item[] => {
+    const items: Record<string, unknown>[] = [];
+    for (const [field, column] of Object.entries(columns))
+      column.forEach((cell, at) => {
+        const item = (items[at] ??= {});
+        if (typeof cell === 'number') item[field] = table[cell];
+        else
+          item[field] =
+            field === 'place'
+              ? cell.map((index) => table[index]).join(':')
+              : cell.map((index) => table[index]);
+      });
+    return items as Item[];
+  };
+  return { ...diagram, boxes: itemsOf<Box>(boxes), arrows: itemsOf<Arrow>(arrows) };
 }

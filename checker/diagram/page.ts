@@ -12,8 +12,8 @@ export function diagramPage(diagram: Diagram): string {
 
 /** A page whose script, one of web/pages, finds `data` in the element of that id. */
 export function pageOf(data: unknown, script: string): string {
-  // A logged value may contain "</script>".
-  const json = JSON.stringify(data).replaceAll('<', '\\u003c');
+  // A logged value may contain "</script>" or "<!--".
+  const json = JSON.stringify(data).replace(/<(?=[/!])/g, '\\u003c');
   return `${pageMark}
 <html lang="en">
 <head>

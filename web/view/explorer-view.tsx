@@ -67,6 +67,7 @@ function Explorer({ exploration, onSource }: Props & TraceOptions): JSX.Element 
       select={(box) => exploration.select(box)}
       tone={result === 'ok' ? 'ok' : result === 'incomplete' ? '' : 'failed'}
       explorer={{
+        isEmpty: spec === undefined,
         controls: <Controls exploration={exploration} />,
         steps: (openSource) => <NextSteps {...{ exploration, openSource }} />,
         expressions: <Expressions exploration={exploration} />,

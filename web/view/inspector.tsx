@@ -52,6 +52,13 @@ export function Inspector(props: InspectorProps): JSX.Element {
           </p>
         );
       })}
+      <Section title="Sent, but not received">
+        {box.unread?.map(([name, args]) => (
+          <li>
+            <b>{name}</b> {args}
+          </li>
+        )) ?? []}
+      </Section>
       <Section title={kind === 'marker' ? 'Effects' : 'Arguments'}>{valuesOf(box.args)}</Section>
       <Section title="Changes">
         {changes.filter(isShown).map(([path, sign, text, before = null]) => (

@@ -69,6 +69,21 @@ export function Lanes({ diagram, rows, selected, first, end, gutter, laneWidth }
       />
     ));
   });
+  // An unread message points inwards, and ends in the air.
+  const stubs = rows.rows.slice(first, end).flatMap(({ box }) => {
+    const [name] = boxes[box]?.unread?.[0] ?? [];
+    const [x, y] = [xOf(columnOf(box)), yOf(box)];
+    const side = 2 * columnOf(box) < rows.columns.length ? 1 : -1;
+    if (name === undefined) return [];
+    return (
+      <g class="unread">
+        <path d={`M${x} ${y}h${24 * side}m${-5 * side} -3.5l${5 * side} 3.5l${-5 * side} 3.5`} />
+        <text x={x + side * (30 + (name.length * letterWidth) / 2)} y={y}>
+          {name}
+        </text>
+      </g>
+    );
+  });
   const hasLoop = loop !== undefined && rowOf(loop.from) >= 0 && rowOf(loop.to) >= 0;
   return (
     <svg width={width} height={height} style={{ top: `${first * rowHeight}px` }} aria-hidden>
@@ -84,6 +99,7 @@ export function Lanes({ diagram, rows, selected, first, end, gutter, laneWidth }
       {arrows.map((one) => arrow(one, 'line'))}
       {[...named.values()].map(caption)}
       {arrows.map((one) => arrow(one, 'head'))}
+      {stubs}
       {dots}
     </svg>
   );

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { BlockedStep, EnabledStep, Route } from '../../checker/session/protocol.ts';
 import { startsWith } from './exploration.ts';
@@ -57,7 +57,7 @@ export function NextSteps({ exploration, openSource }: NextStepsProps): JSX.Elem
       ))}
       {blocked.length > 0 && <h3>Not enabled</h3>}
       {blocked.map((step) => (
-        <Blocked {...{ step, openSource }} />
+        <Blocked {...{ step, exploration, openSource }} />
       ))}
     </section>
   );
@@ -107,49 +107,50 @@ function Enabled({
   );
 }
 
+type Wait = BlockedStep['waitsFor'][number];
+
 const mostNames = 4;
 
 function Blocked({
   step,
+  exploration,
   openSource,
-}: {
-  readonly step: BlockedStep;
-  readonly openSource: OpenSource;
-}): JSX.Element {
+}: NextStepsProps & { readonly step: BlockedStep }): JSX.Element {
   const { names, place, waitsFor } = step;
-  const who =
-    names.slice(0, mostNames).join(', ') +
-    (names.length > mostNames ? ` and ${names.length - mostNames} more` : '');
-  const reasons = waitsFor.map(({ kind, text, value, values, place: position }) => ({
-    position,
-    text: (
-      <>
-        : <code>{clipped(text)}</code> {kind === 'with' ? 'is empty' : value ? 'is TRUE' : 'is FALSE'}
+  const others = names.length > mostNames ? ` and ${names.length - mostNames} more` : '';
+  const line = (
+    position: BlockedStep['place'],
+    reason: ComponentChildren,
+    values: Wait['values'] = [],
+  ): JSX.Element => (
+    <div class="step blocked">
+      <p>
+        {names.slice(0, mostNames).join(', ') + others}: {reason}
         <span class="reads faint">
-          {clipped(
-            values
-              .filter(({ name }) => !name.startsWith('$'))
-              .map((named) => `${named.name} = ${named.value}`)
-              .join('; '),
-          )}
+          {clipped(values.map(({ name, value }) => `${name} = ${value}`).join('; '))}
         </span>
-      </>
-    ),
-  }));
-  return (
-    <>
-      {(reasons.length > 0
-        ? reasons
-        : [{ position: place, text: ': the spec allows no such step here' }]
-      ).map(({ position, text }) => (
-        <div class="step blocked">
-          <p>
-            {who}
-            {text}
-          </p>
-          <SourceLink position={position} open={openSource} />
-        </div>
-      ))}
-    </>
+      </p>
+      <SourceLink position={position} open={openSource} />
+    </div>
   );
+  const lineOf = ({ kind, text, value, values, place: position }: Wait): JSX.Element => {
+    // The guard of a built-in mapping macro means little to the user. The first value is the mapped variable.
+    if (!exploration.state.spec?.sources.some(({ name }) => name === position.file))
+      return line(
+        place,
+        <>
+          waits for <code>{values[0]?.name ?? text}</code>
+        </>,
+        values.slice(0, 1),
+      );
+    const verdict = kind === 'with' ? 'is empty' : value ? 'is TRUE' : 'is FALSE';
+    return line(
+      position,
+      <>
+        <code>{clipped(text)}</code> {verdict}
+      </>,
+      values.filter(({ name }) => !name.startsWith('$')),
+    );
+  };
+  return <>{waitsFor.length > 0 ? waitsFor.map(lineOf) : line(place, 'the spec allows no such step here')}</>;
 }

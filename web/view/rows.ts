@@ -44,6 +44,9 @@ export interface Rows {
   readonly arrows: readonly Arrow[];
 }
 
+/** Lanes keep their order while a behaviour grows. */
+const byName = new Intl.Collator('en', { numeric: true });
+
 /** `log` for `log[1].term`. */
 export function variableOf(path: string): string {
   return /^[^.[]*/.exec(path)?.[0] ?? path;
@@ -68,7 +71,7 @@ export function surveyOf({ boxes, arrows, lanes, nodes = [] }: Diagram): Survey 
   return {
     arrowsAt,
     variables: [...new Set([...paths].map(variableOf))],
-    hasMessages: arrows.some(({ isMessage }) => isMessage),
+    hasMessages: arrows.some(({ isMessage }) => isMessage) || boxes.some(({ unread }) => unread),
     hasDependencies: arrows.some(({ isMessage }) => !isMessage),
     hasAborted: boxes.some(({ kind }) => kind === 'aborted'),
     hasNodes: nodeCount > 1 && nodeCount < lanes.length,
@@ -87,11 +90,11 @@ function matcher(diagram: Diagram, { arrowsAt }: Survey, text: string): (number:
     return known.get(entry) === true;
   };
   return (number) => {
-    const { details, args = [], changes = [], state } = diagram.boxes[number] as Box;
+    const { details, args = [], changes = [], unread = [], state } = diagram.boxes[number] as Box;
     return (
       has(nameOf(diagram, number)) ||
       arrowsAt[number]?.some(({ name = '', args = '' }) => has(`${name} ${args}`)) === true ||
-      [args, changes, state === undefined ? details : []].some((entries) => entries.some(isIn))
+      [args, changes, unread, state === undefined ? details : []].some((entries) => entries.some(isIn))
     );
   };
 }
@@ -130,13 +133,16 @@ export function rowsOf(diagram: Diagram, survey: Survey, filters: Filters): Rows
     shownCount += 1;
     used.add(laneOf(box.lane));
     const isLocal =
-      folds && !isLandmark(box, number) && !survey.arrowsAt[number]?.some(({ isMessage }) => isMessage);
+      folds &&
+      !box.unread &&
+      !isLandmark(box, number) &&
+      !survey.arrowsAt[number]?.some(({ isMessage }) => isMessage);
     if (!isLocal) endRun();
     if (isLocal) run.push(number);
     else rowOf[number] = rows.push({ box: number }) - 1;
   });
   endRun();
-  const columns = [...used].sort((a, b) => a - b);
+  const columns = [...used].sort((a, b) => byName.compare(lanes[a] ?? '', lanes[b] ?? ''));
   const arrows = diagram.arrows.filter(
     ({ from, to, isMessage }) =>
       (isMessage || filters.showsDependencies) &&

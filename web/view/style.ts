@@ -30,7 +30,8 @@ const rules = `.trace-view {
   .hue4 { color: light-dark(#56700c, #b7d667); } .hue5 { color: light-dark(#5b4bc9, #b3a9ff); }
   .faint, .aborted { color: var(--faint); } .ok { color: var(--good); } .failed, button.failed { color: var(--bad); }
   .part { margin-left: 10px; }
-  .badge { margin-left: 8px; padding: 0 7px; font-size: 12px; color: var(--loop); border: 1px solid; border-radius: 9px; white-space: nowrap; }
+  .badge { display: inline-block; max-width: 60%; overflow: hidden; text-overflow: ellipsis; vertical-align: middle; line-height: 16px;
+    margin-left: 8px; padding: 0 7px; font-size: 12px; color: var(--loop); border: 1px solid; border-radius: 9px; white-space: nowrap; }
   .badge.failed { color: var(--bad); background: var(--bad-paper); }
   .problem { margin: 6px 0; padding: 6px 8px; white-space: pre-wrap; overflow-wrap: anywhere; background: var(--bad-paper); border-left: 3px solid var(--bad); }
 
@@ -74,8 +75,9 @@ const rules = `.trace-view {
   .message, .dependency { fill: var(--faint); line { stroke: var(--faint); } }
   .dependency line { stroke-dasharray: 2 4; }
   g.selected { fill: var(--ink); line { stroke: var(--ink); stroke-width: 2; } }
+  .unread path { fill: none; stroke: var(--faint); } .unread text { font-style: italic; fill: var(--faint); }
   .loop { fill: none; stroke: var(--loop); stroke-width: 2; }
-  .sheet text, .edge text { font-size: 11px; fill: var(--ink); stroke: var(--paper); stroke-width: 4; stroke-linejoin: round;
+  :where(.sheet, .edge) text { font-size: 11px; fill: var(--ink); stroke: var(--paper); stroke-width: 4; stroke-linejoin: round;
     paint-order: stroke; text-anchor: middle; dominant-baseline: central; }
   .minimap { flex: none; width: 44px; height: 100%; background: var(--panel); border-left: 1px solid var(--rule); cursor: pointer; touch-action: none;
     path { fill: currentColor; opacity: 0.55; } .marker { fill: var(--ink); } .failed { fill: var(--bad); }

@@ -224,6 +224,11 @@ function StepText({
           sends <i>{[...sent].join(', ')}</i>
         </span>
       )}
+      {box.unread && (
+        <span class="part">
+          sends <i>{[...new Set(box.unread.map(([name]) => name))].join(', ')}</i> (unread)
+        </span>
+      )}
       <span class="part faint">{changesText(shown)}</span>
     </span>
   );

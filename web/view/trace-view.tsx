@@ -31,7 +31,8 @@ export function showTrace(element: HTMLElement, diagram: Diagram, options: Trace
 }
 
 function Recording({ diagram, onSource }: TraceOptions & { readonly diagram: Diagram }): JSX.Element {
-  const [selected, select] = useState(diagram.focus ?? -1);
+  // The selection follows the focus of a live run, until the user chooses a step.
+  const [selected = diagram.focus ?? -1, select] = useState<number>();
   const isFailure = diagram.boxes[diagram.focus ?? -1]?.problem !== undefined;
   return <TraceView {...{ diagram, selected, select, onSource }} tone={isFailure ? 'failed' : ''} />;
 }
@@ -48,6 +49,8 @@ interface TraceViewProps extends TraceOptions {
     readonly steps: (openSource: OpenSource) => ComponentChildren;
     readonly expressions: ComponentChildren;
     readonly graph: ComponentChildren;
+    /** True until the spec has compiled. */
+    readonly isEmpty: boolean;
   };
 }
 
@@ -120,11 +123,11 @@ export function TraceView({
         </div>
         <Notes notes={notes} />
         {explorer?.controls}
-        {!explorer?.graph && (
+        {!explorer?.graph && boxes.length > 0 && (
           <FilterBar {...{ diagram, survey, filters, setFilters }} shownCount={rows.shownCount} />
         )}
       </header>
-      <div class="panes">
+      <div class="panes" style={{ visibility: explorer?.isEmpty ? 'hidden' : '' }}>
         {explorer?.graph || (
           <Timeline {...{ diagram, survey, filters, rows, selected, select, setFilters }} />
         )}

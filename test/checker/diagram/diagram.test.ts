@@ -6,6 +6,7 @@ import { messageName } from '../../../checker/diagram/message-name.ts';
 import { packDiagram, unpackDiagram } from '../../../checker/diagram/packing.ts';
 import { SpecIndex } from '../../../checker/diagram/spec-index.ts';
 import { variableText } from '../../../checker/trace/index.ts';
+import { Source } from '../../../compiler/index.ts';
 import { parseTlaValue } from '../../../runtime/tla/index.ts';
 import { textsOf } from '../session/client.ts';
 
@@ -68,4 +69,23 @@ it.each([
 ])('describes the change from %s to %s', (before, after, text) => {
   const changes = boxChanges({ path: 'q', before: parseTlaValue(before), after: parseTlaValue(after) });
   expect(changes.map(([, sign, value]) => `${sign} ${value}`).join(', ')).toBe(text);
+});
+
+it('finds the queued and the unread messages in a mailbox of Resources', async () => {
+  const text = `---- MODULE Mail ---- EXTENDS Resources
+(* --mpcal Mail {
+  archetype A(ref net[_]) { one: net[2] := "first"; two: net[2] := "second"; }
+  archetype B(ref net[_]) { take: await net[2] = "first"; }
+  variables net = NewMailboxes({2});
+  process (P = 1) == instance A(ref net[_]) mapping net[_] via TcpMailbox;
+  process (Q = 2) == instance B(ref net[_]) mapping net[_] via TcpMailbox; } *)
+====`;
+  const mail = { source: new Source('Mail.tla', text), findModule: () => undefined, config: undefined };
+  const { value } = prepareModel({ ...mail, invariants: ['pc # <<"Done", "Done">>'] });
+  const { arrows, boxes } = diagramOfTrace(
+    (await checkModel(value as PreparedModel)).report.trace as Trace,
+    '',
+  );
+  expect(arrows).toEqual([{ from: 1, to: 3, isMessage: true, name: 'first', args: '' }]);
+  expect(boxes.map(({ unread }) => unread)).toEqual([undefined, undefined, [['second', '']], undefined]);
 });
