@@ -12,7 +12,7 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders random-specs mailbox-schedules generate check-generated bench bench-checker bench-view bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders explorer-oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-view bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
 .PHONY: run-cart crdt-faults bench-crdt run-counter run-pbstore replication-faults bench-replicated
 
@@ -74,6 +74,9 @@ oracle: $(DIST) ## Compare the built checker with TLC on the whole oracle, with 
 
 oracle-orders: $(MODULES) ## Compare depth-first and parallel searches with TLC on every algorithm of the oracle
 	ORACLE=all npx vitest run test/checker/oracle.test.ts --testTimeout 900000
+
+explorer-oracle: $(MODULES) ## Follow every step of the explorer in the oracle's models of up to 250,000 states (COUNT=n), and compare with TLC
+	COUNT=$(or $(COUNT),250000) npx vitest run --config vitest.long.config.ts against-tlc.long.ts
 
 random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts

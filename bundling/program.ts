@@ -80,7 +80,10 @@ export async function bundleLauncher(outfile: string, isWorker: boolean): Promis
 /** The licence texts of the libraries among a bundle's inputs. */
 export function licencesOf(inputs: readonly string[]): string {
   const folders = new Set(
-    inputs.flatMap((input) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(input)?.[0] ?? []),
+    // Every bundle with the checker has the script of the trace view, which is inlined as a text.
+    [...inputs, 'node_modules/preact'].flatMap(
+      (input) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/u.exec(input)?.[0] ?? [],
+    ),
   );
   const texts = [...folders].flatMap((folder) =>
     readdirSync(folder)

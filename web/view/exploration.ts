@@ -125,6 +125,10 @@ export class Exploration {
     void this.work();
   }
 
+  back(): void {
+    this.select(Math.max(-1, this.state.selected - 1));
+  }
+
   check(path: Route): void {
     this.enqueue(() => this.find({ kind: 'check', path }));
   }

@@ -90,7 +90,7 @@ function Controls({ exploration }: Props): JSX.Element {
   return (
     <>
       <div class="controls">
-        {button('Back', here.length > 0, () => exploration.select(here.length - 2))}
+        {button('Back', here.length > 0, () => exploration.back())}
         {button('Start again', !isChecking, () => exploration.open([]))}
         {button('Check', !isChecking, () => exploration.check([]))}
         {button('Check from here', !isChecking && here.length > 0, () => exploration.check(here))}

@@ -77,8 +77,11 @@ export function Lanes({ diagram, rows, selected, first, end, gutter, laneWidth }
     if (name === undefined) return [];
     return (
       <g class="unread">
-        <path d={`M${x} ${y}h${24 * side}m${-5 * side} -3.5l${5 * side} 3.5l${-5 * side} 3.5`} />
-        <text x={x + side * (30 + (name.length * letterWidth) / 2)} y={y}>
+        <path
+          d="M0 0h26m-5 -3.5l5 3.5l-5 3.5"
+          transform={`translate(${x} ${y}) scale(${side} 1) rotate(18)`}
+        />
+        <text x={x + side * (30 + (name.length * letterWidth) / 2)} y={y + 6}>
           {name}
         </text>
       </g>

@@ -26,7 +26,7 @@ export function NextSteps({ exploration, openSource }: NextStepsProps): JSX.Elem
     const distance = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     const all = moves();
     const next = distance && all[all.indexOf(event.target as HTMLElement) + distance];
-    if (event.key === 'Backspace') exploration.select(Math.max(-1, exploration.here.length - 2));
+    if (event.key === 'Backspace') exploration.back();
     else if (next) next.focus();
     else return;
     event.preventDefault();

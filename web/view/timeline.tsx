@@ -204,7 +204,7 @@ function StepText({
     <span class={`text ${kind}`} title={process}>
       {!hasWideLanes && <span class={hue}>{process} </span>}
       <b class={problem !== undefined ? 'failed' : hasWideLanes && kind === 'step' ? hue : ''}>{label}</b>
-      {received.length === 0 && kind !== 'marker' && argumentsText(args)}
+      {(received.length === 0 || process === '') && kind !== 'marker' && argumentsText(args)}
       {kind === 'aborted' && ' (aborted)'}
       {diagram.loop?.from === number && <span class="badge">back to state {diagram.loop.to + 1}</span>}
       {problem !== undefined && <span class="badge failed">{clipped(problem.split('\n')[0] ?? '')}</span>}
