@@ -1,3 +1,5 @@
+import { toTlaString } from '../../runtime/tla/index.ts';
+import type { Value } from '../../runtime/tla/index.ts';
 import { checkModel, traceExpressions } from '../check.ts';
 import type { CheckOptions } from '../check.ts';
 import { counted } from '../conformance/index.ts';
@@ -121,9 +123,15 @@ class Session {
     const known = this.expressions.get(text);
     if (known !== undefined) return known;
     const evaluate = confinement.sealed(() => model.traceExpression(text));
+    const forced = (before: State, after: State): Value => {
+      const value = evaluate(before, after);
+      // A lazy value may fail only when it is printed.
+      toTlaString(value);
+      return value;
+    };
     const expression: TraceExpression = {
       name: text,
-      evaluate: (before, after) => confinement.sealed(() => evaluate(before, after)),
+      evaluate: (before, after) => confinement.sealed(() => forced(before, after)),
     };
     this.expressions.set(text, expression);
     return expression;
@@ -135,11 +143,9 @@ class Session {
     const shown = [...this.alias, ...expressions.map((text) => this.expression(text))];
     const path = { ...pathThrough(positions), end: finding?.end };
     const trace = traceOf(model, path, { result: 'walk', violated: undefined }, shown);
-    const diagram = drawTrace(
-      trace,
-      finding?.result === 'incomplete' ? undefined : finding?.verdict,
-      this.index,
-    );
+    const problem = finding?.result === 'incomplete' ? undefined : finding?.verdict;
+    // Printing may evaluate the lazy parts of an expression's value again.
+    const diagram = this.confinement.sealed(() => drawTrace(trace, problem, this.index));
     const problems = this.problemsOn(positions);
     const boxes = diagram.boxes.map((box, at) => ({ ...box, problem: box.problem ?? problems[at] }));
     const last = path.states.length - 1;

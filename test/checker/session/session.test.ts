@@ -109,12 +109,14 @@ describe('a trace in a session', () => {
     const expressions = [
       'Own',
       'JsonDeserialize("other.json")',
+      'LET f[i \\in 1..2] == IF i = 1 THEN JsonDeserialize("other.json") ELSE f[1] IN f',
       'JsonSerialize("own.json", <<3>>)',
       'DOMAIN IOEnv',
     ];
     const { boxes } = await client.diagram([0, 0], expressions);
     expect(boxes[1]?.expressions?.map(([, value]) => value)).toEqual([
       '<<1>>',
+      expect.stringContaining('only the files that the spec reads'),
       expect.stringContaining('only the files that the spec reads'),
       expect.stringContaining('may not write'),
       '{}',
