@@ -1,6 +1,9 @@
-import type { CoreArgument, CoreDefinition, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
+import type { CoreArgument, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
 import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
 import type { ConstantSymbol } from '../resolve/index.ts';
+
+/** Each part of each annotated type is a query, so the cost of one must not grow with the number of definitions. */
+const positionsOf = new WeakMap<readonly LoweredOperator[], ReadonlyMap<DefinitionSymbol, number>>();
 
 /** The definitions that the expressions use, directly or through others, in their order. */
 export function reachableOperators(
@@ -8,20 +11,19 @@ export function reachableOperators(
   operators: readonly LoweredOperator[],
   replacements?: ReadonlyMap<ConstantSymbol, DefinitionSymbol>,
 ): readonly LoweredOperator[] {
-  const bySymbol = new Map<DefinitionSymbol, CoreDefinition>(
-    operators.map(({ symbol, definition }) => [symbol, definition]),
-  );
-  const wanted = new Set<DefinitionSymbol>();
+  const positions =
+    positionsOf.get(operators) ?? new Map(operators.map(({ symbol }, index) => [symbol, index]));
+  positionsOf.set(operators, positions);
+  const wanted = new Set<number>();
   const pending: CoreArgument[] = [...roots];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
     pending.push(...coreChildren(next));
     const symbol = next.kind === 'name' ? next.symbol : operatorUsedBy(next);
     const operator = symbol?.kind === 'constant' ? replacements?.get(symbol) : definitionUsedBy(next);
-    if (operator === undefined) continue;
-    const definition = bySymbol.get(operator);
-    if (definition === undefined || wanted.has(operator)) continue;
-    wanted.add(operator);
-    pending.push(...definitionChildren(definition));
+    const position = operator && positions.get(operator);
+    if (position === undefined || wanted.has(position)) continue;
+    wanted.add(position);
+    pending.push(...definitionChildren((operators[position] as LoweredOperator).definition));
   }
-  return operators.filter(({ symbol }) => wanted.has(symbol));
+  return [...wanted].sort((a, b) => a - b).map((position) => operators[position] as LoweredOperator);
 }
