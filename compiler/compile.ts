@@ -1,5 +1,5 @@
 import { analyze, withoutAllowed } from './analyze/index.ts';
-import { withoutConsequences, withoutHiddenLocals } from './consequences.ts';
+import { withoutConsequences, withoutHiddenLocals, withoutRepeatedNames } from './consequences.ts';
 import { depthProblem, withinStack } from './depth.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
@@ -12,7 +12,7 @@ import { lower } from './lower/index.ts';
 import { resolveSpec } from './resolve/index.ts';
 import type { FindModule, ResolvedSpec } from './resolve/index.ts';
 import type { Source } from './source/index.ts';
-import { parseModule } from './syntax/index.ts';
+import { parseModule, parseModuleOnce } from './syntax/index.ts';
 import type { ParsedModule, Unit } from './syntax/index.ts';
 import { withoutUnneededFormulas } from './unneeded-formulas.ts';
 
@@ -35,7 +35,7 @@ export function check(
   units: readonly Unit[] = [],
 ): PhaseResult<ResolvedSpec | undefined> {
   return withinStack(source, options.findModule, (findModule) =>
-    checkParsed(parseModule(source), { ...options, findModule }, units),
+    withoutRepeatedNames(checkParsed(parseModuleOnce(source), { ...options, findModule }, units)),
   );
 }
 
@@ -79,7 +79,7 @@ function onlyMarkersAreWrong({ value, diagnostics }: ParsedModule): boolean {
  */
 export function compile(source: Source, options: CompileOptions): PhaseResult<EmittedModule | undefined> {
   return withinStack(source, options.findModule, (findModule) =>
-    compiled(source, { ...options, findModule }),
+    withoutRepeatedNames(compiled(source, { ...options, findModule })),
   );
 }
 

@@ -1,7 +1,8 @@
-import type { Diagnostic, DiagnosticCode } from './diagnostics/index.ts';
+import type { Diagnostic, DiagnosticCode, PhaseResult } from './diagnostics/index.ts';
 import type { Span } from './source/index.ts';
 import { spanText } from './source/index.ts';
-import type { Algorithm, ParsedModule } from './syntax/index.ts';
+import { walk } from './syntax/index.ts';
+import type { Algorithm, Module, ParsedModule, Statement } from './syntax/index.ts';
 
 /** The codes for uses of undeclared names. */
 const unknown: ReadonlySet<DiagnosticCode> = new Set([
@@ -9,8 +10,8 @@ const unknown: ReadonlySet<DiagnosticCode> = new Set([
 ]);
 
 /**
- * Removes follow-on diagnostics from a module that only partly parsed. Drops unknown names that occur in an unparsed
- * part or next to a syntax error, everything about damaged bodies and sections, and all warnings.
+ * Removes follow-on diagnostics from a module that only partly parsed. Drops unknown names that the unparsed or missing
+ * text may have declared, everything about damaged bodies and sections, and all warnings.
  */
 export function withoutConsequences(
   diagnostics: readonly Diagnostic[],
@@ -18,20 +19,84 @@ export function withoutConsequences(
 ): readonly Diagnostic[] {
   const words = new Set(broken.flatMap((span) => spanText(span).match(/\w+/g) ?? []));
   const algorithm = module.units.find((unit) => unit.kind === 'algorithmUnit')?.algorithm;
-  const damaged = algorithm === undefined ? [] : damagedParts(algorithm, broken);
+  const errors = syntaxErrors.filter(({ severity }) => severity === 'error').map(({ span }) => span);
+  const damaged = algorithm === undefined ? [] : damagedParts(algorithm, [...broken, ...errors]);
+  // Without its `(*`, an algorithm is the faulty end of the definition above it.
+  const isAlgorithmLost = algorithm === undefined && (words.has('algorithm') || words.has('mpcal'));
+  const undeclared = errors.map((error) => (isAlgorithmLost ? undefined : scopeOfLoss(error, module)));
   const lineOf = ({ source, start }: Span): string => `${source.name}:${source.positionAt(start).line}`;
   const lines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
-  return diagnostics.filter(({ code, severity, span }) => {
+  return diagnostics.filter(({ code, severity, span, related }) => {
     if (severity === 'warning') return false;
     if (broken.some((part) => overlap(part, span))) return false;
     // The names visible to formulas depend on the processes, and one of those may be unparsed.
     if (code === 'MP209' && damaged.length > 0) return false;
     if (unknown.has(code) && (spanText(span).match(/\w+/g) ?? []).some((word) => words.has(word)))
       return false;
-    if (unknown.has(code) && lines.has(lineOf(span))) return false;
+    if (lines.has(lineOf(span))) return false;
+    // A call does not fit a declaration that has lost parameters.
+    if (
+      related.some(
+        (other) => lines.has(lineOf(other.span)) || damaged.some((part) => overlap(part, other.span)),
+      )
+    )
+      return false;
+    if (needsDeclaration(code) && undeclared.some((part) => part === undefined || overlap(part, span)))
+      return false;
     const isAboutNames = code.startsWith('MP2') || unknown.has(code);
     return isAboutNames || !damaged.some((part) => overlap(part, span));
   });
+}
+
+/** The hints for other languages turn an unknown name such as `in` into MP103. */
+function needsDeclaration(code: DiagnosticCode): boolean {
+  return unknown.has(code) || code === 'MP103' || code === 'MP209' || code === 'MP214';
+}
+
+const selfContained: ReadonlySet<string> = new Set([
+  ...['operatorDefinition', 'functionDefinition', 'assume', 'assign', 'await', 'assert', 'print', 'yield'],
+]);
+
+/**
+ * The text that could use the names which a faulty line has lost: the rest of its definition, simple statement or body.
+ * Undefined if the line is among declarations, whose names may be used anywhere.
+ */
+function scopeOfLoss(error: Span, module: Module): Span | undefined {
+  let scope: Span | undefined;
+  walk(module.units, (node) => {
+    const { span, body } = node as { readonly span?: Span; readonly body?: readonly Statement[] | object };
+    if (span === undefined || error.start <= span.start || error.start >= span.end) return 'skip';
+    const first = Array.isArray(body) ? (body as readonly Statement[])[0] : undefined;
+    const isInBody = scope === undefined && first !== undefined && first.span.start <= error.start;
+    if (isInBody || node.kind === 'mappingMacro' || selfContained.has(node.kind))
+      scope = { ...span, start: error.start };
+    return selfContained.has(node.kind) ? 'skip' : undefined;
+  });
+  return scope;
+}
+
+/** Up to this many unknown names are all reported, and a repeated one points to this many further uses. */
+const fewUses = 3;
+
+/** A lost declaration makes every use of its name an error. Where there are many, each file reports a name once. */
+export function withoutRepeatedNames<T>(result: PhaseResult<T>): PhaseResult<T> {
+  const unknowns = result.diagnostics.filter(({ code }) => code === 'MP201');
+  if (unknowns.length <= fewUses) return result;
+  const keyOf = ({ span, message }: Diagnostic): string => `${span.source.name} ${message}`;
+  const uses = new Map(unknowns.map((one): [string, Diagnostic[]] => [keyOf(one), []]));
+  for (const one of unknowns) uses.get(keyOf(one))?.push(one);
+  const diagnostics = result.diagnostics.flatMap((one) => {
+    const [first = one, ...others] = uses.get(keyOf(one)) ?? [];
+    if (first !== one) return [];
+    const more = others.length - fewUses;
+    const further = others.slice(0, fewUses).map(({ span }, index) => ({
+      span,
+      message:
+        index === fewUses - 1 && more > 0 ? `also used here, and ${more} more below` : 'also used here',
+    }));
+    return [{ ...one, related: [...one.related, ...further] }];
+  });
+  return { ...result, diagnostics };
 }
 
 /** An instance that misnames its archetype hides that archetype's locals from formulas. Report only the wrong name. */

@@ -1,7 +1,7 @@
 import { closest, errorAt, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
-import { parseFurtherModule, parseModule, parseTranslated } from '../syntax/index.ts';
-import type { MappingMacroDefinition, Module, Name, Unit } from '../syntax/index.ts';
+import { parseFurtherModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
+import type { MappingMacroDefinition, Module, Name, ParsedModule, Unit } from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
@@ -26,6 +26,17 @@ const longestChain = 200;
 const mostCopiedCharacters = 10_000_000;
 /** Even an empty module costs as much as this many characters. */
 const charactersPerCopy = 2000;
+
+const parsedLibraries = new Map<string, ParsedModule>();
+
+/** A built-in module can be longer than the spec, and an editor loads it after every keystroke. */
+function parsedLibrary(name: string, definitions: string): ParsedModule {
+  const parsed =
+    parsedLibraries.get(name) ??
+    parseModule(new Source(`${name}.tla`, `---- MODULE ${name} ----${definitions}====\n`));
+  parsedLibraries.set(name, parsed);
+  return parsed;
+}
 
 /** Parses each module once, and detects circular dependencies. */
 export class ModuleLoader {
@@ -147,7 +158,7 @@ export class ModuleLoader {
     if (this.parsed.has(name.text)) return this.parsed.get(name.text);
     const file = this.findModule(name.text);
     const [main] = this.underWay;
-    const result = file === undefined ? main && parseFurtherModule(main, name.text) : parseModule(file);
+    const result = file === undefined ? main && parseFurtherModule(main, name.text) : parseModuleOnce(file);
     if (result !== undefined) {
       this.findings.report(...result.diagnostics);
       this.findings.allowances.push(...result.allowances);
@@ -184,10 +195,7 @@ export class ModuleLoader {
     const standard = standardModule(text);
     const definitions = Object.hasOwn(libraryModules, text) ? libraryModules[text] : undefined;
     if (this.builtIns.has(text) || (standard ?? definitions) === undefined) return this.builtIns.get(text);
-    const written =
-      definitions === undefined
-        ? undefined
-        : parseModule(new Source(`${text}.tla`, `---- MODULE ${text} ----${definitions}====\n`));
+    const written = definitions === undefined ? undefined : parsedLibrary(text, definitions);
     this.findings.report(...(written?.diagnostics ?? []));
     const units = written?.value.units ?? [];
     const module: Module = {

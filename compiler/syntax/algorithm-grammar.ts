@@ -14,7 +14,7 @@ import type {
   StateVariable,
   Statement,
 } from './algorithms.ts';
-import type { IToken } from './chevrotain.ts';
+import type { IToken, TokenType } from './chevrotain.ts';
 import type { Span } from '../source/index.ts';
 import type { Expression, Name } from './expressions.ts';
 import type { Token, TokenText } from './lexer.ts';
@@ -55,7 +55,11 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** Parses an algorithm, starting after the keyword `algorithm` or `mpcal`. */
   parseAlgorithm(text: TokenText, start: AlgorithmStart, options: readonly string[]): Algorithm {
     this.begin(text, true);
-    this.braces = this.next(t.LeftBrace, 1) || start.dialect === 'mpcal';
+    const count = (type: TokenType): number =>
+      text.tokens.filter(({ tokenType }) => tokenType === type).length;
+    const isWordy = count(t.BeginWord) + count(t.EndWord) > 0;
+    this.hasLostBrace = count(t.RightBrace) > count(t.LeftBrace);
+    this.braces = this.next(t.LeftBrace, 1) || start.dialect === 'mpcal' || !isWordy;
     this.isForTranslator = start.dialect === 'pluscal';
     return this.algorithm(start, options);
   }
@@ -81,9 +85,9 @@ export class AlgorithmGrammar extends StatementGrammar {
       let name: Name | undefined;
       const all = (): void => {
         name = this.SUBRULE(this.identifier);
-        this.OPTION(() => this.CONSUME(t.LeftBrace));
+        if (!this.braces || !this.lacks(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
         this.SUBRULE(this.sections, { ARGS: [sections, options] });
-        this.SUBRULE(this.algorithmEnd);
+        if (this.RECORDING_PHASE || !this.next(t.EOF) || !this.isDamaged) this.SUBRULE(this.algorithmEnd);
       };
       if (this.RECORDING_PHASE) all();
       else
@@ -140,7 +144,9 @@ export class AlgorithmGrammar extends StatementGrammar {
       return;
     }
     const order = new SectionOrder();
-    while (!this.next(t.EOF) && !this.next(t.RightBrace) && !this.next(t.EndWord)) {
+    while (!this.atAlgorithmEnd()) {
+      this.sectionStart = this.ahead().startOffset;
+      this.openBraces = 2;
       const problem = order.problemWith(this.ahead());
       if (problem !== undefined) this.refused(this.ahead(), problem.message, problem.hint);
       this.attempt(
@@ -148,16 +154,49 @@ export class AlgorithmGrammar extends StatementGrammar {
           this.fairBody(into, options);
           this.SUBRULE1(this.section, { ARGS: [into] });
         },
-        () => this.skipSection(),
+        (first) => this.skipSection(first),
         () => undefined,
       );
     }
   });
 
-  /** Moves to the next section, or to what looks like the end of the algorithm. */
-  private skipSection(): void {
-    do this.SKIP_TOKEN();
-    while (!this.next(t.EOF) && !(this.atSection() && this.ahead().firstOnLine));
+  /** After a syntax error, a closer that further sections follow is stray. */
+  private atAlgorithmEnd(): boolean {
+    if (!this.next(t.RightBrace) && !this.next(t.EndWord)) return this.next(t.EOF);
+    if (this.next(t.AlgorithmWord, 1) || !this.isDamaged) return true;
+    return !this.hasSectionAhead();
+  }
+
+  private hasSectionAhead(): boolean {
+    for (let distance = 0; !this.next(t.EOF, distance); distance += 1) {
+      const token = this.ahead(distance);
+      if (token.firstOnLine && this.atSection(distance)) return true;
+    }
+    return false;
+  }
+
+  /** Moves to the next section. Variables that a body follows belong to the section that failed. */
+  private skipSection(first: Token): void {
+    if (this.position === first.index) this.SKIP_TOKEN();
+    for (; !this.next(t.EOF); this.SKIP_TOKEN())
+      if (this.atSection() && this.ahead().firstOnLine && !this.atLocals()) return;
+  }
+
+  private atLocals(): boolean {
+    if (!this.next(t.VariablesWord)) return this.next(t.BeginWord);
+    let distance = 1;
+    for (; !this.next(t.EOF, distance) && !this.atSection(distance); distance += 1)
+      if (this.next(t.Colon, distance + 1) && this.next(t.LeftBrace, distance - 1)) return true;
+    return this.next(t.BeginWord, distance);
+  }
+
+  /** Runs a rule for a part of a section. After a failure, the section resumes at a token that `isNext` accepts. */
+  private recovering(rule: () => unknown, isNext: () => boolean): void {
+    const skip = (): void => {
+      while (!this.next(t.EOF) && !this.atSection() && !isNext()) this.SKIP_TOKEN();
+    };
+    if (this.RECORDING_PHASE) rule();
+    else this.attempt(rule, skip, () => undefined, false);
   }
 
   private readonly section = this.RULE('section', (into: Sections): void => {
@@ -211,7 +250,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const list: StateVariable[] = [];
     this.CONSUME(t.VariablesWord);
     this.MANY({
-      GATE: () => !this.atSection(),
+      GATE: () => !this.atSection() && !this.atLabel(),
       DEF: () => {
         list.push(this.SUBRULE(this.stateVariable));
         this.OPTION(() =>
@@ -352,9 +391,12 @@ export class AlgorithmGrammar extends StatementGrammar {
   /** `(a, ref b[_], c = 1)` */
   private readonly parameters = this.RULE('parameters', (): Parameter[] => {
     const params: Parameter[] = [];
-    this.CONSUME(t.LeftParenthesis);
-    this.MANY_SEP({ SEP: t.Comma, DEF: () => params.push(this.SUBRULE(this.parameter)) });
-    this.CONSUME(t.RightParenthesis);
+    const list = (): void => {
+      this.CONSUME(t.LeftParenthesis);
+      this.MANY_SEP({ SEP: t.Comma, DEF: () => params.push(this.SUBRULE(this.parameter)) });
+      this.CONSUME(t.RightParenthesis);
+    };
+    this.recovering(list, () => this.next(t.LeftBrace) || this.atLabel());
     return params;
   });
 
@@ -373,13 +415,14 @@ export class AlgorithmGrammar extends StatementGrammar {
     this.CONSUME(t.MacroWord);
     const name = this.SUBRULE(this.identifier);
     this.CONSUME(t.LeftBrace);
+    this.openBraces = 3;
     const readWord = this.CONSUME(t.ReadWord);
-    const read = this.SUBRULE(this.block);
+    const read = this.SUBRULE(this.block, { ARGS: [true] });
     const readSpan = this.spanFrom(readWord);
     const writeWord = this.CONSUME(t.WriteWord);
-    const write = this.SUBRULE2(this.block);
+    const write = this.SUBRULE2(this.block, { ARGS: [true] });
     const writeSpan = this.spanFrom(writeWord);
-    this.CONSUME(t.RightBrace);
+    if (!this.lacksCloser(t.RightBrace)) this.CONSUME(t.RightBrace);
     return { kind: 'mappingMacro', name, read, readSpan, write, writeSpan, span: this.spanFrom(first) };
   });
 
@@ -428,7 +471,7 @@ export class AlgorithmGrammar extends StatementGrammar {
     const name = this.SUBRULE(this.identifier);
     const relation = this.SUBRULE(this.relation);
     const id = this.SUBRULE(this.expression);
-    this.OPTION2({ GATE: () => bracket !== undefined, DEF: () => this.CONSUME(t.RightParenthesis) });
+    if (bracket !== undefined && !this.lacks(t.RightParenthesis, bracket)) this.CONSUME(t.RightParenthesis);
     this.checkParentheses('process', bracket, [name, id]);
     return { name, relation, id };
   });
@@ -443,7 +486,11 @@ export class AlgorithmGrammar extends StatementGrammar {
       const mappings: MappingClause[] = [];
       this.MANY({
         GATE: () => !this.next(t.MacroWord, 1),
-        DEF: () => mappings.push(this.SUBRULE(this.mappingClause)),
+        DEF: () =>
+          this.recovering(
+            () => mappings.push(this.SUBRULE(this.mappingClause)),
+            () => this.next(t.MappingWord) || this.next(t.Semicolon) || this.next(t.RightBrace),
+          ),
       });
       return {
         kind: 'archetypeInstance',

@@ -50,6 +50,8 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   protected isForTranslator = false;
   /** A failure at this token follows from an earlier one and is not reported. */
   private quietAt = -1;
+  /** The offset at which the current section starts. */
+  protected sectionStart = 0;
 
   /** With `validate`, chevrotain checks the grammar for ambiguities, which takes longer than parsing. */
   constructor(validate: boolean) {
@@ -69,6 +71,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     this.diagnostics = [];
     this.fairMarks = new FairMarks(text);
     this.quietAt = -1;
+    this.sectionStart = 0;
     this.expressions = new ExpressionParser(text, this.diagnostics);
     this.expressions.inStatement = inStatement;
     this.input = [...text.tokens];
@@ -150,15 +153,23 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   /** Skips the rest of a definition that starts in the given column. */
   protected abstract skipDefinition(column: number): void;
 
-  /** Runs a rule. On failure it reports the error, calls `resync` and returns the result of `otherwise`. */
-  protected attempt<T>(rule: () => T, resync: (first: Token) => void, otherwise: (first: Token) => T): T {
+  /**
+   * Runs a rule. On failure it reports the error, calls `resync` and returns the result of `otherwise`. In a loop, it
+   * must advance.
+   */
+  protected attempt<T>(
+    rule: () => T,
+    resync: (first: Token) => void,
+    otherwise: (first: Token) => T,
+    mustAdvance = true,
+  ): T {
     const first = this.ahead();
     try {
       return rule();
     } catch (error) {
       this.note(error);
       resync(first);
-      if (this.position <= first.index) this.SKIP_TOKEN();
+      if (mustAdvance && this.position <= first.index) this.SKIP_TOKEN();
       this.quietAt = this.position;
       this.expressions.broken.push(this.spanFrom(first));
       return otherwise(first);
@@ -186,6 +197,22 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   private reportHere(diagnostic: () => Diagnostic): void {
     if (this.position !== this.quietAt) this.diagnostics.push(diagnostic());
     this.quietAt = this.position;
+  }
+
+  /**
+   * True after a syntax error in the current section. That error may have lost a brace or a keyword, so blocks that do
+   * not match are not reported.
+   */
+  protected get isDamaged(): boolean {
+    const { startOffset } = this.ahead();
+    const isHere = ({ severity, span }: Diagnostic): boolean =>
+      severity === 'error' && this.sectionStart <= span.start && span.start <= startOffset;
+    return this.diagnostics.some(isHere) || this.text.diagnostics.some(isHere);
+  }
+
+  /** Like `lacks`, for a token that closes a block. */
+  protected lacksCloser(type: TokenType, opened?: IToken): boolean {
+    return !this.RECORDING_PHASE && !this.next(type) && (this.isDamaged || this.lacks(type, opened));
   }
 
   /**

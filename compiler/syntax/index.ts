@@ -6,7 +6,14 @@
 export type * from './algorithms.ts';
 export type * from './expressions.ts';
 export type * from './modules.ts';
-export { parseExpression, parseFurtherModule, parseModule, parseTranslated, parseUnits } from './parse.ts';
+export {
+  parseExpression,
+  parseFurtherModule,
+  parseModule,
+  parseModuleOnce,
+  parseTranslated,
+  parseUnits,
+} from './parse.ts';
 export type { ParsedModule } from './parse.ts';
 export type { AnnotationComment } from './annotations.ts';
 export { algorithmText, commentBefore } from './comments.ts';

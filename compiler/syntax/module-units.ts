@@ -7,7 +7,7 @@ import { ExpressionParser } from './expression-parser.ts';
 import type { Expression, Name } from './expressions.ts';
 import { tokenSpan } from './lexer.ts';
 import type { Token, TokenText } from './lexer.ts';
-import type { Module, Unit } from './modules.ts';
+import type { Module, OperatorParameter, Unit } from './modules.ts';
 import { readStatement } from './theorems.ts';
 import * as t from './tokens.ts';
 
@@ -21,6 +21,7 @@ const unitWords = new Set([
   t.Local,
   t.InstanceWord,
   t.Recursive,
+  t.Extends,
 ]);
 
 /** A module's algorithm, with the offset that orders it among the units. */
@@ -56,13 +57,16 @@ export class ModuleReader {
     const start = this.parser.startOffset;
     let name: Name = { kind: 'name', text: '', span: tokenSpan(this.text.source, this.parser.peek()) };
     const units: Unit[] = [];
-    let extended: readonly Name[] = [];
+    const extended: Name[] = [];
     this.recovering(() => {
       this.parser.expect(t.Dashes);
       this.parser.expect(t.ModuleWord);
       name = this.parser.name('the name of the module');
       this.parser.expect(t.Dashes);
-      if (this.parser.accept(t.Extends)) extended = this.names('the name of a module');
+    });
+    this.recovering(() => {
+      if (this.parser.accept(t.Extends))
+        this.list('the name of a module', extended, (what) => this.parser.name(what));
     });
     while (!this.atEnd()) {
       this.placeAlgorithm(units, this.parser.startOffset);
@@ -97,13 +101,12 @@ export class ModuleReader {
     units.push({ kind: 'algorithmUnit', algorithm, span: algorithm.span });
   }
 
-  private names(purpose: string): Name[] {
-    const names: Name[] = [];
+  /** Adds the entries of a list to `list`, so that those before a mistake are kept. */
+  private list<T>(purpose: string, list: T[], entry: (purpose: string) => T): void {
     do {
       if (startsDefinition(this.text, this.parser.position)) this.parser.fail(`Expected ${purpose}`);
-      names.push(this.parser.name(purpose));
+      list.push(entry(purpose));
     } while (this.parser.accept(t.Comma));
-    return names;
   }
 
   private unit(units: Unit[]): void {
@@ -117,13 +120,15 @@ export class ModuleReader {
         return;
       case t.Constant: {
         parser.advance();
-        const constants = parser.parameterList();
+        const constants: OperatorParameter[] = [];
+        this.recovering(() => this.list('a name', constants, () => parser.parameter()), first);
         units.push({ kind: 'constants', constants, span: parser.spanFrom(start) });
         return;
       }
       case t.VariableWord: {
         parser.advance();
-        const names = this.names('the name of a variable');
+        const names: Name[] = [];
+        this.recovering(() => this.list('the name of a variable', names, (what) => parser.name(what)), first);
         units.push({ kind: 'variables', names, span: parser.spanFrom(start) });
         return;
       }
@@ -208,15 +213,13 @@ export class ModuleReader {
   }
 
   /** Runs a parsing step. On failure it reports the error and skips to the next unit. */
-  private recovering(step: () => void): void {
-    const before = this.parser.position;
-    const first = this.text.tokens[before] ?? this.text.endToken;
+  private recovering(step: () => void, first = this.parser.peek()): void {
     try {
       step();
     } catch (failure) {
       this.note(failure);
       this.parser.forget();
-      if (this.parser.position === before) this.parser.position += 1;
+      if (this.parser.position === first.index) this.parser.position += 1;
       this.skipUnit(first);
       this.parser.broken.push(this.parser.spanFrom(first.startOffset));
     }

@@ -45,6 +45,15 @@ interface ParsedAlgorithm {
   readonly comments: readonly Comment[];
 }
 
+const parsedSources = new WeakMap<Source, ParsedModule>();
+
+/** Like `parseModule`, for callers that read the same source repeatedly, as an editor reads the unchanged modules. */
+export function parseModuleOnce(source: Source): ParsedModule {
+  const parsed = parsedSources.get(source) ?? parseModule(source);
+  parsedSources.set(source, parsed);
+  return parsed;
+}
+
 /** Parses the first module of a `.tla` file, and its algorithm. Text before the module is ignored. */
 export function parseModule(source: Source): ParsedModule {
   const start = moduleStart(source.text);

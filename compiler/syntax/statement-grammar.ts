@@ -3,17 +3,13 @@ import type { IfStatement, Label, Statement, WithBinding } from './algorithms.ts
 import type { IToken, TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
 import type { Expression } from './expressions.ts';
+import type { Token } from './lexer.ts';
 import { SimpleStatementGrammar } from './simple-statement-grammar.ts';
-import { compoundWords } from './statement-recovery.ts';
+import { compoundWords, outerWords } from './statement-recovery.ts';
 import * as t from './tokens.ts';
 
 /** The maximum nesting of statements. It is far above real use, and within the limits of the call stack. */
 export const statementDepthLimit = 100;
-
-/** The keywords after `end` that close something larger than a statement. */
-const outerWords: ReadonlySet<TokenType> = new Set([
-  ...[t.AlgorithmWord, t.ProcessWord, t.ProcedureWord, t.MacroWord, t.DefineWord],
-]);
 
 /** `if` or `elsif` with its condition and branch. */
 interface Arm {
@@ -68,29 +64,38 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   );
 
   /** `{ ... }` */
-  protected readonly block = this.RULE('block', (): Statement[] => {
-    const opened = this.CONSUME(t.LeftBrace);
-    const body = this.SUBRULE(this.sequence);
-    if (this.lacks(t.RightBrace, opened)) return body;
+  protected readonly block = this.RULE('block', (isBody?: boolean): Statement[] => {
+    const opened = isBody === true && this.lacksCloser(t.LeftBrace) ? undefined : this.CONSUME(t.LeftBrace);
+    const body = this.SUBRULE(this.sequence, { ARGS: [isBody] });
+    if (this.lacksCloser(t.RightBrace, opened)) return body;
     this.CONSUME(t.RightBrace);
     return body;
   });
 
   /** The body of a macro, procedure or process: `{ ... }`, or `begin ...` up to `end`. */
-  protected readonly body = this.RULE('body', (): Statement[] =>
-    this.OR<Statement[]>([
-      { GATE: () => this.braces, ALT: () => this.SUBRULE(this.block) },
+  protected readonly body = this.RULE('body', (): Statement[] => {
+    const whole = { ARGS: [true] as [boolean] };
+    if (!this.RECORDING_PHASE && !this.next(t.LeftBrace) && !this.next(t.BeginWord)) {
+      if (!this.isDamaged) this.report('Expected `{` or `begin`');
+      if (this.braces) return this.SUBRULE1(this.block, whole);
+      const first = this.ahead();
+      while (!this.next(t.EOF) && !this.atSection() && !this.atLabel()) this.SKIP_TOKEN();
+      this.expressions.broken.push(this.spanFrom(first));
+      if (!this.next(t.BeginWord)) return this.SUBRULE1(this.sequence, whole);
+    }
+    return this.OR<Statement[]>([
+      { GATE: () => this.braces, ALT: () => this.SUBRULE(this.block, whole) },
       {
         ALT: () => {
           this.CONSUME(t.BeginWord);
-          return this.SUBRULE(this.sequence);
+          return this.SUBRULE(this.sequence, whole);
         },
       },
-    ]),
-  );
+    ]);
+  });
 
   /** Statements up to the end of the enclosing construct. */
-  protected readonly sequence = this.RULE('sequence', (): Statement[] => {
+  protected readonly sequence = this.RULE('sequence', (isBody?: boolean): Statement[] => {
     const statements: Statement[] = [];
     if (this.RECORDING_PHASE) {
       this.MANY(() => {
@@ -99,11 +104,26 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       });
       return statements;
     }
-    while (!this.atSequenceEnd()) {
+    for (;;) {
+      if (this.atSequenceEnd()) {
+        if (isBody === true && this.skipStrayCloser()) continue;
+        break;
+      }
+      // In C syntax, these follow the `}` of a block whose `{` is lost.
+      const isContinuation = this.next(t.ElseStatement) || this.next(t.OrWord);
+      if (isContinuation && this.hasLostBrace && this.isDamaged) {
+        this.SKIP_TOKEN();
+        continue;
+      }
+      const name = this.atLabel() ? this.name(this.ahead()) : undefined;
       const statement = this.attempt(
         () => this.SUBRULE1(this.statement),
         (first) => this.skipStatement(first),
-        (first): Statement => ({ kind: 'errorStatement', label: undefined, span: this.spanFrom(first) }),
+        (first): Statement => ({
+          kind: 'errorStatement',
+          label: name && { kind: 'label', name, fairness: 'none', span: name.span },
+          span: this.spanFrom(first),
+        }),
       );
       statements.push(statement);
       if (statement.kind !== 'errorStatement') this.separator(statement);
@@ -120,6 +140,11 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   /** In C-syntax, a branch is one statement or a braced list. Those braces do not create a block node. */
   private readonly branch = this.RULE('branch', (): readonly Statement[] => {
     if (!this.RECORDING_PHASE && this.next(t.LeftBrace)) return this.SUBRULE1(this.block);
+    if (!this.RECORDING_PHASE && this.atUnopenedBlock()) {
+      const body = this.SUBRULE1(this.sequence);
+      if (this.next(t.RightBrace)) this.SKIP_TOKEN();
+      return body;
+    }
     return [this.SUBRULE2(this.statement)];
   });
 
@@ -276,7 +301,7 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
       this.CONSUME(t.WithStatementWord);
       const opened = this.OPTION(() => this.CONSUME(t.LeftParenthesis));
       const bindings = this.SUBRULE(this.bindings);
-      this.OPTION2({ GATE: () => opened !== undefined, DEF: () => this.CONSUME(t.RightParenthesis) });
+      if (opened !== undefined && !this.lacks(t.RightParenthesis, opened)) this.CONSUME(t.RightParenthesis);
       this.checkParentheses('with', opened, bindings);
       const body = this.SUBRULE(this.withBody);
       return { kind: 'with', bindings, body, label, span: this.spanFrom(first) };
@@ -305,12 +330,13 @@ export abstract class StatementGrammar extends SimpleStatementGrammar {
   private readonly endOf = this.RULE('endOf', (word: TokenType): void => {
     // `end algorithm` and the like close an outer construct.
     if (!this.RECORDING_PHASE && this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType)) {
-      this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
+      if (!this.isDamaged) this.report(`Expected \`end ${(word.LABEL ?? word.name).replaceAll('`', '')}\``);
       return;
     }
-    if (this.lacks(t.EndWord)) return;
-    this.CONSUME(t.EndWord);
-    if (this.RECORDING_PHASE || !this.lacks(word))
+    if (this.lacksCloser(t.EndWord)) return;
+    // A statement on one line cannot have lost its start on another.
+    const { firstOnLine } = this.CONSUME(t.EndWord) as Token;
+    if (this.RECORDING_PHASE || !(firstOnLine ? this.lacksCloser(word) : this.lacks(word)))
       this.consume(0, this.RECORDING_PHASE ? t.IfStatementWord : word);
     else if (compoundWords.has(this.ahead().tokenType)) this.SKIP_TOKEN();
   });

@@ -28,12 +28,20 @@ const innerWords: ReadonlySet<TokenType> = new Set([...endWords, t.DoWord, t.The
 export const compoundWords: ReadonlySet<TokenType> = new Set([
   ...[t.IfStatementWord, t.WhileWord, t.EitherWord, t.WithStatementWord],
 ]);
+/** The keywords after `end` that close something larger than a statement. */
+export const outerWords: ReadonlySet<TokenType> = new Set([
+  ...[t.AlgorithmWord, t.ProcessWord, t.ProcedureWord, t.MacroWord, t.DefineWord],
+]);
 const compound: ReadonlySet<Statement['kind']> = new Set(['block', 'if', 'while', 'with', 'either']);
 
 /** Error recovery in algorithms, and the rules for statement separators. */
 export abstract class StatementRecovery extends GrammarBase {
   /** C syntax (braces) or P syntax (`begin` and `end`). */
   protected braces = true;
+  /** The braces that are open in a body: its own, the algorithm's, and that of a mapping macro. */
+  protected openBraces = 2;
+  /** True if the text has more `}` than `{`. */
+  protected hasLostBrace = false;
   private isAssigning = false;
 
   protected hintFor(expected: string, token: Token): DiagnosticDetails {
@@ -108,16 +116,85 @@ export abstract class StatementRecovery extends GrammarBase {
   }
 
   protected atSequenceEnd(): boolean {
-    if (this.next(t.EOF) || this.atSection()) return true;
+    if (this.next(t.EOF) || this.atSection() || this.atWrite()) return true;
     return this.braces ? this.next(t.RightBrace) : endWords.has(this.LA(1).tokenType);
   }
 
+  /** True on the line after a faulty `if`, `while` or `with`, if a `}` further down is left without its `{`. */
+  protected atUnopenedBlock(): boolean {
+    if (!this.hasLostBrace || !this.ahead().firstOnLine) return false;
+    const lineOf = (offset: number): number => this.text.source.positionAt(offset).line;
+    const last = this.diagnostics.findLast(({ severity }) => severity === 'error');
+    return last !== undefined && lineOf(last.span.start) >= lineOf(this.ahead(-1).startOffset);
+  }
+
+  /** True at the second half of a mapping macro. */
+  protected atWrite(distance = 0): boolean {
+    return this.next(t.WriteWord, distance) && this.next(t.LeftBrace, distance + 1);
+  }
+
+  /**
+   * Skips a token that would close or continue a block, where no block is open for it. The statements after it then
+   * still belong to their body. Returns false at the real end of a body.
+   */
+  protected skipStrayCloser(): boolean {
+    if (this.next(t.EOF) || this.atSection() || this.atWrite()) return false;
+    if (this.braces ? this.closesBody() : this.next(t.EndWord) && outerWords.has(this.ahead(1).tokenType))
+      return false;
+    const first = this.ahead();
+    if (!this.isDamaged) this.reportStray(first);
+    if (this.next(t.EndWord) && compoundWords.has(this.ahead(1).tokenType)) this.SKIP_TOKEN();
+    this.SKIP_TOKEN();
+    if (this.next(t.Semicolon)) this.SKIP_TOKEN();
+    this.expressions.broken.push(this.spanFrom(first));
+    return true;
+  }
+
+  private reportStray({ image }: Token): void {
+    const { span } = this.name(this.ahead());
+    const [message, hint] = this.braces
+      ? [
+          'This `}` closes the body, but statements follow it.',
+          'Add the missing `{` above, or remove the `}`.',
+        ]
+      : [`This \`${image}\` belongs to no statement.`, 'Add the start of its statement above, or remove it.'];
+    this.diagnostics.push(errorAt('MP103', span, message, { hint }));
+  }
+
+  /** True unless the next `}` is followed by more of the same body. */
+  private closesBody(): boolean {
+    const after = this.next(t.Semicolon, 1) ? 2 : 1;
+    const { tokenType } = this.ahead(after);
+    if (tokenType === t.RightBrace) return !this.isDamaged || !this.hasSpareCloser();
+    if (this.next(t.EOF, after) || this.atSection(after) || this.atWrite(after)) return true;
+    const isAssignment =
+      this.next(t.Identifier, after) && [t.Colon, t.Assign].some((type) => this.next(type, after + 1));
+    return !(
+      isAssignment ||
+      statementWords.has(tokenType) ||
+      endWords.has(tokenType) ||
+      (this.isDamaged && this.hasSpareCloser())
+    );
+  }
+
+  /** True if the text from the next `}` on closes more braces than the algorithm and its section have open. */
+  private hasSpareCloser(): boolean {
+    let open = this.openBraces - 1;
+    for (let ahead = 1; !this.next(t.EOF, ahead); ahead += 1) {
+      if (this.next(t.LeftBrace, ahead)) open += 1;
+      if (this.next(t.RightBrace, ahead)) open -= 1;
+      if (open < 0) return true;
+      if (this.atSection(ahead)) return open === 0;
+    }
+    return false;
+  }
+
   /** True at a token that can only start a section. */
-  protected atSection(): boolean {
-    const type = this.LA(1).tokenType;
+  protected atSection(distance = 0): boolean {
+    const type = this.LA(1 + distance).tokenType;
     if (sectionWords.has(type)) return true;
-    if (type === t.ArchetypeWord) return this.next(t.Identifier, 1);
-    return type === t.MappingWord && this.next(t.MacroWord, 1);
+    if (type === t.ArchetypeWord) return this.next(t.Identifier, distance + 1);
+    return type === t.MappingWord && this.next(t.MacroWord, distance + 1);
   }
 
   /** `;` after a statement; it may be left out before the end of a sequence and, in C syntax, after `}`. */
@@ -135,6 +212,7 @@ export abstract class StatementRecovery extends GrammarBase {
   private reportMissingSemicolon(last: Token): void {
     const found = this.ahead();
     const startsStatement = this.atLabel() || this.next(t.Identifier) || statementWords.has(found.tokenType);
+    if (this.braces && endWords.has(found.tokenType) && this.isDamaged) return;
     if (!startsStatement) {
       this.report('Expected `;`');
       this.skipStatement(found);
@@ -157,7 +235,7 @@ export abstract class StatementRecovery extends GrammarBase {
       const type = token.tokenType;
       if (type === t.Semicolon || statementWords.has(type) || innerWords.has(type) || this.atSection())
         return;
-      if (token.firstOnLine && this.atLabel()) return;
+      if (token.firstOnLine && (this.atLabel() || this.atWrite() || this.next(t.Assign, 1))) return;
       if (open <= 0 && (closers.has(type) || type === t.Comma || type === t.Parallel)) return;
       if (openers.has(type)) open += 1;
       if (closers.has(type)) open -= 1;
@@ -167,7 +245,7 @@ export abstract class StatementRecovery extends GrammarBase {
   /** Skips past a malformed statement, or to the start of the next one. */
   protected skipStatement(first: Token): void {
     let open = 0;
-    for (; !this.next(t.EOF) && !this.atSection(); this.SKIP_TOKEN()) {
+    for (; !this.next(t.EOF) && !this.atSection() && !this.atWrite(); this.SKIP_TOKEN()) {
       const token = this.ahead();
       const type = token.tokenType;
       if (open === 0) {

@@ -63,6 +63,85 @@ describe('problems of later phases in a text with syntax errors', () => {
   });
 });
 
+describe('a line that has lost its end causes one or two errors', () => {
+  const braced = `(* --mpcal T {
+archetype A(ref x, n)
+variables i = 0;
+{
+  a: while (i < n) {
+    with (j = i, k = 1) {
+      if (j > 0) {
+        x := j;
+      } else {
+        x := k;
+      };
+      i := j + k;
+    }
+  }
+}
+variables y = 0;
+process (P = 1) == instance A(ref y, 3);
+} *)
+Inv == y < i`;
+  const wordy = `(* --algorithm T
+variables x = 0;
+process P = 1
+variables i = 0;
+begin
+  a: while i < 3 do
+    if i > 0 then
+      x := i;
+    else
+      x := 1;
+    end if;
+    i := i + 1;
+  end while;
+end process;
+end algorithm *)
+Inv == x < i`;
+
+  it.each([
+    ...[
+      'if (j▮ > 0) {',
+      '} el▮se {',
+      'with (j = i▮, k = 1) {',
+      'wi▮th (j = i, k = 1) {',
+      'while (i▮ < n) {',
+    ].map((cut) => [cut, braced]),
+    ...['A(ref x▮, n)', 'arche▮type A(ref x, n)', 'vari▮ables i = 0;', 'instance A(r▮ef y, 3);'].map(
+      (cut) => [cut, braced],
+    ),
+    ...['i▮f i > 0 then', 'a: wh▮ile i < 3 do', 'en▮d if;', 'be▮gin', 'pro▮cess P = 1'].map((cut) => [
+      cut,
+      wordy,
+    ]),
+  ])('%s', (cut = '', text = '') => {
+    expect(problems(text)).toEqual([]);
+    expect(problems(text.replace(cut.replace('▮', ''), cut.replace(/▮.*/, ''))).length).toBeOneOf([1, 2]);
+  });
+
+  it('a brace that closes a body early is reported', () => {
+    expect(
+      problems(
+        braced.replace('(i < n) {', '(i < n)').replace(/\}\n\}\nvariables/, '};\nb: skip\n}\nvariables'),
+      ),
+    ).toEqual(['16:3 MP103 This `}` closes the body, but statements follow it.']);
+  });
+});
+
+describe('a lost declaration', () => {
+  it('causes one error for each name, which points to further uses', () => {
+    const text = '---- MODULE T ----\nA == <<x, y, x, x, x, x, x>>\n====\n';
+    const { diagnostics } = check(new Source('T.tla', text), { findModule: () => undefined });
+    expect(
+      diagnostics.map(({ message, related }) => [message, ...related.map((use) => use.message)]),
+    ).toEqual([
+      ['x is not defined.', 'also used here', 'also used here', 'also used here, and 2 more below'],
+      ['y is not defined.'],
+    ]);
+  });
+});
+
 describe('hints for likely mistakes', () => {
   const hint = (units: string): string | undefined =>
     check(new Source('Test.tla', `---- MODULE Test ----\n${units}\n====\n`), {
