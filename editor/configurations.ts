@@ -1,7 +1,7 @@
 /** Pairs configurations with specs. */
 import { parseConfig } from '../checker/config/index.ts';
 import type { Config, ConfigName } from '../checker/config/index.ts';
-import { parseModule } from '../compiler/internals.ts';
+import { parseModuleOnce } from '../compiler/internals.ts';
 import { outlineOf } from './names/outline.ts';
 import type { Declaration } from './names/outline.ts';
 import { folderOf } from './workspace.ts';
@@ -65,7 +65,7 @@ function topLevelOf(document: Document): {
   readonly declarations: readonly Pick<Declaration, 'kind' | 'name'>[];
   readonly extended: readonly string[];
 } {
-  const { value } = parseModule(document);
+  const { value } = parseModuleOnce(document);
   const declarations = outlineOf(value).children.flatMap((one) =>
     one.kind === 'algorithm' ? [{ kind: one.kind, name: 'Spec' }, ...one.children] : [one],
   );

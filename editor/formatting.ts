@@ -1,5 +1,5 @@
 import { configTokens, isConfigKeyword } from '../checker/config/index.ts';
-import { formatAlgorithm, parseModule, Source, spanText, startsIn } from '../compiler/internals.ts';
+import { formatAlgorithm, parseModuleOnce, Source, spanText, startsIn } from '../compiler/internals.ts';
 import type { Algorithm, Span } from '../compiler/internals.ts';
 import { placeOf } from './positions.ts';
 import type { Edit } from './positions.ts';
@@ -28,7 +28,7 @@ export function formattingOf(document: Document): readonly Edit[] {
 
 /** As `mpcal-ts format` does. The lines with syntax errors stay as they are, or else the sections around them. */
 function formattedSpec(document: Document): string {
-  const { value, diagnostics } = parseModule(document);
+  const { value, diagnostics } = parseModuleOnce(document);
   const algorithm = value.units.find((unit) => unit.kind === 'algorithmUnit')?.algorithm;
   if (algorithm === undefined) return document.text;
   const errors = diagnostics
@@ -63,7 +63,7 @@ function formattedWithout(
     if (span.start >= from) text += `${source.text.slice(from, span.start)}${mark}${kept.push(span) - 1}`;
   }
   text += source.text.slice(kept.at(-1)?.end ?? 0);
-  const { value, diagnostics } = formatAlgorithm(parseModule(new Source(source.name, text)));
+  const { value, diagnostics } = formatAlgorithm(parseModuleOnce(new Source(source.name, text)));
   const problem = diagnostics.at(-1);
   if (value === undefined) return { problem: `${problem?.message} ${problem?.hint ?? ''}`.trim() };
   const marks = new RegExp(`[ \\t]*\\\\\\*${mark.slice(2)}(\\d+)`, 'g');

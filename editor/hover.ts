@@ -1,5 +1,5 @@
 import type { Hover } from 'vscode-languageserver';
-import { commentBefore, parseModule, spanText } from '../compiler/internals.ts';
+import { commentBefore, parseModuleOnce, spanText } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
 import { positionOf } from './names/algorithm-names.ts';
 import { occurrencesAt } from './names/index.ts';
@@ -73,7 +73,7 @@ function commentOn({ source, start, end }: Span): string | undefined {
   // The comment above a line belongs to its first declaration.
   const lead = source.lineText(line).slice(0, column - 1);
   if (!/^\s*(?:CONSTANTS?|VARIABLES?|variables?|LET)?\s*$/.test(lead)) return undefined;
-  return commentBefore({ source, comments: parseModule(source).comments }, start - lead.length);
+  return commentBefore({ source, comments: parseModuleOnce(source).comments }, start - lead.length);
 }
 
 /** Text from a spec stays text: it becomes no link, image or HTML. */

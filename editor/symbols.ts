@@ -1,7 +1,7 @@
 /** The outline that an editor shows. */
 import type { DocumentSymbol } from 'vscode-languageserver';
 import { configTokens, isConfigKeyword, parseConfig } from '../checker/config/index.ts';
-import { parseModule, spanning } from '../compiler/internals.ts';
+import { parseModuleOnce, spanning } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
 import { formulasOf } from './configurations.ts';
 import { symbolKind } from './kinds.ts';
@@ -12,7 +12,9 @@ import { rangeOf } from './positions.ts';
 import type { Document } from './workspace.ts';
 
 export function symbolsOf(document: Document): DocumentSymbol[] {
-  return document.isConfig ? statementsOf(document) : ofDeclaration(outlineOf(parseModule(document).value));
+  return document.isConfig
+    ? statementsOf(document)
+    : ofDeclaration(outlineOf(parseModuleOnce(document).value));
 }
 
 function symbol(

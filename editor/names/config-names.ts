@@ -30,6 +30,9 @@ export function addConfigNames(source: Document, spec: Spec, table: NameTable): 
     if (module !== undefined) table.use(module.span, named?.outline);
     add(name, named?.scope);
   }
+  const header = /^[ \t]*-{4,}[ \t]*CONFIG[ \t]+(\w+)/dm.exec(source.text);
+  const [start = 0, end = 0] = header?.indices?.[1] ?? [];
+  if (header !== null) table.use({ source, start, end }, spec.module(header[1])?.outline);
   if ((config.specification ?? config.init ?? config.next) !== undefined) return;
   for (const text of root?.find('Spec') === undefined ? ['Init', 'Next'] : ['Spec']) {
     const slot = root?.find(text);

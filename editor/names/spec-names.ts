@@ -5,7 +5,7 @@ import {
   nodesIn,
   observeFragment,
   observeMacro,
-  parseModule,
+  parseModuleOnce,
   resolveSpec,
   startsIn,
   treeDepthProblem,
@@ -23,9 +23,10 @@ import { keyOf } from '../positions.ts';
 import type { Document, Workspace } from '../workspace.ts';
 import { addAlgorithmNames } from './algorithm-names.ts';
 import { addConfigNames } from './config-names.ts';
-import { addLabelStrings } from './label-strings.ts';
 import { NameTable } from './name-table.ts';
 import type { Occurrence } from './name-table.ts';
+import { addNamesAsData } from './names-as-data.ts';
+import type { Doubt } from './names-as-data.ts';
 import { outlineOf } from './outline.ts';
 import type { Declaration } from './outline.ts';
 
@@ -44,8 +45,7 @@ export class SpecNames implements NameObserver {
   readonly parsed: ParsedModule;
   /** In the document and in the modules that it uses. */
   readonly occurrences: readonly Occurrence[];
-  /** Strings that may or may not be labels. */
-  readonly doubtfulLabels: readonly Span[] = [];
+  readonly doubts: readonly Doubt[] = [];
   /** With macros expanded, and with the mapping macros of built-in modules. */
   readonly algorithm: Algorithm | undefined;
   readonly offeredMacros: readonly string[] = [];
@@ -65,7 +65,7 @@ export class SpecNames implements NameObserver {
   /** `cursor` is the offset of a name. */
   constructor(document: Document, workspace: Workspace, cursor?: number) {
     this.cursor = cursor === undefined ? undefined : keyOf({ source: document, start: cursor });
-    this.parsed = parseModule(document);
+    this.parsed = parseModuleOnce(document);
     const { value: module, annotations, broken } = this.parsed;
     if (treeDepthProblem(module) === undefined) {
       const findModule = workspace.moduleFinder(document);
@@ -80,7 +80,7 @@ export class SpecNames implements NameObserver {
       for (const instance of instances) this.moduleName((instance as InstanceUnit).module);
       if (value.algorithm !== undefined) {
         addAlgorithmNames(value.algorithm, nodes, this.table);
-        this.doubtfulLabels = addLabelStrings(value.algorithm, nodes, document, this.table);
+        this.doubts = addNamesAsData(value.algorithm, nodes, document, this.table);
       }
       if (hasOwnConfig(document)) addConfigNames(document, this, this.table);
     }

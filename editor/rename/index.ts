@@ -1,7 +1,7 @@
-import { spanText } from '../../compiler/internals.ts';
 import type { Source } from '../../compiler/internals.ts';
 import { occurrencesAt, occurrencesOf, referencesTo } from '../names/index.ts';
 import type { References } from '../names/index.ts';
+import { identityOf } from '../names/name-table.ts';
 import type { Occurrence } from '../names/name-table.ts';
 import type { Declaration } from '../names/outline.ts';
 import { namesOfSpec } from '../names/spec-names.ts';
@@ -58,12 +58,14 @@ export function rename(document: Document, offset: number, newName: string, work
   const specs = documents
     .filter(({ isConfig }) => !isConfig)
     .map((spec) => workspace.remember(namesOfSpec, spec));
-  const label = declarations.find(({ kind }) => kind === 'label');
+  const identities = new Set(declarations.map(identityOf));
   const doubt = specs
-    .flatMap(({ doubtfulLabels }) => doubtfulLabels)
-    .find((span) => spanText(span) === label?.name);
+    .flatMap(({ doubts }) => doubts)
+    .find(({ declaration }) => declaration && identities.has(identityOf(declaration)));
   if (doubt !== undefined)
-    throw refusal(`The string "${spanText(doubt)}" at ${placeOf(doubt)} may or may not be this label.`);
+    throw refusal(
+      `The string or field at ${placeOf(doubt.span)} may or may not be this ${doubt.declaration?.kind}.`,
+    );
 
   const edits = renamed.flatMap(({ occurrences, name }): readonly Edit[] =>
     occurrences.filter(({ role }) => role !== 'implied').map(({ span }) => ({ span, text: name })),

@@ -67,6 +67,13 @@ describe('rename', () => {
     expect(() => project.service.rename(project.uri, project.position, 'C')).toThrow('does not rename files');
   });
 
+  it('changes the header of a configuration inside the spec', () => {
+    const text = `${module('A', 'Inv == TRUE')}---- CONFIG A ----\nINVARIANT Inv\n====\n`;
+    expect(new Project({ 'A.tla': at(text, '▮A ') }).renamed('B')).toEqual({
+      'B.tla': text.replaceAll(' A ', ' B '),
+    });
+  });
+
   it.each([
     ['< ▮Limit', 'Double', 'Double is already defined'],
     ['< ▮Limit', 'while', 'It would cause an error at Shop.tla:'],
@@ -93,6 +100,15 @@ describe('rename', () => {
     );
     expect(() => new Project({ 'M.tla': spec, 'M.cfg': '' }).renamed('Fair')).toThrow(
       'relies on the name Spec',
+    );
+  });
+
+  it.each(['Send', 'count'])('changes %s where a formula reads it from the stack', (name) => {
+    const units = `EXTENDS Sequences
+(* --algorithm A { procedure Send(count) { a: return } { b: call Send(1) } } *)
+Inv == stack # <<>> => Head(stack).procedure = "Send" /\\ stack[1].count = 1`;
+    expect(alone(at(units, `▮${name}`)).renamed('Fresh')['M.tla']).toBe(
+      module('M', units.replaceAll(name, 'Fresh')),
     );
   });
 

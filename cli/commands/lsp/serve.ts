@@ -1,20 +1,7 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+/** The build writes this file to dist/programs/lsp.cjs. */
 import { createConnection } from 'vscode-languageserver/node';
 import { startServer } from '../../../editor/index.ts';
-import type { Files } from '../../../editor/index.ts';
-import { isFolder, readTextIfThere } from '../../files.ts';
-
-/** An editor may also open buffers that are no files, such as `untitled:1`. */
-export const diskFiles: Files = {
-  read: (uri) => (uri.startsWith('file:') ? readTextIfThere(fileURLToPath(uri)) : undefined),
-  list: (uri) => {
-    const folder = uri.startsWith('file:') ? fileURLToPath(uri) : '';
-    if (!isFolder(folder)) return [];
-    return readdirSync(folder).filter((name) => /\.(?:tla|cfg)$/.test(name) && !isFolder(join(folder, name)));
-  },
-};
+import { diskFiles } from './disk-files.ts';
 
 /** Runs the language server on the standard streams. `modulePath` has URIs of folders. */
 export function serve(modulePath: readonly string[]): void {

@@ -1,0 +1,62 @@
+import { describe, expect, it } from 'vitest';
+import { module, Project, shop } from './project.ts';
+
+function labels(files: Readonly<Record<string, string>>): readonly string[] {
+  const { service, uri, position } = new Project(files);
+  return service.completions(uri, position).map(({ label }) => label);
+}
+
+const inShop = (old: string, typed: string): readonly string[] =>
+  labels({ 'Shop.tla': shop.replace(old, () => typed) });
+
+describe('completion', () => {
+  it('offers the names in scope on an unfinished line, the nearest first', () => {
+    const found = inShop('orders := order.size;', 'orders := {Double(k) + (\\E j \\in 1..2 : j > ▮');
+    expect(found.slice(0, 6)).toEqual(['j', 'order', 'orders', 'log', 'count', 'step']);
+    expect(found).toEqual(expect.arrayContaining(['Limit', 'Append', 'self', 'CHOOSE']));
+    for (const hidden of ['journal', 'Inv', 'counter', 'while']) expect(found).not.toContain(hidden);
+  });
+
+  it('offers the parameters of a definition, but no later definition', () => {
+    const found = inShop('2 * n', 'LET half == 1 IN 2 * (▮');
+    expect(found.slice(0, 2)).toEqual(['half', 'n']);
+    expect(found).not.toContain('Inv');
+  });
+
+  it('offers macros and statements at the start of a statement', () => {
+    expect(inShop('bump(count);', 'b▮')).toEqual(expect.arrayContaining(['bump', 'count', 'await']));
+  });
+
+  it('offers the parameters of a macro', () => {
+    expect(inShop('counter + step', '▮')[0]).toBe('counter');
+  });
+
+  it.each([
+    ['goto serve;', 'goto ▮', ['serve', 'rest', 'Done']],
+    ['call Log(ref log);', 'call ▮', ['Log']],
+    ['via Queue;', 'via Q▮', ['Queue']],
+    ['mapping @1 via Queue;', 'mapping ▮', ['orders', 'journal', 'macro']],
+    ['instance AClerk(ref orders, ref journal)', 'instance ▮', ['AClerk']],
+    ['order.size;', 'order.▮', ['size']],
+    ['Twice a', 'Twice ▮', []],
+    ['"rest"', '"r▮"', []],
+  ])('instead of %j, %j offers %j', (old, typed, expected) => {
+    expect(inShop(old, typed)).toEqual(expected);
+  });
+
+  it('offers modules, and the members of an instance', () => {
+    const base = { 'Base.tla': module('Base', 'Op == 1\nLOCAL Own == 2') };
+    expect(labels({ 'M.tla': module('M', 'EXTENDS Naturals, ▮'), ...base })).toEqual(
+      expect.arrayContaining(['Base', 'Sequences']),
+    );
+    expect(labels({ 'M.tla': module('M', 'I == INSTANCE Base\nA == I!▮'), ...base })).toEqual(['Op']);
+  });
+
+  it('offers constants and formulas in a configuration', () => {
+    const inConfig = (text: string): readonly string[] => labels({ 'Shop.tla': shop, 'Shop.cfg': text });
+    expect(inConfig('CONSTANTS ▮').slice(0, 2)).toEqual(['Limit', 'CONSTANT']);
+    const formulas = inConfig('CONSTANT Limit =\nINVARIANT ▮');
+    expect(formulas).toEqual(expect.arrayContaining(['Inv', 'PROPERTY']));
+    for (const unfit of ['Double', 'Limit', 'Nat']) expect(formulas).not.toContain(unfit);
+  });
+});

@@ -1,0 +1,70 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createMessageConnection, LSPErrorCodes } from 'vscode-languageserver/node';
+import type { PublishDiagnosticsParams } from 'vscode-languageserver/node';
+import { runIn, temporaryFolder } from '../cli/harness.ts';
+import { module } from './project.ts';
+
+const main = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
+
+describe('mpcal-ts lsp', () => {
+  it('serves a session on its standard streams, and then exits with 0', async () => {
+    const folder = temporaryFolder();
+    mkdirSync(join(folder, 'my lib'));
+    writeFileSync(join(folder, 'my lib', 'Base.tla'), module('Base', 'Limit == 3'));
+    const server = spawn(process.execPath, [main, 'lsp', '--stdio', '--module-path', 'my lib'], {
+      cwd: folder,
+    });
+    onTestFinished(() => void server.kill());
+    const client = createMessageConnection(server.stdout, server.stdin);
+    client.listen();
+    const published = (): Promise<PublishDiagnosticsParams> =>
+      new Promise((resolve) => client.onNotification('textDocument/publishDiagnostics', resolve));
+    await client.sendRequest('initialize', { processId: null, rootUri: null, capabilities: {} });
+
+    const uri = pathToFileURL(join(folder, 'M.tla')).href;
+    const text = module('M', 'EXTENDS Base\nA == (* 😀 *) Limti').replaceAll('\n', '\r\n');
+    const range = { start: { line: 2, character: 14 }, end: { line: 2, character: 19 } };
+    void client.sendNotification('textDocument/didOpen', {
+      textDocument: { uri, version: 1, languageId: '', text },
+    });
+    const message = 'Limti is not defined.\nDid you mean Limit?';
+    expect(await published()).toMatchObject({
+      uri,
+      version: 1,
+      diagnostics: [{ code: 'MP201', range, message }],
+    });
+
+    const contentChanges = [{ range, text: 'Limit' }];
+    void client.sendNotification('textDocument/didChange', {
+      textDocument: { uri, version: 2 },
+      contentChanges,
+    });
+    expect(await published()).toEqual({ uri, version: 2, diagnostics: [] });
+
+    const cursor = { textDocument: { uri }, position: range.start };
+    const base = pathToFileURL(join(folder, 'my lib', 'Base.tla')).href;
+    expect(await client.sendRequest('textDocument/definition', cursor)).toMatchObject([{ uri: base }]);
+    await expect(
+      client.sendRequest('textDocument/rename', { ...cursor, newName: 'A' }),
+    ).rejects.toMatchObject({
+      code: LSPErrorCodes.RequestFailed,
+      message: expect.stringMatching(/^Limit cannot be renamed to A\./),
+    });
+
+    await client.sendRequest('shutdown');
+    void client.sendNotification('exit');
+    expect(await once(server, 'exit')).toEqual([0, null]);
+  });
+
+  it('says how it is meant to be started', async () => {
+    expect(await runIn('.', 'lsp')).toMatchObject({
+      code: 2,
+      error: expect.stringContaining('with --stdio'),
+    });
+  });
+});
