@@ -165,6 +165,22 @@ check-mutants: mutants ## Check that every mutant of the specs is caught (SYSTEM
 conformance: $(DIST) ## Try faulty bindings and edited specs on all systems; writes docs/conformance-results.md (PART=bindings or specs, SYSTEM=name)
 	npx tsx test/conformance/run.ts $(addprefix --part ,$(PART)) $(addprefix --system ,$(SYSTEM))
 
+.PHONY: vsix test-editors oracle-editor bench-editor
+
+# vsce is no devDependency, because one of its dependencies downloads a program in an install script.
+vsix: $(DIST) ## Build the VS Code extension, mpcal-ts.vsix
+	npx tsx bundling/vsix.ts
+	cd tmp/vsix && npx --yes --ignore-scripts @vscode/vsce@3.9.2 package --no-dependencies --allow-missing-repository -o ../../mpcal-ts.vsix
+
+test-editors: vsix ## Test in code-server and Neovim (CODE_SERVER=path, NVIM=path); screenshots go to tmp/screenshots
+	npx vitest run --config vitest.editors.config.ts $(VITEST_FLAGS)
+
+oracle-editor: $(MODULES) ## Compare diagnostics, renaming and recovery with independent answers on the whole oracle (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),1000) SEED=$(or $(SEED),1) npx vitest run --config vitest.long.config.ts editor/answers.long.ts
+
+bench-editor: $(MODULES) ## Time diagnostics, hover and completion after a keystroke
+	npx tsx bench/editor.ts
+
 lint: $(MODULES) ## Check the architecture, the code, its format and the spelling
 	npx eslint . --max-warnings 0
 	npx prettier --check .
@@ -181,4 +197,4 @@ pack: $(DIST) ## Make the npm package
 	npm pack --ignore-scripts
 
 clean: ## Remove the build output
-	rm -rf site dist coverage
+	rm -rf mpcal-ts.vsix site dist coverage

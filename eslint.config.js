@@ -8,6 +8,7 @@ import tseslint from 'typescript-eslint';
  */
 const arrows = {
   cli: ['editor', 'checker', 'compiler', 'runtime'],
+  vscode: ['cli', 'editor', 'checker', 'compiler'],
   editor: ['checker', 'compiler'],
   checker: ['compiler', 'runtime'],
   web: ['editor', 'checker', 'compiler'],
@@ -125,6 +126,7 @@ const doors = {
   codemirror: ['web'],
   '@codemirror': ['web'],
   '@lezer': ['web'],
+  'vscode-languageclient': ['vscode'],
   'vscode-textmate': ['web'],
   'vscode-oniguruma': ['web'],
   dompurify: ['web'],
@@ -137,6 +139,7 @@ const ours = [
   'catalogue',
   'cli',
   'editor',
+  'vscode',
   'web',
   'simulation',
   'checker',

@@ -59,6 +59,17 @@ export interface ExplorerPage {
   readonly replay: string | undefined;
 }
 
+/** From the view in VS Code to the extension. `connection` numbers the view's sessions. */
+export type PanelRequest =
+  | { readonly kind: 'ask'; readonly connection: number; readonly request: SessionRequest }
+  | { readonly kind: 'stop' }
+  | { readonly kind: 'source'; readonly place: SourcePosition };
+
+export interface PanelReply {
+  readonly connection: number;
+  readonly reply: SessionReply;
+}
+
 export interface Steps {
   readonly enabled: readonly EnabledStep[];
   readonly blocked: readonly BlockedStep[];

@@ -57,7 +57,7 @@ function traceText(file: string, terminal: Terminal): string {
 }
 
 /** Reads the spec with the modules that it uses, without evaluating anything. A session sees no other module. */
-function threadData(request: ExploreRequest, terminal: Terminal): ThreadData {
+export function threadData(request: SpecArguments & RestartArguments, terminal: Terminal): ThreadData {
   const { source, findModule, config, ...settings } = readSpec(request, terminal);
   const recorder = new ModuleRecorder(findModule);
   check(source, recorder);

@@ -8,6 +8,8 @@ import type { SessionReply } from '../../../checker/session/protocol.ts';
 /** A spec as plain data. */
 export type ThreadData = Parameters<typeof filesOf>[0] & {
   readonly settings: Omit<SpecTexts, 'source' | 'findModule' | 'config' | 'surroundings'>;
+  /** The folder at which the spec's relative paths start. Default: the working directory. */
+  readonly folder?: string;
 };
 
 /** Each tab has one request at a time. */

@@ -1,0 +1,80 @@
+/** Shows the explorer of web/view in a webview. Its sessions run in threads, which its Stop button ends. */
+import { basename, dirname, relative, resolve } from 'node:path';
+import { Range, Uri, ViewColumn, window } from 'vscode';
+import type { Webview, WebviewPanel } from 'vscode';
+import type { PanelReply, PanelRequest } from '../checker/session/protocol.ts';
+import { threadData } from '../cli/commands/explore/run-explore.ts';
+import { SessionThreads } from '../cli/commands/explore/threads.ts';
+import { modelsOf, modulePath } from './project.ts';
+
+/** One panel for each spec and configuration. */
+const panels = new Map<string, WebviewPanel>();
+
+export async function showModel(path: string, check: boolean, extension: Uri): Promise<void> {
+  const { spec, configs } = modelsOf(path);
+  const folder = dirname(spec);
+  const choices = configs.map((config) => relative(folder, config));
+  const config =
+    choices.length > 1
+      ? await window.showQuickPick(choices, { title: `Configuration of ${basename(spec)}` })
+      : choices[0];
+  if (config === undefined && choices.length > 0) return;
+  const request = {
+    spec,
+    config,
+    modulePath: modulePath(),
+    inv: [],
+    prop: [],
+    const: [],
+    durable: [],
+    deadlock: true,
+  };
+  const terminal = { workingDirectory: folder, color: false, out: () => undefined, error: () => undefined };
+  const data = threadData({ ...request, restarts: undefined, assumptions: undefined }, terminal);
+  const threads = new SessionThreads({ ...data, folder });
+
+  const key = `${spec} ${config}`;
+  const column = panels.get(key)?.viewColumn ?? ViewColumn.Beside;
+  const title = `${check ? 'Check' : 'Explore'} ${basename(config ?? spec)}`;
+  const media = Uri.joinPath(extension, 'media');
+  const options = { enableScripts: true, retainContextWhenHidden: true, localResourceRoots: [media] };
+  const panel = window.createWebviewPanel('mpcal.explorer', title, column, options);
+  panels.get(key)?.dispose();
+  panels.set(key, panel);
+  panel.onDidDispose(() => {
+    if (panels.get(key) === panel) panels.delete(key);
+    void threads.close();
+  });
+
+  const { webview } = panel;
+  const files = [data.source, ...data.modules.map(([, module]) => module), data.config].map(
+    (text) => text?.name,
+  );
+  let stop = (): void => undefined;
+  webview.onDidReceiveMessage((message: PanelRequest) => {
+    if (message.kind === 'stop') stop();
+    else if (message.kind === 'ask') {
+      const { connection } = message;
+      stop = threads.ask(message.request, (reply) => {
+        if (panels.get(key) === panel) void webview.postMessage({ connection, reply } satisfies PanelReply);
+      });
+    } else if (files.includes(message.place.file)) {
+      const { file, line, column } = message.place;
+      const selection = new Range(line - 1, column - 1, line - 1, column - 1);
+      void window.showTextDocument(Uri.file(resolve(folder, file)), {
+        selection,
+        viewColumn: ViewColumn.One,
+      });
+    } else void window.showInformationMessage(`${message.place.file} is built into mpcal-ts.`);
+  });
+  webview.html = pageOf(webview, Uri.joinPath(media, 'panel.js'), check);
+}
+
+function pageOf(webview: Webview, script: Uri, check: boolean): string {
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src ${webview.cspSource}">
+<body data-check="${check}"><script type="module" src="${webview.asWebviewUri(script).toString()}"></script></body>
+</html>`;
+}
