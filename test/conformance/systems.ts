@@ -1,8 +1,10 @@
 import type * as locksvc from '../../generated/locksvc/locksvc.ts';
 import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
+import { raftkvsMutants } from '../specs/mutants/raftkvs.ts';
 import type { RaftkvsModule } from '../specs/raftkvs/cluster.ts';
 import { mutants } from '../specs/raftkvs/mutants.ts';
+import type { Mutant } from '../specs/raftkvs/mutants.ts';
 import { recordCluster } from './raftkvs-cluster.ts';
 import { recordSimulation } from './raftkvs-simulation.ts';
 import type { Recording } from './recording.ts';
@@ -21,6 +23,10 @@ export interface System {
 
 const simulatedSteps = 12_000;
 const mostSeeds = 100;
+
+function simulatedMutant(name: string): Mutant | undefined {
+  return mutants.find((mutant) => mutant.name.replaceAll('-', '_') === name);
+}
 
 export const systems: readonly System[] = [
   {
@@ -45,11 +51,19 @@ export const systems: readonly System[] = [
       'simulated: membership changes and lost disks': () =>
         recordSimulation(raftkvs, 'everything', 1, simulatedSteps),
     },
+    undetected: Object.fromEntries(
+      raftkvsMutants.flatMap(({ name, model }) =>
+        simulatedMutant(name) === undefined
+          ? [[name, `No recorded run reaches it. ${model} catches it.`]]
+          : [],
+      ),
+    ),
     async *defectiveRuns(mutant, text) {
+      const simulated = simulatedMutant(mutant);
+      if (simulated === undefined) return;
       const module = (await loadCompiled('raftkvs', text)) as RaftkvsModule;
       // Recording does not change a simulation, so the seeds of the mutant's own test show its defect.
-      const { under = 'partitions', from = 1 } =
-        mutants.find(({ name }) => name.replaceAll('-', '_') === mutant) ?? {};
+      const { under = 'partitions', from = 1 } = simulated;
       for (let seed = from; seed < from + mostSeeds; seed += 1)
         yield await recordSimulation(module, under, seed, simulatedSteps);
     },
