@@ -10,7 +10,7 @@ import type { Capacity } from './capacity.ts';
 import { checkBodySize, checked, parametersOf, parseJson, readBody, splitTarget } from './input.ts';
 import { describeApi, descriptionPath } from './openapi.ts';
 import { Problem, problemOf } from './problems.ts';
-import { routes, splitPath, takesIdempotencyKey } from './routes.ts';
+import { routes, takesIdempotencyKey } from './routes.ts';
 import type { Route } from './routes.ts';
 
 export interface AppParts {
@@ -27,27 +27,21 @@ type App = Hono<{ Bindings: HttpBindings }>;
 export function newApp(parts: AppParts): App {
   const app: App = new Hono({ getPath: (_request, options) => splitTarget(options?.env?.incoming.url)[0] });
   for (const route of routes) {
-    const [prefix, parameter] = splitPath(route);
-    app.on(route.method, parameter === undefined ? prefix : `${prefix}:${parameter}{.*}`, ({ env }) =>
-      answer(route, env, parts),
-    );
+    const { method, prefix, inPath } = route;
+    // One pattern that also matched an empty parameter would need hono's slower router.
+    const paths = inPath === undefined ? [prefix] : [`${prefix}:${inPath}{.+}`, prefix];
+    app.on(method, paths, ({ env }) => answer(route, env, parts));
   }
   const description = JSON.stringify(describeApi(), undefined, 2);
   app.get(descriptionPath, () => jsonResponse(200, description));
   app.notFound(({ req: { method, path } }) => {
-    const methods = ['GET', 'PUT', 'POST', 'DELETE'].filter(
-      (other) => app.router.match(other, path)[0].length > 0,
-    );
-    const allow = methods.join(', ');
-    return methods.length === 0
-      ? problemResponse(
-          new Problem('RAFTKVS_NO_SUCH_PATH', `there is no ${showValue(path)}; see ${descriptionPath}`),
-        )
-      : problemResponse(
-          new Problem('RAFTKVS_WRONG_METHOD', `this path takes ${allow}, not ${method}`),
-          false,
-          { allow },
-        );
+    const matches = (other: string): boolean => app.router.match(other, path)[0].length > 0;
+    const allow = ['GET', 'PUT', 'POST', 'DELETE'].filter(matches).join(', ');
+    const problem =
+      allow === ''
+        ? new Problem('RAFTKVS_NO_SUCH_PATH', `there is no ${showValue(path)}; see ${descriptionPath}`)
+        : new Problem('RAFTKVS_WRONG_METHOD', `this path takes ${allow}, not ${method}`);
+    return problemResponse(problem, false, allow === '' ? {} : { allow });
   });
   return app;
 }
@@ -76,7 +70,7 @@ function execute(route: Route, { incoming, outgoing }: HttpBindings, parts: AppP
   refuseWebPages(incoming);
   const denial = security.denial(security.identify(incoming.socket, tokenOf(incoming)), route.access);
   if (denial !== undefined) throw denial;
-  const parameters = checked('the URL', route.parameters, parametersOf(incoming, ...splitPath(route)));
+  const parameters = checked('the URL', route.parameters, parametersOf(incoming, route.prefix, route.inPath));
   const idempotencyKey = incoming.headers['idempotency-key'] as string | undefined;
   if (idempotencyKey !== undefined && route.method !== 'GET' && !takesIdempotencyKey(route))
     throw new Problem(

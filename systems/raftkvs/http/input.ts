@@ -39,9 +39,10 @@ export function parametersOf(
   name: string | undefined,
 ): Record<string, string> {
   const [path, query] = splitTarget(request.url);
-  const parameters = new Map<string, string>();
-  if (name !== undefined && path.length > prefix.length)
-    parameters.set(name, decode(path.slice(prefix.length)));
+  const ofPath =
+    name !== undefined && path.length > prefix.length ? { [name]: decode(path.slice(prefix.length)) } : {};
+  if (query === '') return ofPath;
+  const parameters = new Map(Object.entries(ofPath));
   for (const part of query.replaceAll('+', ' ').split('&')) {
     if (part === '') continue;
     const end = part.includes('=') ? part.indexOf('=') : part.length;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { longestIdempotencyKey } from '../protocol/requests.ts';
 import { problems, problemSchema } from './problems.ts';
 import type { ProblemCode } from './problems.ts';
-import { routes, splitPath, takesIdempotencyKey } from './routes.ts';
+import { routes, takesIdempotencyKey } from './routes.ts';
 import type { Route } from './routes.ts';
 
 export const descriptionPath = '/v1/openapi.json';
@@ -71,9 +71,8 @@ function operationOf(route: Route): object {
   };
 }
 
-function parametersOf(route: Route): readonly object[] {
-  const [, inPath] = splitPath(route);
-  const { properties = {} } = schemaOf(route.parameters, 'output');
+function parametersOf({ parameters, inPath }: Route): readonly object[] {
+  const { properties = {} } = schemaOf(parameters, 'output');
   return Object.entries(properties).map(([name, property]) => {
     const { description, ...schema } = property as z.core.JSONSchema.JSONSchema;
     return { name, in: name === inPath ? 'path' : 'query', required: name === inPath, description, schema };

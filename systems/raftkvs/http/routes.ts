@@ -8,7 +8,7 @@ import type { WriteOptions } from '../protocol/requests.ts';
 import { Problem } from './problems.ts';
 import type { ProblemCode } from './problems.ts';
 
-export interface Route<Parameters = unknown, Body = unknown, Result = unknown> {
+interface Entry<Parameters = unknown, Body = unknown, Result = unknown> {
   /** The `operationId`, and the label in metrics. */
   readonly name: string;
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -26,9 +26,13 @@ export interface Route<Parameters = unknown, Body = unknown, Result = unknown> {
   run(store: RaftkvsClient, parameters: Parameters, body: Body, options: WriteOptions): Promise<Result>;
 }
 
-/** Checks an entry of the table against its own schemas. */
-function route<Parameters, Body, Result>(entry: Route<Parameters, Body, Result>): Route {
-  return entry;
+/** The path `/v1/keys/{key}` has the prefix `/v1/keys/`, and `key` in the path. */
+export type Route = Entry & { readonly prefix: string; readonly inPath: string | undefined };
+
+/** Checks an entry of the table against its own schemas, and splits its path. */
+function route<Parameters, Body, Result>(entry: Entry<Parameters, Body, Result>): Route {
+  const [prefix = '', inPath] = entry.path.split(/[{}]/u);
+  return { ...entry, prefix, inPath };
 }
 
 export function takesIdempotencyKey({ problems }: Route): boolean {
@@ -204,9 +208,3 @@ export const routes: readonly Route[] = [
     run: (store, { id }) => store.removeServer(id).then(() => ({ id })),
   }),
 ];
-
-/** Splits `/v1/keys/{key}` into `/v1/keys/` and `key`. */
-export function splitPath({ path }: Route): readonly [prefix: string, parameter: string | undefined] {
-  const [prefix = path, parameter] = path.split(/[{}]/u);
-  return [prefix, parameter];
-}

@@ -12,7 +12,7 @@ import { problems } from '../../../systems/raftkvs/http/problems.ts';
 import { Authority } from '../../certificates.ts';
 import type { CertificateFiles } from '../../certificates.ts';
 import { read } from '../../docs/pages.ts';
-import { freeAddresses, quickSettings, TestCluster } from './cluster.ts';
+import { freeAddresses, TestCluster } from './cluster.ts';
 import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { access, tlsSection, tokens } from './secure-cluster.ts';
@@ -26,12 +26,16 @@ interface Description {
   readonly components: { schemas: { Problem: object } };
 }
 
+/** A refusal of a write that was sent twice would leave it in doubt, so nothing is sent twice. */
+const settings =
+  'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }\nappendEntriesSendInterval: 30ms\nclientRequestTimeout: 15s';
+
 let cluster: TestCluster;
 let api: TestApi;
 let description: Description;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ servers: 1, clients: 1, settings: `${quickSettings}\nquota: 3MB` });
+  cluster = await TestCluster.start({ servers: 1, clients: 1, settings: `${settings}\nquota: 3MB` });
   api = await TestApi.start(cluster, 1);
   description = (await api.send('GET /v1/openapi.json')).body as Description;
 });
@@ -62,9 +66,10 @@ describe('the HTTP API', () => {
     const described = Object.entries(description.paths).flatMap(([path, methods]) =>
       Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
     );
-    const routed = newApp({} as AppParts).routes.map(
-      ({ method, path }) => `${method} ${path.replace(/:(\w+).*/u, '{$1}')}`,
-    );
+    // A path that ends with a slash is the twin of one with a parameter.
+    const routed = newApp({} as AppParts)
+      .routes.filter(({ path }) => !path.endsWith('/'))
+      .map(({ method, path }) => `${method} ${path.replace(/:(\w+).*/u, '{$1}')}`);
     expect([...described, 'GET /v1/openapi.json']).toEqual(routed);
     const page = read('docs/raftkvs-http.md');
     const rows = Object.entries(problems).map(([code, [status]]) => `| ${status} | \`${code}\``);
@@ -211,7 +216,7 @@ it('HTTPS gives each certificate and token its role, and names the cause of a re
   const secure = await TestCluster.start({
     servers: 1,
     clients: 1,
-    settings: `${quickSettings}\n${sections}`,
+    settings: `${settings}\n${sections}`,
   });
   const https = await TestApi.start(secure, 1);
   onTestFinished(async () => {
