@@ -21,7 +21,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '6d59abb6',
+  digest: '0915800f',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -1973,42 +1973,59 @@ export function isRepeated(iface: ArchetypeInterface, cmd: Value, xsm: Value): b
 }
 
 /**
- * WithReceipt, RaftReceipts.tla:27
+ * IsReused, RaftReceipts.tla:27
+ * The key belongs to another request.
+ */
+export function isReused(iface: ArchetypeInterface, cmd: Value, xsm: Value): boolean {
+  return isRepeated(iface, cmd, xsm) &&
+    notEquals(
+      fieldOf(
+        applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftReceipts_27_47),
+        'digest',
+        $RaftReceipts_27_47b
+      ),
+      fieldOf(fieldOf(cmd, 'once', $RaftReceipts_27_80), 'digest', $RaftReceipts_27_80b),
+      $RaftReceipts_27_47c
+    );
+}
+
+/**
+ * WithReceipt, RaftReceipts.tla:30
  * Records the result of a keyed write. A full generation first replaces the earlier one.
  */
 export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xsm: Value): Value {
   const had = receiptsOf(iface, xsm);
-  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_29_21), maxReceipts(iface), $RaftReceipts_29_21b)
+  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_32_21), maxReceipts(iface), $RaftReceipts_32_21b)
     ? had
     : record$20(
       /* count: */ 0,
       /* recent: */ emptyTuple,
-      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_29_102)
+      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_32_102)
     );
   const receipt = lazy(
     () => record$19(
-      /* digest: */ fieldOf(fieldOf(cmd, 'once', $RaftReceipts_30_30), 'digest', $RaftReceipts_30_30b),
+      /* digest: */ fieldOf(fieldOf(cmd, 'once', $RaftReceipts_33_30), 'digest', $RaftReceipts_33_30b),
       /* ok: */ ok
     )
   );
   return mergeFunctions(
     record$18(
       /* receipts: */ except(
-        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_31_43), $RaftReceipts_31_20),
+        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_34_43), $RaftReceipts_34_20),
         'recent',
         (old) => mergeFunctions(
           singletonFunction(
-            fieldOf(fieldOf(cmd, 'once', $RaftReceipts_31_62), 'key', $RaftReceipts_31_62b),
+            fieldOf(fieldOf(cmd, 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
             receipt()
           ),
           old,
-          $RaftReceipts_31_61
+          $RaftReceipts_34_61
         ),
-        $RaftReceipts_31_20
+        $RaftReceipts_34_20
       )
     ),
     xsm,
-    $RaftReceipts_31_6
+    $RaftReceipts_34_6
   );
 }
 
@@ -2316,11 +2333,15 @@ export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Val
               xsm,
               lazy(() => fieldOf(xsm, 'data', $RaftStateMachine_70_39)),
               lazy(
-                () => fieldOf(
-                  applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftStateMachine_70_49),
-                  'ok',
+                () => asBoolean(
+                  fieldOf(
+                    applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftStateMachine_70_49),
+                    'ok',
+                    $RaftStateMachine_70_49b
+                  ),
                   $RaftStateMachine_70_49b
-                )
+                ) &&
+                  !isReused(iface, cmd, xsm)
               )
             ),
             xsmDomain
@@ -2877,26 +2898,19 @@ export function appliedResponse(
         $RaftClients_62_22b
       )
         ? emptyTuple
-        : isKeyed(iface, cmd()) && !isRepeated(iface, cmd(), xsm)
-          ? Ended()
-          : isKeyed(iface, cmd()) &&
-            notEquals(
-              fieldOf(
-                applyFunction(receiptFor(iface, cmd(), xsm), 1, $RaftClients_65_38),
-                'digest',
-                $RaftClients_65_38b
-              ),
-              fieldOf(fieldOf(cmd(), 'once', $RaftClients_65_71), 'digest', $RaftClients_65_71b),
-              $RaftClients_65_38c
-            )
-            ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source, client))
+        : !asBoolean(fieldOf(last(), 'ok', $RaftClients_64_23), $RaftClients_64_23) &&
+          isReused(iface, cmd(), xsm)
+          ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source, client))
+          : !asBoolean(fieldOf(last(), 'ok', $RaftClients_65_23), $RaftClients_65_23) && isKeyed(iface, cmd()) &&
+            !isRepeated(iface, cmd(), xsm)
+            ? Ended()
             : makeTuple(
               clientResponse(
                 iface,
                 cmd(),
                 true,
                 value(),
-                fieldOf(last(), 'ok', $RaftClients_67_54),
+                fieldOf(last(), 'ok', $RaftClients_66_54),
                 source,
                 source,
                 client
@@ -2905,87 +2919,87 @@ export function appliedResponse(
 }
 
 /**
- * WithServers, RaftClients.tla:70
+ * WithServers, RaftClients.tla:69
  * Adds the servers' addresses to a response, if the client's configuration file may lack some.
  */
 export function withServers(iface: ArchetypeInterface, response: Value, members_2: Value): Value {
   return equals(
-    domain(fieldOf(members_2, 'servers', $RaftClients_71_13), $RaftClients_71_6),
+    domain(fieldOf(members_2, 'servers', $RaftClients_70_13), $RaftClients_70_6),
     founders(iface),
-    $RaftClients_71_6b
+    $RaftClients_70_6b
   )
     ? response
     : mergeFunctions(
       response,
-      record$34(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_71_85)),
-      $RaftClients_71_59
+      record$34(/* mservers: */ fieldOf(members_2, 'servers', $RaftClients_70_85)),
+      $RaftClients_70_59
     );
 }
 
 /**
- * LeaderHints, RaftClients.tla:74
+ * LeaderHints, RaftClients.tla:73
  * The servers to which a server may redirect clients. A removed server hears from no leader, so it names any voter.
  */
 export function leaderHints(iface: ArchetypeInterface, server: Value, known: Value, members_2: Value): Value {
   return isRemoved(iface, members_2, server)
-    ? fieldOf(members_2, 'voters', $RaftClients_74_75)
-    : differenceWith(makeSet([known], $RaftClients_74_95), nil(iface), $RaftClients_74_95b);
+    ? fieldOf(members_2, 'voters', $RaftClients_73_75)
+    : differenceWith(makeSet([known], $RaftClients_73_95), nil(iface), $RaftClients_73_95b);
 }
 
-/** Redirection, RaftClients.tla:76 */
+/** Redirection, RaftClients.tla:75 */
 export function redirection(iface: ArchetypeInterface, request: Value, hint: Value, members_2: Value): Value {
   const response = clientResponse(
     iface,
-    fieldOf(request, 'mcmd', $RaftClients_77_34),
+    fieldOf(request, 'mcmd', $RaftClients_76_34),
     false,
     noValue(iface),
     false,
     hint,
-    fieldOf(request, 'mdest', $RaftClients_77_77),
-    fieldOf(request, 'msource', $RaftClients_77_92)
+    fieldOf(request, 'mdest', $RaftClients_76_77),
+    fieldOf(request, 'msource', $RaftClients_76_92)
   );
-  return memberOf(hint, founders(iface), $RaftClients_78_9)
+  return memberOf(hint, founders(iface), $RaftClients_77_9)
     ? response
     : withServers(iface, response, members_2);
 }
 
 /**
- * Answer, RaftClients.tla:81
+ * Answer, RaftClients.tla:80
  * The answer that a client gives its user after a successful response.
  */
 export function answer(iface: ArchetypeInterface, client: Value, req: Value, response: Value): Value {
-  const result = fieldOf(response, 'mresponse', $RaftClients_82_17);
+  const result = fieldOf(response, 'mresponse', $RaftClients_81_17);
   const common = record$35(
     /* client: */ client,
-    /* session: */ fieldOf(result, 'session', $RaftClients_83_49),
-    /* idx: */ fieldOf(result, 'idx', $RaftClients_83_73),
-    /* type: */ fieldOf(req, 'type', $RaftClients_84_27),
-    /* key: */ fieldOf(req, 'key', $RaftClients_84_45),
-    /* ok: */ fieldOf(result, 'ok', $RaftClients_84_61),
-    /* value: */ equals(fieldOf(req, 'type', $RaftClients_85_31), put(iface), $RaftClients_85_31b)
-      ? fieldOf(req, 'value', $RaftClients_85_51)
-      : fieldOf(result, 'value', $RaftClients_85_66)
+    /* session: */ fieldOf(result, 'session', $RaftClients_82_49),
+    /* idx: */ fieldOf(result, 'idx', $RaftClients_82_73),
+    /* type: */ fieldOf(req, 'type', $RaftClients_83_27),
+    /* key: */ fieldOf(req, 'key', $RaftClients_83_45),
+    /* ok: */ fieldOf(result, 'ok', $RaftClients_83_61),
+    /* value: */ equals(fieldOf(req, 'type', $RaftClients_84_31), put(iface), $RaftClients_84_31b)
+      ? fieldOf(req, 'value', $RaftClients_84_51)
+      : fieldOf(result, 'value', $RaftClients_84_66)
   );
-  return equals(fieldOf(req, 'type', $RaftClients_86_9), list(iface), $RaftClients_86_9b)
+  return equals(fieldOf(req, 'type', $RaftClients_85_9), list(iface), $RaftClients_85_9b)
     ? mergeFunctions(
       common,
-      record$32(/* found: */ fieldOf(result, 'found', $RaftClients_86_51)),
-      $RaftClients_86_30
+      record$32(/* found: */ fieldOf(result, 'found', $RaftClients_85_51)),
+      $RaftClients_85_30
     )
     : common;
 }
 
 /**
- * Failure, RaftClients.tla:89
+ * Failure, RaftClients.tla:88
  * The answer after a failure. Unless the client is in doubt, the request never takes effect.
  */
 export function failure(_iface: ArchetypeInterface, client: Value, idx: Value, cause: Value, isInDoubt: Value): Value {
   return record$36(/* client: */ client, /* idx: */ idx, /* failure: */ cause, /* isInDoubt: */ isInDoubt);
 }
 
-/** IsFailure, RaftClients.tla:91 */
+/** IsFailure, RaftClients.tla:90 */
 export function isFailure(_iface: ArchetypeInterface, answer_2: Value): boolean {
-  return inDomain('failure', answer_2, $RaftClients_91_36, $RaftClients_91_22);
+  return inDomain('failure', answer_2, $RaftClients_90_36, $RaftClients_90_22);
 }
 
 /**
@@ -4604,26 +4618,19 @@ function appliedResponse$lazy(
         $RaftClients_62_22b
       )
         ? emptyTuple
-        : isKeyed(iface, cmd()) && !isRepeated$lazy(iface, cmd(), xsm)
-          ? Ended()
-          : isKeyed(iface, cmd()) &&
-            notEquals(
-              fieldOf(
-                applyFunction(receiptFor(iface, cmd(), xsm()), 1, $RaftClients_65_38),
-                'digest',
-                $RaftClients_65_38b
-              ),
-              fieldOf(fieldOf(cmd(), 'once', $RaftClients_65_71), 'digest', $RaftClients_65_71b),
-              $RaftClients_65_38c
-            )
-            ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source(), client))
+        : !asBoolean(fieldOf(last(), 'ok', $RaftClients_64_23), $RaftClients_64_23) &&
+          isReused$lazy(iface, cmd(), xsm)
+          ? makeTuple(failureResponse(iface, cmd(), keyReused(iface), source(), client))
+          : !asBoolean(fieldOf(last(), 'ok', $RaftClients_65_23), $RaftClients_65_23) && isKeyed(iface, cmd()) &&
+            !isRepeated$lazy(iface, cmd(), xsm)
+            ? Ended()
             : makeTuple(
               clientResponse(
                 iface,
                 cmd(),
                 true,
                 value(),
-                fieldOf(last(), 'ok', $RaftClients_67_54),
+                fieldOf(last(), 'ok', $RaftClients_66_54),
                 source(),
                 source(),
                 client
@@ -4805,37 +4812,37 @@ function truncateAndAppend$lazy(
 /** WithReceipt, with arguments that are evaluated only when needed. */
 function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () => Value, xsm: Value): Value {
   const had = receiptsOf(iface, xsm);
-  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_29_21), maxReceipts(iface), $RaftReceipts_29_21b)
+  const kept = lessThan(fieldOf(had, 'count', $RaftReceipts_32_21), maxReceipts(iface), $RaftReceipts_32_21b)
     ? had
     : record$20(
       /* count: */ 0,
       /* recent: */ emptyTuple,
-      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_29_102)
+      /* earlier: */ fieldOf(had, 'recent', $RaftReceipts_32_102)
     );
   const receipt = lazy(
     () => record$19(
-      /* digest: */ fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_30_30), 'digest', $RaftReceipts_30_30b),
+      /* digest: */ fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_33_30), 'digest', $RaftReceipts_33_30b),
       /* ok: */ ok()
     )
   );
   return mergeFunctions(
     record$18(
       /* receipts: */ except(
-        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_31_43), $RaftReceipts_31_20),
+        except(kept, 'count', (old) => add(old, 1, $RaftReceipts_34_43), $RaftReceipts_34_20),
         'recent',
         (old) => mergeFunctions(
           singletonFunction(
-            fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_31_62), 'key', $RaftReceipts_31_62b),
+            fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
             receipt()
           ),
           old,
-          $RaftReceipts_31_61
+          $RaftReceipts_34_61
         ),
-        $RaftReceipts_31_20
+        $RaftReceipts_34_20
       )
     ),
     xsm,
-    $RaftReceipts_31_6
+    $RaftReceipts_34_6
   );
 }
 
@@ -4883,6 +4890,20 @@ function readResponse$lazy(
       $RaftClients_41_30
     )
     : response;
+}
+
+/** IsReused, with arguments that are evaluated only when needed. */
+function isReused$lazy(iface: ArchetypeInterface, cmd: Value, xsm: () => Value): boolean {
+  return isRepeated$lazy(iface, cmd, xsm) &&
+    notEquals(
+      fieldOf(
+        applyFunction(receiptFor(iface, cmd, xsm()), 1, $RaftReceipts_27_47),
+        'digest',
+        $RaftReceipts_27_47b
+      ),
+      fieldOf(fieldOf(cmd, 'once', $RaftReceipts_27_80), 'digest', $RaftReceipts_27_80b),
+      $RaftReceipts_27_47c
+    );
 }
 
 /** IsRepeated, with arguments that are evaluated only when needed. */
@@ -12388,6 +12409,8 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         ),
       IsRepeated: (cmd: Plain, xsm: Plain): boolean =>
         fromValue(isRepeated(iface, toValue(cmd, 'cmd of IsRepeated'), toValue(xsm, 'xsm of IsRepeated'))) as boolean,
+      IsReused: (cmd: Plain, xsm: Plain): boolean =>
+        fromValue(isReused(iface, toValue(cmd, 'cmd of IsReused'), toValue(xsm, 'xsm of IsReused'))) as boolean,
       WithReceipt: (cmd: Plain, ok: Plain, xsm: Plain): Plain =>
         fromValue(withReceipt(
           iface,
@@ -13263,11 +13286,16 @@ const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
 const $RaftClients_27_8 = site('RaftClients.tla', 27, 8, 'type = Put');
+const $RaftReceipts_27_47 = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1]');
+const $RaftReceipts_27_47b = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest');
+const $RaftReceipts_27_47c = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftReplication_26_6 = site('RaftReplication.tla', 26, 6, 'known = Len(entries)');
+const $RaftReceipts_27_80 = site('RaftReceipts.tla', 27, 80, 'cmd.once');
+const $RaftReceipts_27_80b = site('RaftReceipts.tla', 27, 80, 'cmd.once.digest');
 const $RaftClients_27_43 = site('RaftClients.tla', 27, 43, 'type = Get');
 const $RaftReplication_26_14 = site('RaftReplication.tla', 26, 14, 'Len(entries)');
 const $RaftMessages_37_6 = site('RaftMessages.tla', 37, 6, 'cluster = Unknown');
@@ -13282,8 +13310,6 @@ const $RaftMessages_37_27 = site('RaftMessages.tla', 37, 27, 'learner = Unknown'
 const $RaftReplication_27_11 = site('RaftReplication.tla', 27, 11, 'prev + known');
 const $RaftReplication_27_11b = site('RaftReplication.tla', 27, 11, 'prev + known = LastIndex(xlog)');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
-const $RaftReceipts_29_21 = site('RaftReceipts.tla', 29, 21, 'had.count');
-const $RaftReceipts_29_21b = site('RaftReceipts.tla', 29, 21, 'had.count < MaxReceipts');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
 const $RaftMessages_37_63 = site('RaftMessages.tla', 37, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
@@ -13298,7 +13324,6 @@ const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
 const $RaftTypes_31_9 = site('RaftTypes.tla', 31, 9, '[key: STRING, digest: STRING]');
 const $RaftReplication_28_41 = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_28_41b = site('RaftReplication.tla', 28, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
-const $RaftReceipts_29_102 = site('RaftReceipts.tla', 29, 102, 'had.recent');
 const $RaftReplication_28_55 = site('RaftReplication.tla', 28, 55, 'prev + known');
 const $RaftReplication_28_55b = site('RaftReplication.tla', 28, 55, 'prev + known + 1');
 const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
@@ -13315,43 +13340,40 @@ const $RaftTypes_34_3b = site('RaftTypes.tla', 34, 3, '[type: {Put, Delete}, ses
 const $RaftReplication_28_80 = site('RaftReplication.tla', 28, 80, 'entries[known + 1]');
 const $RaftReplication_28_80b = site('RaftReplication.tla', 28, 80, 'entries[known + 1].term');
 const $RaftSnapshots_27_32 = site('RaftSnapshots.tla', 27, 32, 'transfer.isLast');
-const $RaftReceipts_30_30 = site('RaftReceipts.tla', 30, 30, 'cmd.once');
 const $RaftTypes_34_10 = site('RaftTypes.tla', 34, 10, '{Put, Delete}');
-const $RaftReceipts_30_30b = site('RaftReceipts.tla', 30, 30, 'cmd.once.digest');
 const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
 const $RaftReplication_28_88 = site('RaftReplication.tla', 28, 88, 'known + 1');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
+const $RaftReceipts_32_21 = site('RaftReceipts.tla', 32, 21, 'had.count');
+const $RaftReceipts_32_21b = site('RaftReceipts.tla', 32, 21, 'had.count < MaxReceipts');
 const $RaftReplication_29_8 = site('RaftReplication.tla', 29, 8, 'prev + known');
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $RaftReceipts_31_6 = site('RaftReceipts.tla', 31, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
 const $RaftSnapshots_28_11 = site('RaftSnapshots.tla', 28, 11, 'part = transfer.part - 1');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
 const $RaftSnapshots_28_18 = site('RaftSnapshots.tla', 28, 18, 'transfer.part');
 const $RaftSnapshots_28_18b = site('RaftSnapshots.tla', 28, 18, 'transfer.part - 1');
-const $RaftReceipts_31_20 = site('RaftReceipts.tla', 31, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
 const $RaftSnapshots_28_39 = site('RaftSnapshots.tla', 28, 39, 'part > 0');
-const $RaftReceipts_31_43 = site('RaftReceipts.tla', 31, 43, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
 const $RaftClients_31_26 = site('RaftClients.tla', 31, 26, 'cmd.type');
 const $RaftSnapshots_28_53 = site('RaftSnapshots.tla', 28, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
 const $RaftReplication_30_47 = site('RaftReplication.tla', 30, 47, 'known + 1');
 const $RaftTypes_35_8 = site('RaftTypes.tla', 35, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
-const $RaftReceipts_31_61 = site('RaftReceipts.tla', 31, 61, '(cmd.once.key :> receipt) @@ @');
-const $RaftReceipts_31_62 = site('RaftReceipts.tla', 31, 62, 'cmd.once');
-const $RaftReceipts_31_62b = site('RaftReceipts.tla', 31, 62, 'cmd.once.key');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftTypes_35_15 = site('RaftTypes.tla', 35, 15, '{CompareAndSet}');
+const $RaftReceipts_32_102 = site('RaftReceipts.tla', 32, 102, 'had.recent');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
 const $RaftSnapshots_28_92 = site('RaftSnapshots.tla', 28, 92, 'transfer.from');
 const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
 const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
+const $RaftReceipts_33_30 = site('RaftReceipts.tla', 33, 30, 'cmd.once');
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
+const $RaftReceipts_33_30b = site('RaftReceipts.tla', 33, 30, 'cmd.once.digest');
 const $RaftLog_37_20 = site('RaftLog.tla', 37, 20, 'xlog.index');
 const $RaftLog_37_20b = site('RaftLog.tla', 37, 20, 'xlog.index + Len(xlog.entries)');
 const $RaftClients_32_31 = site('RaftClients.tla', 32, 31, 'cmd.session');
@@ -13362,14 +13384,20 @@ const $RaftLog_37_37 = site('RaftLog.tla', 37, 37, 'xlog.entries');
 const $RaftClients_32_52 = site('RaftClients.tla', 32, 52, 'cmd.idx');
 const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
+const $RaftReceipts_34_6 = site('RaftReceipts.tla', 34, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftClients_32_69 = site('RaftClients.tla', 32, 69, 'cmd.key');
+const $RaftReceipts_34_20 = site('RaftReceipts.tla', 34, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
 const $RaftSnapshots_32_3 = site('RaftSnapshots.tla', 32, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
 const $RaftLog_39_25 = site('RaftLog.tla', 39, 25, 'xlog.entries');
 const $RaftLog_39_25b = site('RaftLog.tla', 39, 25, 'xlog.entries[index - xlog.index]');
+const $RaftReceipts_34_43 = site('RaftReceipts.tla', 34, 43, '@ + 1');
 const $RaftLog_39_38 = site('RaftLog.tla', 39, 38, 'index - xlog.index');
 const $RaftSnapshots_32_29 = site('RaftSnapshots.tla', 32, 29, '@ + 1');
 const $RaftLog_39_46 = site('RaftLog.tla', 39, 46, 'xlog.index');
+const $RaftReceipts_34_61 = site('RaftReceipts.tla', 34, 61, '(cmd.once.key :> receipt) @@ @');
+const $RaftReceipts_34_62 = site('RaftReceipts.tla', 34, 62, 'cmd.once');
+const $RaftReceipts_34_62b = site('RaftReceipts.tla', 34, 62, 'cmd.once.key');
 const $RaftSnapshots_32_45 = site('RaftSnapshots.tla', 32, 45, 'transfer.to');
 const $RaftTypes_38_18 = site('RaftTypes.tla', 38, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
@@ -13759,14 +13787,11 @@ const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId
 const $RaftStateMachine_67_33 = site('RaftStateMachine.tla', 67, 33, 'xentry.client');
 const $RaftStateMachine_67_48 = site('RaftStateMachine.tla', 67, 48, 'xsm.sessions');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
+const $RaftClients_64_23 = site('RaftClients.tla', 64, 23, 'last.ok');
 const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{PreVoteResponse}');
-const $RaftClients_65_38 = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1]');
-const $RaftClients_65_38b = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest');
-const $RaftClients_65_38c = site('RaftClients.tla', 65, 38, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
 const $ModelEnvironment_94_27 = site('ModelEnvironment.tla', 94, 27, 'link.enabled');
-const $RaftClients_65_71 = site('RaftClients.tla', 65, 71, 'cmd.once');
-const $RaftClients_65_71b = site('RaftClients.tla', 65, 71, 'cmd.once.digest');
+const $RaftClients_65_23 = site('RaftClients.tla', 65, 23, 'last.ok');
 const $RaftStateMachine_70_39 = site('RaftStateMachine.tla', 70, 39, 'xsm.data');
 const $ModelEnvironment_94_45 = site('ModelEnvironment.tla', 94, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftStateMachine_70_49 = site('RaftStateMachine.tla', 70, 49, 'ReceiptFor(cmd, xsm)[1]');
@@ -13774,40 +13799,42 @@ const $RaftStateMachine_70_49b = site('RaftStateMachine.tla', 70, 49, 'ReceiptFo
 const $ModelEnvironment_94_66 = site('ModelEnvironment.tla', 94, 66, '@ (+) SetToBag({message})');
 const $ModelEnvironment_94_72 = site('ModelEnvironment.tla', 94, 72, 'SetToBag({message})');
 const $ModelEnvironment_94_81 = site('ModelEnvironment.tla', 94, 81, '{message}');
-const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
-const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Put');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
 const $RaftTypes_72_16 = site('RaftTypes.tla', 72, 16, '{TimeoutNowRequest}');
-const $RaftStateMachine_71_33 = site('RaftStateMachine.tla', 71, 33, 'cmd.type');
-const $RaftStateMachine_71_33b = site('RaftStateMachine.tla', 71, 33, 'cmd.type = CompareAndSet');
+const $RaftStateMachine_71_14 = site('RaftStateMachine.tla', 71, 14, 'cmd.type');
+const $RaftStateMachine_71_14b = site('RaftStateMachine.tla', 71, 14, 'cmd.type = Put');
 const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
 const $ModelEnvironment_96_28 = site('ModelEnvironment.tla', 96, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
+const $RaftStateMachine_71_33 = site('RaftStateMachine.tla', 71, 33, 'cmd.type');
+const $RaftStateMachine_71_33b = site('RaftStateMachine.tla', 71, 33, 'cmd.type = CompareAndSet');
+const $RaftClients_66_54 = site('RaftClients.tla', 66, 54, 'last.ok');
 const $ModelEnvironment_96_49 = site('ModelEnvironment.tla', 96, 49, '@ (-) SetToBag({message})');
 const $ModelEnvironment_96_55 = site('ModelEnvironment.tla', 96, 55, 'SetToBag({message})');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
 const $ModelEnvironment_96_64 = site('ModelEnvironment.tla', 96, 64, '{message}');
-const $RaftStateMachine_71_79 = site('RaftStateMachine.tla', 71, 79, 'xsm.data');
-const $RaftClients_67_54 = site('RaftClients.tla', 67, 54, 'last.ok');
 const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
+const $RaftStateMachine_71_79 = site('RaftStateMachine.tla', 71, 79, 'xsm.data');
 const $RaftTypes_73_8 = site('RaftTypes.tla', 73, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
 const $RaftTypes_73_16 = site('RaftTypes.tla', 73, 16, '{TimeoutNowRequest}');
-const $RaftStateMachine_72_39 = site('RaftStateMachine.tla', 72, 39, '(cmd.key :> cmd.value) @@ xsm.data');
-const $RaftStateMachine_72_40 = site('RaftStateMachine.tla', 72, 40, 'cmd.key');
 const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
 const $RaftMessages_82_16b = site('RaftMessages.tla', 82, 16, 'snapshot.sm.opened');
+const $RaftStateMachine_72_39 = site('RaftStateMachine.tla', 72, 39, '(cmd.key :> cmd.value) @@ xsm.data');
+const $RaftStateMachine_72_40 = site('RaftStateMachine.tla', 72, 40, 'cmd.key');
 const $RaftStateMachine_72_51 = site('RaftStateMachine.tla', 72, 51, 'cmd.value');
 const $RaftStateMachine_72_65 = site('RaftStateMachine.tla', 72, 65, 'xsm.data');
+const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
 const $RaftStateMachine_73_16 = site('RaftStateMachine.tla', 73, 16, 'cmd.key');
 const $RaftStateMachine_73_16b = site('RaftStateMachine.tla', 73, 16, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'DOMAIN xsm.data');
-const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
-const $RaftStateMachine_73_35 = site('RaftStateMachine.tla', 73, 35, 'xsm.data');
 const $ModelEnvironment_100_3 = site('ModelEnvironment.tla', 100, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
 const $ModelEnvironment_100_8 = site('ModelEnvironment.tla', 100, 8, 'command.cmd');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
 const $ModelEnvironment_100_8b = site('ModelEnvironment.tla', 100, 8, 'command.cmd = LogConcat');
+const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'DOMAIN xsm.data');
+const $RaftStateMachine_73_35 = site('RaftStateMachine.tla', 73, 35, 'xsm.data');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
-const $RaftStateMachine_73_64 = site('RaftStateMachine.tla', 73, 64, 'xsmDomain \\cup {cmd.key}');
+const $RaftClients_70_6 = site('RaftClients.tla', 70, 6, 'DOMAIN members.servers');
+const $RaftClients_70_6b = site('RaftClients.tla', 70, 6, 'DOMAIN members.servers = Founders');
+const $RaftClients_70_13 = site('RaftClients.tla', 70, 13, 'members.servers');
 const $ModelEnvironment_100_35 = site('ModelEnvironment.tla', 100, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
 const $RaftTypes_76_3 = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftTypes_76_3b = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
@@ -13816,101 +13843,99 @@ const $RaftTypes_76_3d = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesReq
 const $RaftTypes_76_3e = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftTypes_76_3f = site('RaftTypes.tla', 76, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftTypes_76_11 = site('RaftTypes.tla', 76, 11, '{AppendEntriesRequest}');
-const $RaftStateMachine_73_80 = site('RaftStateMachine.tla', 73, 80, 'cmd.key');
-const $RaftClients_71_6 = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers');
-const $RaftClients_71_6b = site('RaftClients.tla', 71, 6, 'DOMAIN members.servers = Founders');
-const $RaftClients_71_13 = site('RaftClients.tla', 71, 13, 'members.servers');
+const $RaftStateMachine_73_64 = site('RaftStateMachine.tla', 73, 64, 'xsmDomain \\cup {cmd.key}');
 const $ModelEnvironment_100_60 = site('ModelEnvironment.tla', 100, 60, '@ \\o command.entries');
 const $ModelEnvironment_100_65 = site('ModelEnvironment.tla', 100, 65, 'command.entries');
-const $RaftStateMachine_74_14 = site('RaftStateMachine.tla', 74, 14, 'cmd.type');
-const $RaftStateMachine_74_14b = site('RaftStateMachine.tla', 74, 14, 'cmd.type = Delete');
-const $RaftStateMachine_74_35 = site('RaftStateMachine.tla', 74, 35, 'cmd.key');
+const $RaftStateMachine_73_80 = site('RaftStateMachine.tla', 73, 80, 'cmd.key');
+const $RaftClients_70_59 = site('RaftClients.tla', 70, 59, 'response @@ [mservers |-> members.servers]');
 const $ModelEnvironment_101_8 = site('ModelEnvironment.tla', 101, 8, 'command.cmd');
 const $ModelEnvironment_101_8b = site('ModelEnvironment.tla', 101, 8, 'command.cmd = LogPop');
+const $RaftStateMachine_74_14 = site('RaftStateMachine.tla', 74, 14, 'cmd.type');
+const $RaftStateMachine_74_14b = site('RaftStateMachine.tla', 74, 14, 'cmd.type = Delete');
+const $RaftClients_70_85 = site('RaftClients.tla', 70, 85, 'members.servers');
+const $RaftStateMachine_74_35 = site('RaftStateMachine.tla', 74, 35, 'cmd.key');
 const $RaftStateMachine_74_35b = site('RaftStateMachine.tla', 74, 35, 'cmd.key \\in xsmDomain');
-const $RaftClients_71_59 = site('RaftClients.tla', 71, 59, 'response @@ [mservers |-> members.servers]');
 const $ModelEnvironment_101_35 = site('ModelEnvironment.tla', 101, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
-const $RaftClients_71_85 = site('RaftClients.tla', 71, 85, 'members.servers');
 const $ModelEnvironment_101_60 = site('ModelEnvironment.tla', 101, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
 const $ModelEnvironment_101_73 = site('ModelEnvironment.tla', 101, 73, 'Len(@)');
 const $ModelEnvironment_101_73b = site('ModelEnvironment.tla', 101, 73, 'Len(@) - command.cnt');
-const $RaftStateMachine_75_50 = site('RaftStateMachine.tla', 75, 50, 'xsm.data');
 const $ModelEnvironment_101_82 = site('ModelEnvironment.tla', 101, 82, 'command.cnt');
 const $RaftTypes_77_53 = site('RaftTypes.tla', 77, 53, 'Seq(LogEntry)');
-const $RaftStateMachine_75_60 = site('RaftStateMachine.tla', 75, 60, 'cmd.key');
+const $RaftStateMachine_75_50 = site('RaftStateMachine.tla', 75, 50, 'xsm.data');
 const $ModelEnvironment_102_8 = site('ModelEnvironment.tla', 102, 8, 'command.cmd');
 const $ModelEnvironment_102_8b = site('ModelEnvironment.tla', 102, 8, 'command.cmd = LogDrop');
-const $RaftStateMachine_75_77 = site('RaftStateMachine.tla', 75, 77, 'xsmDomain \\ {cmd.key}');
-const $RaftStateMachine_75_90 = site('RaftStateMachine.tla', 75, 90, 'cmd.key');
+const $RaftStateMachine_75_60 = site('RaftStateMachine.tla', 75, 60, 'cmd.key');
 const $RaftMembership_73_37 = site('RaftMembership.tla', 73, 37, '\\A j \\in DOMAIN members.servers : IsMember(members, j) => j \\in versi...');
 const $RaftTypes_78_8 = site('RaftTypes.tla', 78, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
 const $RaftMembership_73_46 = site('RaftMembership.tla', 73, 46, 'DOMAIN members.servers');
+const $RaftStateMachine_75_77 = site('RaftStateMachine.tla', 75, 77, 'xsmDomain \\ {cmd.key}');
 const $RaftMembership_73_53 = site('RaftMembership.tla', 73, 53, 'members.servers');
 const $RaftTypes_78_16 = site('RaftTypes.tla', 78, 16, '{AppendEntriesRequest}');
+const $RaftStateMachine_75_90 = site('RaftStateMachine.tla', 75, 90, 'cmd.key');
 const $ModelEnvironment_102_48 = site('ModelEnvironment.tla', 102, 48, 'disk.dropped');
 const $ModelEnvironment_102_48b = site('ModelEnvironment.tla', 102, 48, 'disk.dropped + command.cnt');
 const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
 const $ModelEnvironment_102_63 = site('ModelEnvironment.tla', 102, 63, 'command.cnt');
-const $RaftStateMachine_76_39 = site('RaftStateMachine.tla', 76, 39, 'xsm.data');
 const $RaftMembership_73_95 = site('RaftMembership.tla', 73, 95, 'j \\in versions.current');
+const $RaftMembership_73_101 = site('RaftMembership.tla', 73, 101, 'versions.current');
+const $RaftStateMachine_76_39 = site('RaftStateMachine.tla', 76, 39, 'xsm.data');
 const $RaftStateMachine_76_49 = site('RaftStateMachine.tla', 76, 49, 'cmd.type');
 const $RaftStateMachine_76_49b = site('RaftStateMachine.tla', 76, 49, 'cmd.type = ChangeServer');
-const $RaftMembership_73_101 = site('RaftMembership.tla', 73, 101, 'versions.current');
 const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
-const $RaftStateMachine_76_76 = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal');
-const $RaftStateMachine_76_76b = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal = NoValue');
 const $ModelEnvironment_103_48 = site('ModelEnvironment.tla', 103, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
 const $ModelEnvironment_103_55 = site('ModelEnvironment.tla', 103, 55, 'disk.entries');
+const $RaftStateMachine_76_76 = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal');
+const $RaftStateMachine_76_76b = site('RaftStateMachine.tla', 76, 76, 'cmd.refusal = NoValue');
 const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
+const $RaftClients_73_75 = site('RaftClients.tla', 73, 75, 'members.voters');
 const $ModelEnvironment_103_69 = site('ModelEnvironment.tla', 103, 69, 'command.cnt');
 const $ModelEnvironment_103_69b = site('ModelEnvironment.tla', 103, 69, 'command.cnt + 1');
+const $RaftClients_73_95 = site('RaftClients.tla', 73, 95, '{known}');
+const $RaftClients_73_95b = site('RaftClients.tla', 73, 95, '{known} \\ {Nil}');
 const $RaftMessages_87_83 = site('RaftMessages.tla', 87, 83, 'request.msource');
 const $ModelEnvironment_103_86 = site('ModelEnvironment.tla', 103, 86, 'Len(disk.entries)');
-const $RaftClients_74_75 = site('RaftClients.tla', 74, 75, 'members.voters');
 const $ModelEnvironment_103_90 = site('ModelEnvironment.tla', 103, 90, 'disk.entries');
 const $RaftTypes_79_58 = site('RaftTypes.tla', 79, 58, 'Seq(LogEntry)');
-const $RaftClients_74_95 = site('RaftClients.tla', 74, 95, '{known}');
-const $RaftClients_74_95b = site('RaftClients.tla', 74, 95, '{known} \\ {Nil}');
 const $ModelEnvironment_104_8 = site('ModelEnvironment.tla', 104, 8, 'command.cmd');
 const $ModelEnvironment_104_8b = site('ModelEnvironment.tla', 104, 8, 'command.cmd = LogReset');
 const $ModelEnvironment_104_48 = site('ModelEnvironment.tla', 104, 48, 'command.dropped');
+const $RaftClients_76_34 = site('RaftClients.tla', 76, 34, 'request.mcmd');
 const $RaftTypes_81_8 = site('RaftTypes.tla', 81, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_81_16 = site('RaftTypes.tla', 81, 16, '{AppendEntriesResponse}');
-const $RaftClients_77_34 = site('RaftClients.tla', 77, 34, 'request.mcmd');
-const $RaftClients_77_77 = site('RaftClients.tla', 77, 77, 'request.mdest');
-const $RaftClients_77_92 = site('RaftClients.tla', 77, 92, 'request.msource');
-const $RaftStateMachine_81_6 = site('RaftStateMachine.tla', 81, 6, 'start > end');
+const $RaftClients_76_77 = site('RaftClients.tla', 76, 77, 'request.mdest');
+const $RaftClients_76_92 = site('RaftClients.tla', 76, 92, 'request.msource');
+const $RaftClients_77_9 = site('RaftClients.tla', 77, 9, 'hint \\in Founders');
 const $ModelEnvironment_108_26 = site('ModelEnvironment.tla', 108, 26, 'Len(entries)');
-const $RaftClients_78_9 = site('RaftClients.tla', 78, 9, 'hint \\in Founders');
+const $RaftStateMachine_81_6 = site('RaftStateMachine.tla', 81, 6, 'start > end');
 const $RaftTypes_83_8 = site('RaftTypes.tla', 83, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_83_16 = site('RaftTypes.tla', 83, 16, '{AppendEntriesResponse}');
 const $ModelEnvironment_112_6 = site('ModelEnvironment.tla', 112, 6, 'after = <<>>');
-const $RaftStateMachine_83_26 = site('RaftStateMachine.tla', 83, 26, 'start + 1');
 const $ModelEnvironment_113_18 = site('ModelEnvironment.tla', 113, 18, 'xsm.data');
+const $RaftStateMachine_83_26 = site('RaftStateMachine.tla', 83, 26, 'start + 1');
 const $RaftStateMachine_83_42 = site('RaftStateMachine.tla', 83, 42, 'applied[1]');
 const $RaftStateMachine_83_54 = site('RaftStateMachine.tla', 83, 54, 'applied[2]');
-const $RaftClients_82_17 = site('RaftClients.tla', 82, 17, 'response.mresponse');
+const $RaftClients_81_17 = site('RaftClients.tla', 81, 17, 'response.mresponse');
 const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $ModelEnvironment_114_37 = site('ModelEnvironment.tla', 114, 37, 'xsm.sessions');
+const $RaftClients_82_49 = site('RaftClients.tla', 82, 49, 'result.session');
 const $RaftTypes_85_8 = site('RaftTypes.tla', 85, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftTypes_85_16 = site('RaftTypes.tla', 85, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftClients_83_49 = site('RaftClients.tla', 83, 49, 'result.session');
-const $RaftClients_83_73 = site('RaftClients.tla', 83, 73, 'result.idx');
-const $RaftClients_84_27 = site('RaftClients.tla', 84, 27, 'req.type');
+const $RaftClients_82_73 = site('RaftClients.tla', 82, 73, 'result.idx');
+const $RaftClients_83_27 = site('RaftClients.tla', 83, 27, 'req.type');
+const $RaftClients_83_45 = site('RaftClients.tla', 83, 45, 'req.key');
+const $RaftClients_83_61 = site('RaftClients.tla', 83, 61, 'result.ok');
 const $ModelEnvironment_115_51 = site('ModelEnvironment.tla', 115, 51, 'xsm.receipts');
-const $RaftClients_84_45 = site('RaftClients.tla', 84, 45, 'req.key');
-const $RaftClients_84_61 = site('RaftClients.tla', 84, 61, 'result.ok');
 const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftTypes_86_16 = site('RaftTypes.tla', 86, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftClients_85_31 = site('RaftClients.tla', 85, 31, 'req.type');
-const $RaftClients_85_31b = site('RaftClients.tla', 85, 31, 'req.type = Put');
-const $RaftClients_85_51 = site('RaftClients.tla', 85, 51, 'req.value');
-const $RaftClients_85_66 = site('RaftClients.tla', 85, 66, 'result.value');
-const $RaftClients_86_9 = site('RaftClients.tla', 86, 9, 'req.type');
-const $RaftClients_86_9b = site('RaftClients.tla', 86, 9, 'req.type = List');
+const $RaftClients_84_31 = site('RaftClients.tla', 84, 31, 'req.type');
+const $RaftClients_84_31b = site('RaftClients.tla', 84, 31, 'req.type = Put');
+const $RaftClients_84_51 = site('RaftClients.tla', 84, 51, 'req.value');
+const $RaftClients_84_66 = site('RaftClients.tla', 84, 66, 'result.value');
+const $RaftClients_85_9 = site('RaftClients.tla', 85, 9, 'req.type');
+const $RaftClients_85_9b = site('RaftClients.tla', 85, 9, 'req.type = List');
+const $RaftClients_85_30 = site('RaftClients.tla', 85, 30, 'common @@ [found |-> result.found]');
 const $ModelEnvironment_119_15 = site('ModelEnvironment.tla', 119, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
-const $RaftClients_86_30 = site('RaftClients.tla', 86, 30, 'common @@ [found |-> result.found]');
-const $RaftClients_86_51 = site('RaftClients.tla', 86, 51, 'result.found');
+const $RaftClients_85_51 = site('RaftClients.tla', 85, 51, 'result.found');
 const $ModelEnvironment_119_52 = site('ModelEnvironment.tla', 119, 52, 'k \\in xsmDomain');
 const $ModelEnvironment_119_72 = site('ModelEnvironment.tla', 119, 72, 'k = Key1');
 const $ModelEnvironment_119_84 = site('ModelEnvironment.tla', 119, 84, 'cmd.from');
@@ -13927,10 +13952,10 @@ const $ModelEnvironment_120_34 = site('ModelEnvironment.tla', 120, 34, 'Len(keys
 const $ModelEnvironment_120_51 = site('ModelEnvironment.tla', 120, 51, 'keys[k]');
 const $ModelEnvironment_120_60 = site('ModelEnvironment.tla', 120, 60, 'data[keys[k]]');
 const $ModelEnvironment_120_65 = site('ModelEnvironment.tla', 120, 65, 'keys[k]');
+const $RaftClients_90_22 = site('RaftClients.tla', 90, 22, '"failure" \\in DOMAIN answer');
 const $RaftTypes_92_8 = site('RaftTypes.tla', 92, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftClients_90_36 = site('RaftClients.tla', 90, 36, 'DOMAIN answer');
 const $RaftTypes_92_16 = site('RaftTypes.tla', 92, 16, '{InstallSnapshotRequest}');
-const $RaftClients_91_22 = site('RaftClients.tla', 91, 22, '"failure" \\in DOMAIN answer');
-const $RaftClients_91_36 = site('RaftClients.tla', 91, 36, 'DOMAIN answer');
 const $ModelEnvironment_131_36 = site('ModelEnvironment.tla', 131, 36, '6 * NumServers');
 const $ModelEnvironment_131_36b = site('ModelEnvironment.tla', 131, 36, '6 * NumServers + 1');
 const $RaftTypes_95_8 = site('RaftTypes.tla', 95, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');

@@ -60,10 +60,9 @@ AppliedResponse(entry, xsm, xsmDomain, source) ==
           IN IF cmd.type = OpenSession THEN <<OpenedResponse(cmd, last.session, source, client)>>
              ELSE IF last.session # cmd.session THEN (IF xsm.opened > 0 THEN Ended ELSE <<>>)
              ELSE IF last.idx # cmd.idx THEN <<>>
-             \* The receipt has expired since an earlier transmission, so the result is unknown.
-             ELSE IF IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN Ended
-             ELSE IF IsKeyed(cmd) /\ ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest
-             THEN <<FailureResponse(cmd, KeyReused, source, client)>>
+             \* A write that is not ok has changed nothing. Its receipt says why, unless that has expired.
+             ELSE IF ~last.ok /\ IsReused(cmd, xsm) THEN <<FailureResponse(cmd, KeyReused, source, client)>>
+             ELSE IF ~last.ok /\ IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN Ended
              ELSE <<ClientResponse(cmd, TRUE, value, last.ok, source, source, client)>>
 
 \* Adds the servers' addresses to a response, if the client's configuration file may lack some.

@@ -23,6 +23,9 @@ ReceiptFor(cmd, xsm) ==
 
 IsRepeated(cmd, xsm) == IsKeyed(cmd) /\ ReceiptFor(cmd, xsm) # <<>>
 
+\* The key belongs to another request.
+IsReused(cmd, xsm) == IsRepeated(cmd, xsm) /\ ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest
+
 \* Records the result of a keyed write. A full generation first replaces the earlier one.
 WithReceipt(cmd, ok, xsm) ==
   LET had     == ReceiptsOf(xsm)

@@ -67,7 +67,7 @@ ApplyLogEntry(xentry, xsm, xsmDomain) ==
      ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)
      THEN <<xsm, xsmDomain>>
      ELSE IF IsRepeated(cmd, xsm)
-     THEN <<AfterRequest(xentry, xsm, xsm.data, ReceiptFor(cmd, xsm)[1].ok), xsmDomain>>
+     THEN <<AfterRequest(xentry, xsm, xsm.data, ReceiptFor(cmd, xsm)[1].ok /\ ~IsReused(cmd, xsm)), xsmDomain>>
      ELSE IF cmd.type = Put \/ (cmd.type = CompareAndSet /\ IsAsExpected(cmd, xsm.data))
      THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE),
             IF cmd.key \in DOMAIN xsm.data THEN xsmDomain ELSE xsmDomain \cup {cmd.key}>>

@@ -219,7 +219,8 @@ function errorOf({ failure, isInDoubt, denial }: Failure): RaftkvsError {
     'the session of this client has expired',
     'try again',
   ];
-  return isInDoubt
+  // The state machine finds a reused key, so its verdict covers every transmission.
+  return isInDoubt && failure !== 'reused'
     ? new RaftkvsError('RAFTKVS_NO_ANSWER', `${cause}, but the change may have taken effect before`)
     : new RaftkvsError(code, `${cause}: ${remedy}`);
 }

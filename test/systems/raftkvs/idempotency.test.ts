@@ -66,7 +66,7 @@ describe.concurrent('a write with an idempotency key', () => {
     // Now the client cannot see the old server, so the leader must refuse.
     await cluster.stopServer(3);
     await cluster.leader();
-    await expect(put()).rejects.toMatchObject({ code: 'RAFTKVS_NOT_UPGRADED' });
+    await expect(put()).rejects.toThrow('or has not shown its version');
     await cluster.startServer(3);
     await until('the write', () =>
       put().then(
