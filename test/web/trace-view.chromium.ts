@@ -27,7 +27,8 @@ describe('the trace page', { timeout: 120_000 }, () => {
     const logs = parsed(logsOf([send(a, 1), send(a, 2), take(1, 0, { [a]: 1 }), take(7, 1, { [a]: 2 })]));
     await page.setContent(diagramPage(diagramOfLogs('run', logs, validateRun(mailSpec(), logs), mailSpec())));
     await shows('aside pre').toContain('is 2 in the spec; the log has 7');
-    await shows('.sheet text').toBe('net 1');
+    await shows('.sheet text').toBe('net 1|net');
+    await shows('.unread text').toBe('net');
     await tabTo(page, 'Filter by label, message or value');
     await page.keyboard.type('send');
     await shows('.row b').toBe('send|send');
