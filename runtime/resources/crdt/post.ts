@@ -74,14 +74,15 @@ export class Post {
   send(peer: Value, { position, changes, ...header }: Message): void {
     if (this.isClosed || this.hub.isClosed) return;
     const fields = { ...header, position: toValue(position), changes: makeTupleFrom([...changes]) };
-    const mailbox = this.mailboxes.index(peer, this.attempt);
     try {
+      const mailbox = this.mailboxes.index(peer, this.attempt);
       mailbox.write(this.attempt, makeRecordFromObject(fields));
       void mailbox.commit(this.scope);
     } catch (cause) {
-      const message = `the CRDT ${this.name} cannot update ${abbreviate(peer)}: ${reasonOf(cause)}. Raise frameLimitBytes.`;
-      if (!this.hasWarned)
-        this.hub.environment.warn?.(new NetworkError('MESSAGE_TOO_LARGE', message, { cause }));
+      // No section could report a wrong address, or a state beyond the limit of a message.
+      const code = cause instanceof NetworkError ? cause.code : 'UNKNOWN_MAILBOX';
+      const message = `the CRDT ${this.name} cannot update its peer ${abbreviate(peer)}: ${reasonOf(cause)}`;
+      if (!this.hasWarned) this.hub.environment.warn?.(new NetworkError(code, message, { cause }));
       this.hasWarned = true;
     }
   }

@@ -93,4 +93,26 @@ export const resourceSpecs: Readonly<Record<string, { readonly text: string; rea
       tla`Good == results \in {<<>>, <<"text">>} /\ Len(outputs) <= 2 /\ NewChannel(1).values = <<>>`,
     ),
   },
+  // The variables have names that the macros use too.
+  'CRDTs and a nested archetype': {
+    distinct: 147,
+    text: moduleOf(
+      tla`
+  archetype AWriter(ref counter, ref first, ref second) variables seen = {}, next = 0; {
+    a: counter := self; next := counter;
+    b: first := IF self = 1 THEN AddElement(next) ELSE RemoveElement(1); second := AddElement(self); seen := first;
+  }
+  archetype AOnce(ref in, ref out) {
+    c: with (request = in) { out := IF request.tpe = READ_REQ THEN [tpe |-> READ_ACK, value |-> 0] ELSE [tpe |-> ABORTED]; }
+  }
+  variables changes = NewGrowOnlyCounter, own = DurableCrdt(NewAddWinsSet), stamps = NewLastWriterWinsSet,
+            sections = NewNested({1}, 1);
+  process (Writer \in {1, 2}) == instance AWriter(ref changes, ref own, ref stamps)
+    mapping changes via Crdt mapping own via Crdt mapping stamps via Crdt;
+  process (Inner = 3) == instance AOnce(ref sections, ref sections) mapping @1 via Nested mapping @2 via Nested;`,
+      tla`Good == /\ \A id \in {1, 2} : CrdtValueAt(changes, id) = next[id] /\ CrdtValueAt(own, id) = seen[id]
+        /\ CrdtValue(changes) <= 3 /\ CrdtValue(stamps) \subseteq {1, 2}
+        /\ AddElement(1) \in SetCommands({1})`,
+    ),
+  },
 };

@@ -4,6 +4,8 @@ import type { Plain } from 'mpcal-ts/runtime';
 import { simulate } from 'mpcal-ts/testing';
 import type { World } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
+import { checked } from '../../../checker/checked.ts';
+import { spec } from '../../../compiler/emit/harness.ts';
 import { campaign, failureOf } from '../../../simulation/hosts.ts';
 import { add, agreed, remove, sharedSpec, startCluster, upAndDown } from './cluster.ts';
 import type { Member } from './cluster.ts';
@@ -99,5 +101,60 @@ describe('validation', () => {
       await members[1].read();
     });
     expect(failure.message).toMatch(/AServe.crdt is 3 in the\s+spec; the log has 2/u);
+  });
+});
+
+describe('the macro Crdt', () => {
+  const tla = String.raw;
+  const finding = async (
+    initial: string,
+    bodies: readonly string[],
+    checks: string,
+    restarts = 0,
+  ): Promise<string> => {
+    const archetypes = bodies.map((body, at) => `archetype A${at}(ref r) { ${body} }`);
+    const instances = bodies.map(
+      (_, at) => `fair process (P${at} = ${at}) == instance A${at}(ref v) mapping v via Crdt;`,
+    );
+    const text = spec([...archetypes, `variables v = ${initial};`, ...instances].join('\n'), {
+      extends: 'Resources',
+    });
+    const durable = restarts === 0 ? [] : ['A0'];
+    const { result, message } = await checked(text, `SPECIFICATION Spec ${checks}`, { restarts, durable });
+    return result === 'ok' ? result : message;
+  };
+  const [counter, set] = ['NewGrowOnlyCounter', 'NewAddWinsSet'];
+  const fails = /assert/iu;
+  const polling = 'p: while (r = 0) { q: skip }';
+
+  it.each<[string, string, readonly string[], RegExp]>([
+    ['lets a replica lag', counter, ['a: r := 1; b: await r = 1', 'c: r := 1; d: assert r = 2'], fails],
+    ['shows the writes of one step together', counter, ['a: r := 1; r := 1', 'b: assert r # 1'], /^ok/u],
+    ['shows the writes of two steps apart', counter, ['a: r := 1; b: r := 1', 'c: assert r # 1'], fails],
+    ['merges nothing within a step', counter, ['a: r := 1', 'b: assert r = r'], /^ok/u],
+    [
+      'shows a write only with what its writer had seen',
+      set,
+      ['a: r := AddElement(1)', tla`b: await 1 \in r; r := AddElement(2)`, 'c: assert r # {2}'],
+      /^ok/u,
+    ],
+    ['refuses a negative amount', counter, ['a: r := -1'], /cannot add a negative amount/u],
+    ['refuses an unknown command', set, ['a: r := [cmd |-> 3, elem |-> 1]'], /cmd must be 1 to add/u],
+  ])('%s', async (_, initial, bodies, expected) => {
+    expect(await finding(initial, bodies, 'CHECK_DEADLOCK FALSE')).toMatch(expected);
+  });
+
+  it.each([
+    [polling, /Termination/u],
+    [`\\* @fair\n${polling}`, /^ok/u],
+  ])('gives a change to the loop %j only with @fair', async (loop, expected) => {
+    expect(await finding(counter, ['a: r := 1', `\n${loop}`], 'PROPERTY Termination')).toMatch(expected);
+  });
+
+  it.each([
+    [counter, /deadlock/iu],
+    [`DurableCrdt(${counter})`, /^ok/u],
+  ])('may lose a write of %s in a crash unless it is durable', async (initial, expected) => {
+    expect(await finding(initial, ['a: r := 1', 'b: await r = 1'], '', 1)).toMatch(expected);
   });
 });

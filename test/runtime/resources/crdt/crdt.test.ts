@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
+import type { ADeviceBindings } from '../../../../generated/cart/cart.ts';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain, Value } from '../../../../runtime/index.ts';
 import * as schema from '../../../../runtime/schema/builders.ts';
 import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
 import { loadCompiled } from '../../../specs/compiled-spec.ts';
+import { newAuthority } from '../../net/tls/world.ts';
 import { outputTo, settle, testNode } from '../../node/fixtures.ts';
 
 type Factory = (bindings: { self: Plain; params: object; constants?: object }) => rt.MPCalContext;
@@ -288,4 +290,30 @@ it('a wrong type or a missing list of peers is refused at once', async () => {
   await expect(node.crdt('x', rt.addWinsSet(), { peers: [], durable: true })).rejects.toThrow(
     'needs storage',
   );
+});
+
+it('a replica that does not listen exchanges changes over TLS', async () => {
+  const authority = newAuthority();
+  const server = await testNode({ self: 1, listen: '127.0.0.1:0', tls: authority.issue('1') });
+  const client = await testNode({ self: 2, peers: { 1: server.address ?? '' }, tls: authority.issue('2') });
+  const replicas = await Promise.all(
+    [server, client].map((node) => node.crdt('x', rt.growOnlyCounter(), { peers: [1, 2] })),
+  );
+  for (const replica of replicas) commit(replica, 1);
+  await until(() => replicas.every(({ data }) => data === 2));
+  expect([server.warnings, client.warnings]).toEqual([[], []]);
+});
+
+it('a wrong address is reported once', async () => {
+  const { at, warnings } = await network(3);
+  closing(rt.newCrdt(rt.growOnlyCounter(), { ...at(1), addressOf: () => 'nowhere' }));
+  await settle();
+  expect(warnings).toEqual([expect.stringMatching(/the CRDT main cannot update its peer 2: .*nowhere/u)]);
+});
+
+it('fits only a parameter of its own type', () => {
+  type Cart = ADeviceBindings['params']['cart'];
+  expectTypeOf<rt.Crdt<Set<string>, rt.SetCommand<string>>>().toExtend<Cart>();
+  expectTypeOf<rt.Crdt<Set<number>, rt.SetCommand<number>>>().not.toExtend<Cart>();
+  expectTypeOf<rt.Crdt<number, number>>().not.toExtend<Cart>();
 });

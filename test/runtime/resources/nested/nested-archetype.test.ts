@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import type { Plain } from '../../../../runtime/index.ts';
 import { Harness, ManualClock, resourceSuite, until } from '../../../../runtime/testing/index.ts';
@@ -264,4 +264,12 @@ it('three nodes that add 10, 20 and 30 to a nested CRDT each count up to 60', as
     [21, 60],
     [31, 60],
   ]);
+});
+
+it('a nested archetype has the types of its schemas', async () => {
+  const node = await testNode();
+  const x = node.nested(register(rt.newLocalSharedVariable(0)), { reads: spec.Count, writes: spec.Count });
+  expectTypeOf(x).toExtend<rt.Readable<number> & rt.Writable<number>>();
+  expectTypeOf(x).not.toExtend<rt.Readable<string>>();
+  expectTypeOf(x).not.toExtend<rt.Writable<string>>();
 });
