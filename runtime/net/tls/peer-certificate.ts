@@ -45,7 +45,7 @@ export function printable(text: string): string {
 /** @param code OpenSSL's name for the fault. */
 function verificationFault(code: string, { issuer, subjectaltname }: Partial<PeerCertificate>): string {
   if (/ISSUER|SELF_SIGNED|SIGNATURE/.test(code))
-    return `was signed by another authority, ${quoted(issuer?.CN ?? '')}. Get one from this system's authority`;
+    return `was signed by another authority, ${quoted(issuer?.CN ?? '')}. Get one from this system's authority, or correct ca`;
   if (code === 'CERT_HAS_EXPIRED') return 'or that of its authority has expired. Issue a new one';
   if (code === 'INVALID_PURPOSE')
     return 'may not be used on this side of a connection. Issue one for both serverAuth and clientAuth';
