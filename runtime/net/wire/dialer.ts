@@ -69,6 +69,8 @@ export class Dialer {
   private earliestMilliseconds = -Infinity;
   private retry: NetTimer | undefined = undefined;
   private connectedBefore = false;
+  /** The last attempt failed over credentials. Repeating it at once would cost both sides a handshake for nothing. */
+  private wasRefused = false;
   private closed = false;
   /** The time of the first attempt since the last established connection. */
   private wantedMilliseconds: number | undefined = undefined;
@@ -260,6 +262,7 @@ export class Dialer {
     const demand = `${address} refused the connection: it requires TLS, and no certificate was presented`;
     const refusal = wire.isTlsDemanded ? demand : this.dialled?.refusal;
     if (wire.isTlsDemanded) this.context.warnings.refused(demand);
+    this.wasRefused = refusal !== undefined;
     this.context.peers.noteRefusal(address, refusal);
     // Without senders, a peer's absence holds up nothing. Discarding its messages has a warning of its own.
     if (!this.isUnattended)
@@ -268,7 +271,7 @@ export class Dialer {
 
   private get longestWaitMilliseconds(): number {
     if (this.protocol !== protocols.reliable)
-      return this.context.backoffMilliseconds ?? longestBackoffMilliseconds;
+      return (this.wasRefused ? undefined : this.context.backoffMilliseconds) ?? longestBackoffMilliseconds;
     if (this.isUnattended) return longestPauseMilliseconds;
     const share = this.outageMilliseconds / 60;
     return Math.min(longestPauseMilliseconds, Math.max(longestBackoffMilliseconds, share));

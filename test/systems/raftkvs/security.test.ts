@@ -112,7 +112,9 @@ describe('a server checks each message itself, and refuses', () => {
     if (mailbox !== undefined)
       hub.register(mailbox, { capacityMessages: 1, capacityBytes: 1, accept: () => 'taken' });
     const bytes = typeof payload === 'string' ? rt.encodeValue(rt.parseTlaValue(payload)) : payload;
-    hub.openRelaxed(addressOfServer(), to, linkOptions(cluster.config)).send(bytes);
+    // The message is sent only once, so a busy machine must not time the handshake out.
+    const link = { ...linkOptions(cluster.config), dialTimeoutMilliseconds: 20_000 };
+    hub.openRelaxed(addressOfServer(), to, link).send(bytes);
     return hub;
   }
 

@@ -102,6 +102,18 @@ describe('mutual TLS', () => {
     expect(await refusal(await party({ ca: authority.path, token: 'secret' }), server)).toMatch(cause);
   });
 
+  it('pauses after a refusal, even if the hub has no backoff', async () => {
+    const authority = newAuthority();
+    const server = await party(authority.issue('a'));
+    const caller = await party({ ca: authority.path }, { backoffMilliseconds: 0 });
+    const now = vi.spyOn(caller.hub.environment.clock, 'nowMilliseconds').mockReturnValue(0);
+    await refusal(caller, server);
+    const { messagesDroppedPeerDown: before } = caller.hub.counters;
+    sendText(caller.hub.openRelaxed(server.address, 1, channelOptions), 'too soon');
+    expect(caller.hub.counters.messagesDroppedPeerDown).toBe(before + 1);
+    now.mockRestore();
+  });
+
   it('never falls back to a listener without TLS', async () => {
     const [caller, plain] = [
       await party({ ...newAuthority().issue('a'), mode: 'prefer' }),
