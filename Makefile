@@ -14,7 +14,7 @@ PROTOCOL := runtime/protocols/replication.ts
 
 .PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders explorer-oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-view bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
 
-.PHONY: run-cart crdt-faults bench-crdt run-counter run-pbstore replication-faults bench-replicated
+.PHONY: run-cart crdt-faults bench-crdt bench-tls run-counter run-pbstore replication-faults bench-replicated
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -115,6 +115,9 @@ bench: $(DIST) ## Measure raftkvs (and etcd, if it is on the PATH) at 1, 10 and 
 
 bench-http: $(DIST) ## Measure the HTTP API of raftkvs beside etcd's JSON gateway
 	npx tsx bench/raftkvs-http.ts
+
+bench-tls: $(DIST) ## Measure raftkvs with mutual TLS beside plain TCP
+	npx tsx bench/raftkvs.ts --tls
 
 bench-net: $(DIST) ## Measure a round trip beside plain sockets, and the throughput of mailboxes
 	npx tsx bench/round-trip.ts
