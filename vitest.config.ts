@@ -5,10 +5,10 @@ const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url
 
 /** Loading the sources takes as long as most tests, so each worker loads them only once per group. */
 const groups = {
-  compiler: ['test/compiler/*/**/*.test.ts', 'test/runtime/tla/**/*.test.ts', 'test/naive/**/*.test.ts'],
-  checker: ['test/{language,checker,specs,simulation}/**/*.test.ts'],
-  cli: ['test/{cli,editor,systems,web}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
-  resources: ['test/runtime/{net,resources,testing}/**/*.test.ts'],
+  compiler: ['test/{compiler,naive,runtime/tla}/**/*.test.ts'],
+  checker: ['test/{language,checker,conformance,specs,simulation}/**/*.test.ts'],
+  cli: ['test/{bench,cli,editor,package,systems,web}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
+  resources: ['test/runtime/{kernel,net,node,resources,schema,testing,tracing}/**/*.test.ts'],
 };
 
 export default defineConfig({
