@@ -68,14 +68,15 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private request: Request | undefined = undefined;
   /** Takes the outcome of the request that the replica has. */
   private answer: ((outcome: Value) => void) | undefined = undefined;
-  /** Those that run until the answer. */
+  /** The timers that the answer cancels. */
   private readonly timers: Timer[] = [];
   private isApproved = false;
   /** The replica keeps its turn for a vetoed section. */
   private holdsTurn = false;
   /** The contexts that have used the variable. */
   private readonly users = new Set<Attempt>();
-  private readonly warnings = new Set<string>();
+  /** The peers that have been reported for another history. */
+  private readonly strangers = new Set<string>();
   private failure: Error | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 
@@ -221,9 +222,12 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       this.learned = value;
       this.wake();
     } else if (type === 'foreign') {
+      const from = toTlaString(fieldOf(notice, 'from'));
+      if (this.strangers.has(from)) return;
+      this.strangers.add(from);
       this.warn(
         'REPLICA_FOREIGN',
-        `replica ${toTlaString(fieldOf(notice, 'from'))} has another history of ${this.settings.name}, so its messages are dropped. Either it belongs to another system, or a majority has started afresh. Restart the replicas of the wrong history without their data.`,
+        `replica ${from} has another history of ${this.settings.name}, so its messages are dropped. Either it belongs to another system, or a majority has started afresh. Restart the replicas of the wrong history without their data.`,
       );
     } else this.answer?.(type);
   }
@@ -265,10 +269,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     );
   }
 
-  /** Warns only once of the same thing. */
   private warn(code: ResourceError['code'], message: string): void {
-    if (this.warnings.has(message)) return;
-    this.warnings.add(message);
     this.settings.scheduler.environment.warn?.(new ResourceError(code, message));
   }
 

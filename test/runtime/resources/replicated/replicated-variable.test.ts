@@ -120,6 +120,14 @@ describe('a replicated variable', () => {
     await context.close();
   });
 
+  it('may change the type of its value while nodes contend', async () => {
+    const { at } = await testReplicas(2);
+    const wrap: Update = (value) => (value === 0 ? 'text' : rt.makeTuple(value));
+    await Promise.all([1, 2].map((self) => run({ x: at(self) }, wrap)));
+    await run({ x: at(1) }, (value) => value);
+    expect(at(1).data).toEqual(['text']);
+  });
+
   it('lets every archetype of a node commit while others contend', async () => {
     const { at } = await testReplicas(2);
     const commits = [0, 0, 0];
