@@ -1,10 +1,11 @@
 /** Shows the explorer of web/view in a webview. Its sessions run in threads, which its Stop button ends. */
 import { basename, dirname, relative, resolve } from 'node:path';
-import { Range, Uri, ViewColumn, window } from 'vscode';
+import { Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { Webview, WebviewPanel } from 'vscode';
-import type { PanelReply, PanelRequest } from '../checker/session/protocol.ts';
+import type { PanelReply, PanelRequest, SessionReply } from '../checker/session/protocol.ts';
 import { threadData } from '../cli/commands/explore/run-explore.ts';
 import { SessionThreads } from '../cli/commands/explore/threads.ts';
+import type { ThreadData } from '../cli/commands/explore/threads.ts';
 import { modelsOf, modulePath } from './project.ts';
 
 /** One panel for each spec and configuration. */
@@ -30,7 +31,9 @@ export async function showModel(path: string, check: boolean, extension: Uri): P
     deadlock: true,
   };
   const terminal = { workingDirectory: folder, color: false, out: () => undefined, error: () => undefined };
-  const data = threadData({ ...request, restarts: undefined, assumptions: undefined }, terminal);
+  const read = (): ThreadData =>
+    threadData({ ...request, restarts: undefined, assumptions: undefined }, terminal);
+  const data = read();
   const threads = new SessionThreads({ ...data, folder });
 
   const key = `${spec} ${config}`;
@@ -41,23 +44,45 @@ export async function showModel(path: string, check: boolean, extension: Uri): P
   const panel = window.createWebviewPanel('mpcal.explorer', title, column, options);
   panels.get(key)?.dispose();
   panels.set(key, panel);
+  const files = [data.source, ...data.modules.map(([, module]) => module), data.config].flatMap(
+    (text) => text?.name ?? [],
+  );
+  let isEdited = false;
+  const edits = workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
+    if (contentChanges.length === 0 || !files.includes(relative(folder, document.fileName))) return;
+    isEdited = true;
+    panel.title = `${title} (outdated)`;
+  });
+  const isCurrent = (): boolean => {
+    try {
+      return !isEdited && JSON.stringify(read()) === JSON.stringify(data);
+    } catch {
+      // A file is gone or unreadable.
+      return false;
+    }
+  };
   panel.onDidDispose(() => {
     if (panels.get(key) === panel) panels.delete(key);
+    edits.dispose();
     void threads.close();
   });
 
   const { webview } = panel;
-  const files = [data.source, ...data.modules.map(([, module]) => module), data.config].map(
-    (text) => text?.name,
-  );
   let stop = (): void => undefined;
   webview.onDidReceiveMessage((message: PanelRequest) => {
     if (message.kind === 'stop') stop();
     else if (message.kind === 'ask') {
-      const { connection } = message;
-      stop = threads.ask(message.request, (reply) => {
+      const { connection, request } = message;
+      const answer = (reply: SessionReply): void => {
         if (panels.get(key) === panel) void webview.postMessage({ connection, reply } satisfies PanelReply);
-      });
+      };
+      // A counterexample stays open to inspection, but a new verdict would be taken for one on the new text.
+      if (request.kind !== 'check' || isCurrent()) stop = threads.ask(request, answer);
+      else
+        answer({
+          kind: 'failed',
+          message: 'The spec has changed. Run MPCal: Check Model to check the new text.',
+        });
     } else if (files.includes(message.place.file)) {
       const { file, line, column } = message.place;
       const selection = new Range(line - 1, column - 1, line - 1, column - 1);

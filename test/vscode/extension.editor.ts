@@ -115,13 +115,14 @@ describe.each(['alone', 'beside the TLA+ extension'])('the extension in VS Code,
   if (!isAlone) return;
 
   it('completes and renames', async () => {
+    await page.keyboard.press('Escape');
     await goTo(26, 46);
-    await page.keyboard.press('Control+Space');
+    await command('Trigger Suggest');
     await page.locator('.suggest-widget .monaco-list-row', { hasText: 'taken' }).first().waitFor();
     await screenshot('completion');
     await page.keyboard.press('Escape');
     await goTo(4, 12);
-    await page.keyboard.press('F2');
+    await command('Rename Symbol');
     await page.locator('.rename-input').fill('Places');
     await page.keyboard.press('Enter');
     await page.locator('.view-line', { hasText: /CONSTANTS\sPlaces/ }).waitFor();
@@ -146,6 +147,16 @@ describe.each(['alone', 'beside the TLA+ extension'])('the extension in VS Code,
     await view().locator('body.vscode-light').waitFor();
     await screenshot('check light 800');
     await page.setViewportSize({ width: 1280, height: 800 });
+  });
+
+  it('marks the result as outdated after an edit, and does not check the old text again', async () => {
+    await page.locator('.view-line', { hasText: 'wait:' }).click();
+    await page.keyboard.press('End');
+    await page.keyboard.type(' ');
+    await page.getByRole('tab', { name: /outdated/ }).waitFor();
+    await view().getByRole('button', { name: 'Check' }).first().press('Enter');
+    await view().getByText('The spec has changed.').waitFor();
+    await page.getByRole('tab', { name: 'tickets.tla' }).click();
   });
 
   it('compiles the spec', async () => {
