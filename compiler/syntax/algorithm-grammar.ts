@@ -85,7 +85,8 @@ export class AlgorithmGrammar extends StatementGrammar {
       let name: Name | undefined;
       const all = (): void => {
         name = this.SUBRULE(this.identifier);
-        if (!this.braces || !this.lacks(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
+        const needsBrace = this.braces && this.isForTranslator;
+        if (!needsBrace || !this.lacks(t.LeftBrace)) this.OPTION(() => this.CONSUME(t.LeftBrace));
         this.SUBRULE(this.sections, { ARGS: [sections, options] });
         if (this.RECORDING_PHASE || !this.next(t.EOF) || !this.isDamaged) this.SUBRULE(this.algorithmEnd);
       };

@@ -21,7 +21,8 @@ export function sideEffectOf(
     const fresh = changed.document(changes.moves.get(old) ?? old.uri) as Document;
     const before = factsOf(old, workspace, changes);
     const after = factsOf(fresh, changed, new Changes([]));
-    const problems = changed.remember(problemsOf, fresh);
+    // The bindings say all about a configuration, and planning each of many would take seconds.
+    const problems = old.isConfig ? [] : changed.remember(problemsOf, fresh);
     const error = hasErrors(problems) ? newError(workspace.remember(problemsOf, old), problems) : undefined;
     if (error !== undefined) return `It would cause an error at ${placeOf(error.span)}: ${error.message}`;
     const [, effect] =

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -59,6 +59,12 @@ describe('mpcal-ts lsp', () => {
     await client.sendRequest('shutdown');
     void client.sendNotification('exit');
     expect(await once(server, 'exit')).toEqual([0, null]);
+  });
+
+  it('is in no script that other verbs load', () => {
+    const hasServer = (name: string): boolean =>
+      readFileSync(join(main, '../../programs', name), 'utf8').includes('textDocument/');
+    expect(['lsp.cjs', 'main.cjs', 'check.cjs'].filter(hasServer)).toEqual(['lsp.cjs']);
   });
 
   it('says how it is meant to be started', async () => {
