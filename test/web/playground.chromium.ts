@@ -123,6 +123,8 @@ test('a link holds the spec and the loop of its lasso, and leaves earlier text i
   await shows('The path does not fit this spec');
   await page.selectOption('#projects', { index: 8 });
   await shows("x' = 41", '#editor');
+  await page.goBack();
+  await shows('Starvation.tla', '#tabs');
 });
 
 test('a damaged link changes nothing', async () => {
@@ -187,6 +189,21 @@ test('an evaluation that never ends can be stopped, and the editor goes on repor
   await replaceText(counter('y').replace('MODULE M', 'MODULE Renamed'));
   await page.waitForSelector('.cm-lintRange-error');
   await shows(/^Renamed.tla:5: .*\by\b/, 'main');
+});
+
+test('the explorer follows an edit along its path, and leaves the focus in the editor', async () => {
+  await open(linkTo({ spec: counter('x + 1'), path: [0, 0, 0] }));
+  await shows('Steps from state 3');
+  await replaceText(counter('x + 111'));
+  await shows('222');
+  expect(await page.locator('#editor .cm-focused').count()).toBe(1);
+});
+
+test('a search of an infinite model stops by itself', async () => {
+  await open(linkTo({ spec: counter("2 * x + 1 \\/ x' = 2 * x + 2") }));
+  await page.click('#check');
+  await page.getByText('too large for a browser, or infinite').waitFor({ timeout: 100_000 });
+  await shows('Stopped before the end');
 });
 
 test('the page warns if it cannot save', async () => {

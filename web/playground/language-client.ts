@@ -1,3 +1,4 @@
+import type { Language } from '@codemirror/language';
 import { LSPClient, languageServerExtensions } from '@codemirror/lsp-client';
 import purify from 'dompurify';
 import type { Failed } from './messages.ts';
@@ -10,7 +11,7 @@ const harmless = {
 };
 
 /** Starts the language server in a worker, and connects CodeMirror's client to it. */
-export function connectLanguageServer(onFailure: (message: string) => void): LSPClient {
+export function connectLanguageServer(language: Language, onFailure: (message: string) => void): LSPClient {
   const handlers = new Set<(message: string) => void>();
   const worker = startWorker<object>({ kind: 'language' }, (reply) => {
     if ('jsonrpc' in reply) for (const handler of handlers) handler(JSON.stringify(reply));
@@ -19,6 +20,7 @@ export function connectLanguageServer(onFailure: (message: string) => void): LSP
   return new LSPClient({
     rootUri: 'file:///',
     extensions: languageServerExtensions(),
+    highlightLanguage: () => language,
     sanitizeHTML: (html) => purify.sanitize(html, harmless),
     // The first request waits for the download of the worker.
     timeout: 120_000,

@@ -19,6 +19,7 @@ type Mode = (typeof modes)[number];
 const typingPauseMilliseconds = 600;
 
 const { examples, grammars } = (await (await fetch('assets.json')).json()) as Assets;
+const languages = await loadLanguages(grammars);
 const chooser = byId<HTMLSelectElement>('projects');
 
 /** The stored form of the texts. An example has none until it is edited. */
@@ -32,10 +33,14 @@ let cursor: readonly [file: string, line: number] | undefined;
 let refresh: number | undefined;
 
 const editors = new Editors(
-  connectLanguageServer((message) => notify(`The editor cannot check while you type: ${message}`)),
-  await loadLanguages(grammars),
+  connectLanguageServer(languages.spec, (message) =>
+    notify(`The editor cannot check while you type: ${message}`),
+  ),
+  languages,
   {
     onEdit() {
+      // A link on show is out of date now.
+      if (byId('message').querySelector('input') !== null) notify();
       save();
       // These two are quick and give no verdict, so they follow the text by themselves.
       const follower = mode === 'explore' || mode === 'typescript' ? mode : undefined;
@@ -159,8 +164,9 @@ function choose(choice: unknown): void {
   if (stored === undefined) show('check');
 }
 
-/** Opens the link in the address as a draft of its own. */
-async function followLink(): Promise<void> {
+/** Opens a link as a draft of its own. Without a link, the entry in the tab's history names the project. */
+async function followAddress(): Promise<void> {
+  if (location.hash === '') return choose(history.state);
   const shared = await fromFragment(location.hash.slice(1));
   if (shared === undefined) {
     if (chooser.length === 0) choose(history.state);
@@ -228,7 +234,7 @@ byId('delete').onclick = () => {
   choose(undefined);
   chooser.focus();
 };
-addEventListener('hashchange', () => location.hash !== '' && void followLink());
+addEventListener('popstate', () => void followAddress());
 addEventListener('beforeunload', (event) => isUnsaved && event.preventDefault());
 addEventListener(
   'keydown',
@@ -241,5 +247,4 @@ addEventListener(
   { capture: true },
 );
 
-if (location.hash === '') choose(history.state);
-else await followLink();
+await followAddress();

@@ -75,7 +75,7 @@ function play({ host, onSource }: PaneSetting, { diagram, path, printed, message
     status.textContent = isViolation ? message : `${message}. Press Run again for another order of steps.`;
   }
 
-  status.textContent = 'The compiled TypeScript is running.';
+  status.textContent = 'One run of the compiled TypeScript, step by step.';
   resume();
   advanceTo(count);
   return {
