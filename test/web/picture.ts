@@ -10,10 +10,11 @@ const browser = await launchBrowser().catch((error: unknown) => {
 });
 try {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, colorScheme: 'light' });
+  page.setDefaultTimeout(120_000);
   await page.goto(site.url);
   await page.getByText('Steps from state 7').waitFor();
   await page.locator('.activity').waitFor({ state: 'detached' });
-  await page.screenshot({ path, clip: { x: 0, y: 0, width: 1280, height: 480 } });
+  await page.screenshot({ path, clip: { x: 0, y: 0, width: 1280, height: 450 } });
   console.log(`Wrote ${path}.`);
 } finally {
   await browser.close();
