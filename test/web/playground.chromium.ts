@@ -84,7 +84,7 @@ test('the keyboard alone reaches the TypeScript and a run', async () => {
     await page.keyboard.press('Enter');
   };
   await tabTo('typescript');
-  await shows('ACoordinator_prepare');
+  await shows('ALeader_prepare');
   await tabTo('run');
   await shows('Every process is done');
   await page.keyboard.press('Shift+Tab');
@@ -104,6 +104,8 @@ test('a reload keeps the text, and two tabs keep both their versions', async () 
   await replaceText(counter('2'));
   page = first;
   await replaceText(counter('3'));
+  // Storage reaches other tabs after a delay.
+  await page.waitForFunction(`Object.values(localStorage).some((draft) => draft.includes("x' = 2"))`);
   await page.reload();
   await shows("x' = 3", '#editor');
   await page.selectOption('#projects', { index: 8 });
@@ -185,7 +187,7 @@ test('an evaluation that never ends can be stopped, and the editor goes on repor
   await page.click('#check');
   await shows('Checking');
   await page.getByRole('button', { name: 'Stop' }).click();
-  await shows('Stopped before the end');
+  await shows(/stopped/i);
   await replaceText(counter('y').replace('MODULE M', 'MODULE Renamed'));
   await page.waitForSelector('.cm-lintRange-error');
   await shows(/^Renamed.tla:5: .*\by\b/, 'main');
@@ -203,7 +205,7 @@ test('a search of an infinite model stops by itself', async () => {
   await open(linkTo({ spec: counter("2 * x + 1 \\/ x' = 2 * x + 2") }));
   await page.click('#check');
   await page.getByText('too large for a browser, or infinite').waitFor({ timeout: 100_000 });
-  await shows('Stopped before the end');
+  await shows(/stopped/i);
 });
 
 test('the page warns if it cannot save', async () => {

@@ -1,5 +1,5 @@
 /** The user's projects in the browser's storage. Each has a key of its own, so opening one never overwrites another. */
-import { isSameProject, projectIn } from './project.ts';
+import { projectIn } from './project.ts';
 import type { Project } from './project.ts';
 
 export interface Draft {
@@ -31,14 +31,18 @@ export function storedDrafts(): readonly Draft[] {
   }
 }
 
+/** The keys that this page has created. It writes to no others, so two tabs never overwrite each other. */
+const ownKeys = new Set<string>();
+
 /** Replaces `previous`, unless another tab has changed it. Throws if the storage is full or forbidden. */
 export function saveDraft(project: Project, previous: Draft | undefined): Draft {
-  const stored = previous && draftAt(previous.key);
-  const isOwn =
-    previous !== undefined && (stored === undefined || isSameProject(stored.project, previous.project));
+  const isOwn = previous !== undefined && ownKeys.has(previous.key);
+  const key = isOwn ? previous.key : prefix + crypto.getRandomValues(new Uint32Array(2)).join('-');
   const savedUnixMilliseconds = Date.now();
-  const key = isOwn ? previous.key : `${prefix}${crypto.getRandomValues(new Uint32Array(2)).join('-')}`;
   localStorage.setItem(key, JSON.stringify({ ...project, savedUnixMilliseconds }));
+  ownKeys.add(key);
+  const replaced = previous === undefined || isOwn ? undefined : draftAt(previous.key);
+  if (replaced && replaced.savedUnixMilliseconds === previous?.savedUnixMilliseconds) deleteDraft(replaced);
   return { key, project, savedUnixMilliseconds };
 }
 

@@ -182,8 +182,9 @@ async function followAddress(): Promise<void> {
   if (!open(project, stored)) return;
   if (drafts.some((other) => other !== stored))
     notify('This spec came from a link. Your earlier texts are in the list above, under “Your specs”.');
-  if (example === undefined) save();
-  else showChoice(example.title);
+  const known = example?.title ?? stored?.key;
+  if (known === undefined) save();
+  else showChoice(known);
   if (shared.path === undefined) return;
   path = shared.path;
   show('explore');

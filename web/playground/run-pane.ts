@@ -43,7 +43,12 @@ function play({ host, onSource }: PaneSetting, { diagram, path, printed, message
 
   const shown = (): Ran['diagram'] => ({
     ...diagram,
-    boxes: boxes.slice(0, count),
+    // A message that a later step receives is unread so far.
+    boxes: boxes.slice(0, count).map((box, at) => {
+      const underWay = arrows.filter(({ from, to }) => from === at && to >= count);
+      const unread = underWay.map(({ name = '', args = '' }) => [name, args] as const);
+      return unread.length === 0 ? box : { ...box, unread: [...(box.unread ?? []), ...unread] };
+    }),
     arrows: arrows.filter(({ to }) => to < count),
     focus: count - 1,
   });

@@ -7,13 +7,19 @@ import { showFailure, showStatus } from './pane.ts';
 import type { Pane, PaneSetting } from './pane.ts';
 import { startWorker } from './start-worker.ts';
 
+/** CodeMirror would scroll the page too. On a narrow screen, that would hide the spec while the user types in it. */
+const ownScrolling = EditorView.scrollHandler.of((view, { head }, { y }) => {
+  if (y === 'start') view.scrollDOM.scrollTop = view.lineBlockAt(head).top - 5 * view.defaultLineHeight;
+  return y === 'start';
+});
+
 /** Shows the compiled module. It scrolls to the code of the spec's line that has the cursor. */
 export function showTypeScript({ host, project }: PaneSetting, cursor?: readonly [string, number]): Pane {
   let view: EditorView | undefined;
   const scrollTo = (anchor: number): void =>
     view?.dispatch({
       selection: { anchor },
-      effects: EditorView.scrollIntoView(anchor, { y: 'start', yMargin: 100 }),
+      effects: EditorView.scrollIntoView(anchor, { y: 'start' }),
     });
   const onCursor = (file: string, line: number): void => {
     // Generated code names each statement's place in a comment. A statement may start on an earlier line.
@@ -30,7 +36,7 @@ export function showTypeScript({ host, project }: PaneSetting, cursor?: readonly
     worker.close();
     if (reply.kind === 'failed') return showFailure(host, reply.message);
     const label = EditorView.contentAttributes.of({ 'aria-label': 'Generated TypeScript' });
-    const extensions = [commonSetup, typescriptLanguage, EditorState.readOnly.of(true), label];
+    const extensions = [commonSetup, typescriptLanguage, EditorState.readOnly.of(true), label, ownScrolling];
     view = new EditorView({ doc: reply.typescript, extensions });
     host.replaceChildren(view.dom);
     scrollTo(Math.max(0, reply.typescript.indexOf('// -------- archetype')));

@@ -6,7 +6,7 @@ CONSTANT N
 Shards == 1..N
 
 (* --mpcal TwoPhaseCommit {
-  archetype ACoordinator(ref net[_])
+  archetype ALeader(ref net[_])
     variables i = 0, decision = "commit";
   {
     prepare: while (i < N) { i := i + 1; net[i] := "prepare"; };
@@ -26,8 +26,7 @@ Shards == 1..N
 
   variables net = NewMailboxes(0..N);
 
-  fair process (Coordinator = 0) ==
-    instance ACoordinator(ref net[_])
+  fair process (Leader = 0) == instance ALeader(ref net[_])
     mapping net[_] via TcpMailbox;
   fair process (Shard \in Shards) == instance AShard(ref net[_])
     mapping net[_] via TcpMailbox;
