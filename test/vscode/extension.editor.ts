@@ -79,8 +79,8 @@ describe.each(['alone', 'beside the TLA+ extension'])('the extension in VS Code,
   async function palette(text: string, entry: string): Promise<void> {
     await page.keyboard.press('F1');
     await page.locator('.quick-input-box input').fill(text);
-    await page.locator('.quick-input-list .focused', { hasText: entry }).waitFor();
-    await page.keyboard.press('Enter');
+    await page.locator('.quick-input-list .monaco-list-row', { hasText: entry }).first().click();
+    await page.locator('.quick-input-widget').waitFor({ state: 'hidden' });
   }
 
   const command = (name: string): Promise<void> => palette(`>${name}`, name);
@@ -123,7 +123,7 @@ describe.each(['alone', 'beside the TLA+ extension'])('the extension in VS Code,
     await page.keyboard.press('Escape');
     await goTo(4, 12);
     await command('Rename Symbol');
-    await page.locator('.rename-input').fill('Places');
+    await page.locator('.rename-input:focus').fill('Places');
     await page.keyboard.press('Enter');
     await page.locator('.view-line', { hasText: /CONSTANTS\sPlaces/ }).waitFor();
   });
