@@ -28,6 +28,8 @@ export function withoutConsequences(
   const lines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
   return diagnostics.filter(({ code, severity, span, related }) => {
     if (severity === 'warning') return false;
+    // A misread definition has the wrong level, and so has each one that uses it.
+    if (code === 'MP213') return false;
     if (broken.some((part) => overlap(part, span))) return false;
     // The names visible to formulas depend on the processes, and one of those may be unparsed.
     if (code === 'MP209' && damaged.length > 0) return false;
