@@ -142,7 +142,8 @@ export function validateLogs(
   runner.restarts = restarts;
   const unsafe =
     missingDurability(bound.histories, options.restarts) ??
-    volatileWrite(bound, (process, variable) => restarts.isListed(process, variable));
+    // A host may store and restore such a variable by its own means.
+    warnings.fatal(volatileWrite(bound, (process, variable) => restarts.isListed(process, variable)));
   const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');

@@ -60,7 +60,7 @@ describe('a valid configuration', () => {
   });
 
   const directory = fileURLToPath(new URL('../../../systems/raftkvs/configs/', import.meta.url));
-  const shipped = readdirSync(directory);
+  const shipped = readdirSync(directory).filter((name) => name.endsWith('.yaml'));
 
   it('ships with the package in several sizes', () => {
     expect(shipped).toEqual(expect.arrayContaining(['local-1.yaml', 'local-3.yaml', 'local-5.yaml']));

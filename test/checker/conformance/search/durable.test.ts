@@ -105,7 +105,7 @@ describe('a run of library models with a crash', () => {
   });
 
   it('is reported if it writes a variable in memory that the assumptions call durable', async () => {
-    const options = { restarts: { durable: ['stored'] } };
+    const options = { restarts: { durable: ['stored'] }, strict: true };
     expect(validateRun(spec, await recordRun({}), options).result).toBe('conforms');
     expect(validateRun(spec, await recordRun({ isVolatile: true }), options).message).toContain(
       'the assumptions call ACounter.sum durable, but the program keeps it in memory',
