@@ -109,7 +109,10 @@ function problemOfParser(error: Error): Problem {
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return new Problem('RAFTKVS_TOO_SLOW', 'the request took too long to arrive');
     default:
-      return new Problem('RAFTKVS_BAD_REQUEST', 'the request is not valid HTTP/1.1; in a URL, percent-encode spaces and all that is not ASCII');
+      return new Problem(
+        'RAFTKVS_BAD_REQUEST',
+        'the request is not valid HTTP/1.1; in a URL, percent-encode spaces and all that is not ASCII',
+      );
   }
 }
 
