@@ -79,7 +79,7 @@ explorer-oracle: $(MODULES) ## Follow every step of the explorer in the oracle's
 	COUNT=$(or $(COUNT),250000) npx vitest run --config vitest.long.config.ts against-tlc.long.ts
 
 random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
-	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),100) npx vitest run test/checker/model/packed/random-specs.test.ts
+	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),100) npx vitest run --config vitest.long.config.ts random-specs.long.ts
 
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),5000) SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts

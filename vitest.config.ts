@@ -3,13 +3,8 @@ import { defineConfig } from 'vitest/config';
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Loading the sources takes as long as most tests, so each worker loads them only once per group. */
-const groups = {
-  compiler: ['test/{compiler,naive,runtime/tla}/**/*.test.ts'],
-  checker: ['test/{language,checker,conformance,specs,simulation}/**/*.test.ts'],
-  cli: ['test/{bench,cli,editor,package,systems,web}/**/*.test.ts', 'test/docs/{deviations,links}.test.ts'],
-  resources: ['test/runtime/{kernel,net,node,resources,schema,testing,tracing}/**/*.test.ts'],
-};
+/** These change their process, or replace modules. */
+const apart = ['test/{bundling,disruption,docs,runtime/awaiting-raft}/**/*.test.ts'];
 
 export default defineConfig({
   // Not in node_modules, which several checkouts may share.
@@ -32,19 +27,18 @@ export default defineConfig({
     // chevrotain has some 700 small files, which take half a second to load.
     deps: { optimizer: { ssr: { enabled: true, include: ['chevrotain'] } } },
     projects: [
-      ...Object.entries(groups).map(([name, include]) => ({
-        extends: true as const,
+      // Loading the sources takes as long as most tests, so each worker loads them only once.
+      {
+        extends: true,
         test: {
-          name,
-          include,
+          name: 'together',
+          include: ['test/**/*.test.ts'],
+          exclude: apart,
           isolate: false,
           setupFiles: ['test/fresh-registers.ts', 'test/bundled-threads.ts'],
         },
-      })),
-      {
-        extends: true,
-        test: { name: 'apart', include: ['test/**/*.test.ts'], exclude: Object.values(groups).flat() },
       },
+      { extends: true, test: { name: 'apart', include: apart } },
     ],
   },
 });
