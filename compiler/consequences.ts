@@ -23,7 +23,7 @@ export function withoutConsequences(
   const damaged = algorithm === undefined ? [] : damagedParts(algorithm, [...broken, ...errors]);
   // Without its `(*`, an algorithm is the faulty end of the definition above it.
   const isAlgorithmLost = algorithm === undefined && (words.has('algorithm') || words.has('mpcal'));
-  const undeclared = errors.map((error) => (isAlgorithmLost ? undefined : scopeOfLoss(error, module)));
+  const undeclared = isAlgorithmLost ? errors.map(() => undefined) : scopesOfLoss(errors, module);
   const lineOf = ({ source, start }: Span): string => `${source.name}:${source.positionAt(start).line}`;
   const lines = new Set(syntaxErrors.map(({ span }) => lineOf(span)));
   return diagnostics.filter(({ code, severity, span, related }) => {
@@ -60,21 +60,37 @@ const selfContained: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The text that could use the names which a faulty line has lost: the rest of its definition, simple statement or body.
- * Undefined if the line is among declarations, whose names may be used anywhere.
+ * For each error, the text that could use the names which its line has lost: the rest of its definition, simple statement
+ * or body. Undefined if the line is among declarations, whose names may be used anywhere.
  */
-function scopeOfLoss(error: Span, module: Module): Span | undefined {
-  let scope: Span | undefined;
+function scopesOfLoss(errors: readonly Span[], module: Module): readonly (Span | undefined)[] {
+  const starts = errors.map(({ start }) => start).sort((a, b) => a - b);
+  const scopes = starts.map((): Span | undefined => undefined);
   walk(module.units, (node) => {
     const { span, body } = node as { readonly span?: Span; readonly body?: readonly Statement[] | object };
-    if (span === undefined || error.start <= span.start || error.start >= span.end) return 'skip';
+    if (span === undefined) return 'skip';
+    const [from, to] = [countUpTo(starts, span.start), countUpTo(starts, span.end - 1)];
     const first = Array.isArray(body) ? (body as readonly Statement[])[0] : undefined;
-    const isInBody = scope === undefined && first !== undefined && first.span.start <= error.start;
-    if (isInBody || node.kind === 'mappingMacro' || selfContained.has(node.kind))
-      scope = { ...span, start: error.start };
-    return selfContained.has(node.kind) ? 'skip' : undefined;
+    for (let index = from; index < to; index += 1) {
+      const start = starts[index] as number;
+      const isInBody = scopes[index] === undefined && first !== undefined && first.span.start <= start;
+      if (isInBody || node.kind === 'mappingMacro' || selfContained.has(node.kind))
+        scopes[index] = { ...span, start };
+    }
+    return from >= to || selfContained.has(node.kind) ? 'skip' : undefined;
   });
-  return scope;
+  return scopes;
+}
+
+/** The number of sorted offsets that do not exceed `limit`. */
+function countUpTo(offsets: readonly number[], limit: number): number {
+  let [low, high] = [0, offsets.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((offsets[middle] as number) <= limit) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Up to this many unknown names are all reported, and a repeated one points to this many further uses. */
