@@ -12,9 +12,8 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: playground picture bench-tla help install build run test test-long test-slow test-browser test-tlc test-package fuzz fuzz-http fuzz-net racetest raftkvs-faults oracle oracle-orders explorer-oracle random-specs mailbox-schedules generate check-generated bench bench-checker bench-view bench-compiler bench-http bench-net bench-calls bench-ycsb mc sim mutants check-mutants conformance lint format typecheck pack clean
+.PHONY: help install build run run-counter run-pbstore run-cart test test-long test-slow test-browser test-tlc test-package fuzz fuzz-net oracle oracle-orders explorer-oracle random-specs mailbox-schedules racetest crdt-faults raftkvs-faults fuzz-http replication-faults generate check-generated bench bench-http bench-tls bench-net bench-calls bench-replicated bench-crdt bench-ycsb bench-checker bench-tla playground picture bench-view bench-compiler mc sim mutants check-mutants conformance vsix test-editors oracle-editor bench-editor lint typecheck format pack clean
 
-.PHONY: run-cart crdt-faults bench-crdt bench-tls run-counter run-pbstore replication-faults bench-replicated
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-16s %s\n", $$1, $$2 }'
@@ -49,7 +48,7 @@ run-cart: $(MODULES) ## Let a phone and a laptop share a shopping cart, online a
 test: $(DIST) ## Run every test but the long ones and those that need a browser
 	npx vitest run $(VITEST_FLAGS)
 
-test-long: test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults ## Run the long tests: test-slow, oracle, oracle-orders, racetest, check-mutants, mc and raftkvs-faults
+test-long: test-slow oracle oracle-orders racetest check-mutants mc raftkvs-faults crdt-faults replication-faults ## Run the long tests: test-slow, oracle, oracle-orders, racetest, check-mutants, mc and the three *-faults
 
 test-slow: $(DIST) ## Run the tests named *.long.ts, without the oracle
 	npx vitest run --config vitest.long.config.ts .long.ts --exclude '**/oracle.long.ts' $(VITEST_FLAGS)
@@ -167,8 +166,6 @@ check-mutants: mutants ## Check that every mutant of the specs is caught (SYSTEM
 
 conformance: $(DIST) ## Try faulty bindings and edited specs on all systems; writes docs/conformance-results.md (PART=bindings or specs, SYSTEM=name)
 	npx tsx test/conformance/run.ts $(addprefix --part ,$(PART)) $(addprefix --system ,$(SYSTEM))
-
-.PHONY: vsix test-editors oracle-editor bench-editor
 
 # vsce is no devDependency, because one of its dependencies downloads a program in an install script.
 vsix: $(DIST) ## Build the VS Code extension, mpcal-ts.vsix
