@@ -34,6 +34,8 @@ describe('a running cluster', () => {
     await until('the loss of health', () => !leader.health().isHealthy);
     expect(leader.health().cause).toContain('knows no leader');
     await cluster.stopServers();
+    // The last announcement of a stopped server may still be on its way.
+    await store.status().catch(() => undefined);
     await expect(store.status()).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
   });
 });
