@@ -9,10 +9,9 @@ import { publish } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import type { StoreClient } from './raftkvs/load.ts';
-import { measure } from './raftkvs/measure.ts';
+import { measure, planFlags, planOf } from './raftkvs/measure.ts';
 import { waitUntil } from './raftkvs/processes.ts';
 import { comparisonLines, ratiosOf, ratioTable, rowTable } from './raftkvs/report.ts';
-import { workloadNamed } from './raftkvs/workloads.ts';
 
 const usage = `Measures the HTTP API of raftkvs beside the JSON gateway of etcd, which must be on the PATH.
 
@@ -100,11 +99,7 @@ async function startRaftkvs(): Promise<Cluster> {
 
 const { values } = parseArgs({
   options: {
-    clients: { type: 'string', default: '1,10,100' },
-    workloads: { type: 'string', default: 'put,get' },
-    duration: { type: 'string', default: '5' },
-    'warm-up': { type: 'string', default: '2' },
-    keys: { type: 'string', default: '10000' },
+    ...planFlags,
     help: { type: 'boolean', default: false },
   },
 });
@@ -119,14 +114,7 @@ try {
   clusters.push(await startRaftkvs());
   const etcd = await startEtcd(directory);
   clusters.push({ ...etcd, client: etcdClient(callsTo(etcd.urls)) });
-  const rows = await measure(clusters, {
-    clients: values.clients.split(',').map(Number),
-    workloads: values.workloads.split(',').map(workloadNamed),
-    durationMilliseconds: 1000 * Number(values.duration),
-    warmUpMilliseconds: 1000 * Number(values['warm-up']),
-    keyCount: Number(values.keys),
-    valueBytes: 100,
-  });
+  const rows = await measure(clusters, planOf(values, 100));
   process.stdout.write(
     `\n${rowTable(rows)}\n\n${version}\n${ratioTable(ratiosOf(rows, 'raftkvs', 'etcd'))}\n`,
   );

@@ -7,14 +7,13 @@ import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
 import { publish } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
-import { measure } from './raftkvs/measure.ts';
+import { measure, planFlags, planOf, positive } from './raftkvs/measure.ts';
 import type { Plan } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 import { comparisonLines, ratiosOf, ratioTable, rowTable, table, tlsLines } from './raftkvs/report.ts';
 import type { Row } from './raftkvs/report.ts';
-import { workloadNamed } from './raftkvs/workloads.ts';
 
 const usage = `Measures raftkvs, and etcd if it is on the PATH: three server processes and one client process on loopback, every write synced.
 
@@ -38,12 +37,6 @@ A run with etcd and without options, or with only --tls, also updates docs/perfo
 
 interface Options extends Plan {
   readonly profile: boolean;
-}
-
-function positive(name: string, text: string): number {
-  const value = Number(text);
-  if (Number.isFinite(value) && value > 0) return value;
-  throw new RangeError(`--${name} expects a positive number, but got ${text}`);
 }
 
 async function compare(options: Options, withEtcd: boolean): Promise<void> {
@@ -133,11 +126,7 @@ function save(name: string, result: object): void {
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
-      clients: { type: 'string', default: '1,10,100' },
-      workloads: { type: 'string', default: 'put,get' },
-      duration: { type: 'string', default: '5' },
-      'warm-up': { type: 'string', default: '2' },
-      keys: { type: 'string', default: '10000' },
+      ...planFlags,
       'value-bytes': { type: 'string', default: '100' },
       'no-etcd': { type: 'boolean', default: false },
       tls: { type: 'boolean', default: false },
@@ -148,12 +137,7 @@ async function main(): Promise<void> {
     },
   });
   const options: Options = {
-    clients: values.clients.split(',').map((text) => positive('clients', text)),
-    workloads: values.workloads.split(',').map(workloadNamed),
-    durationMilliseconds: 1000 * positive('duration', values.duration),
-    warmUpMilliseconds: 1000 * positive('warm-up', values['warm-up']),
-    keyCount: positive('keys', values.keys),
-    valueBytes: positive('value-bytes', values['value-bytes']),
+    ...planOf(values, positive('value-bytes', values['value-bytes'])),
     profile: values.profile,
   };
   if (values.help) process.stdout.write(`${usage}\n`);

@@ -1,6 +1,7 @@
 import type { Cluster } from './cluster.ts';
 import { Load, fill } from './load.ts';
 import type { Row } from './report.ts';
+import { workloadNamed } from './workloads.ts';
 import type { Workload } from './workloads.ts';
 
 export interface Plan {
@@ -10,6 +11,32 @@ export interface Plan {
   readonly warmUpMilliseconds: number;
   readonly keyCount: number;
   readonly valueBytes: number;
+}
+
+/** The flags that make a plan, for `parseArgs`. */
+export const planFlags = {
+  clients: { type: 'string', default: '1,10,100' },
+  workloads: { type: 'string', default: 'put,get' },
+  duration: { type: 'string', default: '5' },
+  'warm-up': { type: 'string', default: '2' },
+  keys: { type: 'string', default: '10000' },
+} as const;
+
+export function positive(name: string, text: string): number {
+  const value = Number(text);
+  if (Number.isFinite(value) && value > 0) return value;
+  throw new RangeError(`--${name} expects a positive number, but got ${text}`);
+}
+
+export function planOf(values: Readonly<Record<keyof typeof planFlags, string>>, valueBytes: number): Plan {
+  return {
+    clients: values.clients.split(',').map((text) => positive('clients', text)),
+    workloads: values.workloads.split(',').map(workloadNamed),
+    durationMilliseconds: 1000 * positive('duration', values.duration),
+    warmUpMilliseconds: 1000 * positive('warm-up', values['warm-up']),
+    keyCount: positive('keys', values.keys),
+    valueBytes,
+  };
 }
 
 /** The stores take turns, so that a change in the machine's speed affects both. */
