@@ -209,7 +209,7 @@ export abstract class Resource {
     return true;
   }
 
-  /** Called when the context is told to stop during an asynchronous commit. A vote that may take long should veto. */
+  /** Called when the context stops during an asynchronous commit. A slow `preCommit` should then veto. */
   onStopping(): void {}
 
   /** Makes the section's changes final. Called on every touched resource, even if it was only read. */

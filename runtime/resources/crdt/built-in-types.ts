@@ -55,7 +55,7 @@ export function growOnlyCounter(): CrdtType<Plain, number, number> {
   }));
 }
 
-/** How a set treats the entry of one element. */
+/** A set's operations on the entry of one element. */
 interface SetRules {
   readonly keys: CountKeys;
   isPresent(entry: Value): boolean;
