@@ -21,7 +21,7 @@ export class TlaParseError extends Error {
 }
 
 const TOKEN =
-  /\s*(?:(-?\d+)|("(?:[^"\\]|\\.)*")|([A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)|(<<|>>|\|->|->|:>|@@|\.\.|\\X|\\times|[{}[\](),:]))/suy;
+  /\s*(?:(-?\d+)(?!\w)|("(?:[^"\\]|\\.)*")|([A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)|(<<|>>|\|->|->|:>|@@|\.\.|\\X|\\times|[{}[\](),:]))/suy;
 const MAX_NESTING = 1000;
 const ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',

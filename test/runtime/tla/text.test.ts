@@ -75,6 +75,7 @@ describe('parsing', () => {
     'Seq(Int)',
     '{1} \\X {2} \\X {3}',
     '(((1)))',
+    '[1st |-> 1, 2_b |-> 2]',
   ])('accepts %s', (text) => {
     const value = parseTlaValue(text);
     expect(sameValue(parseTlaValue(toTlaString(value)), value)).toBe(true);
