@@ -2,12 +2,12 @@ import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { sameValue } from '../../runtime/tla/index.ts';
 import type { SlotValues } from '../model/internals.ts';
+import { brokenInvariant } from './broken-invariant.ts';
 import { Invariants } from './invariants.ts';
 import type { LoggedSpec, SpecCompiler, SpecToCompile } from './logged-spec.ts';
 import type { Log, LoggedContext } from './logs/log.ts';
 import { LogProblem, placeText } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
-import { attemptLimit } from './options.ts';
 import { differencesAt } from './report/diagnosis.ts';
 import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
 import {
@@ -27,18 +27,10 @@ import type { ConformanceReport } from './report/report.ts';
 import { reportOf } from './report/report.ts';
 import { Tally } from './report/tally.ts';
 import { failureInSpec, missingDurability, volatileWrite } from './report/violations.ts';
-import type { Violation } from './report/warnings.ts';
 import { Warnings } from './report/warnings.ts';
 import type { IdSource } from './run-time-ids.ts';
 import { withLoggedIds } from './run-time-ids.ts';
-import { statesOf } from './search/behaviour.ts';
-import type { BoundLogs } from './search/bind-logs.ts';
-import { bindLogs } from './search/bind-logs.ts';
-import type { BoundEvent } from './search/bound-event.ts';
-import { decide } from './search/decide.ts';
-import { Restarts } from './search/restarts.ts';
-import type { Move } from './search/search.ts';
-import { StepRunner } from './search/step-runner.ts';
+import { explanationOf, isAttempt } from './search/explanation.ts';
 
 /** Compiles a spec for recorded logs, with their ids if it needs them, and validates them. Throws LogProblem. */
 export function validateRecordings(
@@ -136,27 +128,13 @@ export function validateLogs(
   const begin = performance.now();
   const warnings = new Warnings(options.strict);
   const invariants = Invariants.of(spec.config, spec.compiled, (text) => spec.expression(text), warnings);
-  const runner = new StepRunner(spec);
-  const bound = bindLogs(logs, spec, runner, options);
-  const restarts = new Restarts(spec, bound, runner, options.restarts);
-  runner.restarts = restarts;
+  const explanation = explanationOf(spec, logs, options);
+  const { runner, bound, restarts, initial, judged, limit } = explanation;
+  const { result, moves, start, prefixes, blamed, gaveUpAssuming = false } = explanation;
   const unsafe =
     missingDurability(bound.histories, options.restarts) ??
     // A host may store and restore such a variable by its own means.
     warnings.fatal(volatileWrite(bound, (process, variable) => restarts.isListed(process, variable)));
-  const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
-  if (initial.length === 0)
-    throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
-  const judged = bound.timeline.filter(isAttempt).length;
-  const limit = attemptLimit(options, judged);
-  const {
-    result,
-    moves,
-    start,
-    prefixes,
-    blamed,
-    gaveUpAssuming = false,
-  } = decide(runner, bound, initial, limit);
   const tally = new Tally();
   for (const { event, change } of moves)
     if (isAttempt(event))
@@ -185,7 +163,7 @@ export function validateLogs(
         : []),
     ],
   }[result];
-  const broken = invariants && start && firstViolation(invariants, start, moves, bound, spec);
+  const broken = invariants && brokenInvariant(invariants, spec, explanation, options);
   const violation = unsafe ?? failureInSpec(bound.histories, tally.events) ?? warnings.fatal(broken);
   const assumed = moves.filter(({ event }) => event.isAssumed);
   const report = reportOf({
@@ -218,31 +196,4 @@ export function validateLogs(
     ],
   });
   return { ...report, seconds: (performance.now() - begin) / 1000 };
-}
-
-function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {
-  return !isAssumed && restarted === undefined;
-}
-
-function firstViolation(
-  invariants: Invariants,
-  start: SlotValues,
-  moves: readonly Move[],
-  { parts }: BoundLogs,
-  { layout }: LoggedSpec,
-): Violation | undefined {
-  const first = moves[0]?.event;
-  const states = statesOf(start, moves, parts, layout.sharedSize);
-  for (const [{ logged, label }, state, explained] of first && !invariants.hold(start)
-    ? [[first, start, 0] as const]
-    : states)
-    if (!invariants.hold(state))
-      return {
-        ...logged.place,
-        process: logged.context.name,
-        label,
-        explained,
-        ...invariants.failure(state),
-      };
-  return undefined;
 }

@@ -1,11 +1,10 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { SlotValues } from '../../model/internals.ts';
-import type { BoundEvent } from './bound-event.ts';
 import type { Parts } from './parts.ts';
 import type { Move } from './search.ts';
 
 /**
- * Yields each event that changes the state, with the state after it and the number of events before it. The array is
+ * Yields each move that changes the state, with the state after it and the number of events before it. The array is
  * scratch. The search puts independent events into any order, so they are sorted by time to show what happened.
  */
 export function* statesOf(
@@ -13,10 +12,11 @@ export function* statesOf(
   moves: readonly Move[],
   parts: Parts,
   sharedSize: number,
-): Generator<readonly [event: BoundEvent, state: SlotValues, count: number]> {
+): Generator<readonly [move: Move, state: SlotValues, count: number]> {
   const state = initial.slice();
   const after: Value[] = [];
-  for (const [count, { event, change }] of inTimeOrder(moves).entries()) {
+  for (const [count, move] of inTimeOrder(moves).entries()) {
+    const { event, change } = move;
     change.slots.forEach((slot, index) => {
       after[slot] = change.values[index] as Value;
       // The other elements of a variable are as the search's order left them.
@@ -24,7 +24,7 @@ export function* statesOf(
       if (own.length === 0) state[slot] = after[slot];
       for (const { part } of own) parts.copy(part, after, state);
     });
-    if (change.slots.length > 0) yield [event, state, count];
+    if (change.slots.length > 0) yield [move, state, count];
   }
 }
 

@@ -57,4 +57,6 @@ export interface Change {
   readonly values: readonly Value[];
   /** The known differences that this outcome relies on. */
   readonly known?: readonly KnownDifference[];
+  /** For a restart: the number of durable steps that it undoes. */
+  readonly lost?: number;
 }

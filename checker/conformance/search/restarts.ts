@@ -9,7 +9,7 @@ import type { LoggedSpec } from '../logged-spec.ts';
 import type { History } from '../logs/histories.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
-import type { BoundEvent } from './bound-event.ts';
+import type { BoundEvent, Change } from './bound-event.ts';
 import { resumedMismatch } from './locals.ts';
 import { MessageFates } from './message-fates.ts';
 import { unseenWrites } from './seen-events.ts';
@@ -27,6 +27,15 @@ interface Plan {
   readonly resumed: ReadonlyMap<number, BoundEvent | undefined>;
   /** The durable steps that the crash may have lost, newest first. */
   readonly losable: readonly BoundEvent[];
+  /** The first of them, which nobody has seen. Only the assumption `rollback` allows others. */
+  readonly unseen: readonly BoundEvent[];
+}
+
+/** A possible state after a restart. */
+interface Outcome {
+  readonly state: SlotValues;
+  /** See `Change.lost`. */
+  readonly lost: number;
 }
 
 /** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
@@ -67,12 +76,13 @@ export class Restarts {
             touched.some(({ part, isWritten }) => isWritten && plan.durable.has(part)) ||
             (!logged.isAborted && restarted.some((each) => plan.resumed.has(each))),
         );
-      const losable = rules?.rollback === true ? writes : unseenWrites(writes, bound, plan.stored);
+      const unseen = unseenWrites(writes, bound, plan.stored);
+      const losable = rules?.rollback === true ? writes : unseen;
       for (const event of losable) this.before.set(event, []);
       const modelled = plan.crashes.flatMap(({ slot }) => bound.parts.partsOf(slot));
       const touched = new Set([...plan.durable, ...plan.volatile, ...modelled]);
       restart.touched = [...touched].map((part) => ({ part, isWritten: true }));
-      this.plans.set(restart, { ...plan, losable: losable.toReversed() });
+      this.plans.set(restart, { ...plan, losable: losable.toReversed(), unseen: unseen.toReversed() });
     }
   }
 
@@ -81,7 +91,7 @@ export class Restarts {
     restart: BoundEvent,
     users: readonly ReadonlySet<number>[],
     hasRules: boolean,
-  ): Omit<Plan, 'losable'> & { readonly stored: ReadonlySet<number> } {
+  ): Omit<Plan, 'losable' | 'unseen'> & { readonly stored: ReadonlySet<number> } {
     const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
     const { parts, lives, replicated } = this.bound;
@@ -136,7 +146,7 @@ export class Restarts {
   }
 
   /** The possible states after a restart, those that lose the fewest steps first. It leaves `startingAfresh` alone. */
-  statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly SlotValues[] {
+  statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
     const { durable, volatile, crashes, resumed, losable } = this.plans.get(restart) as Plan;
     const { parts } = this.bound;
     const disks = [present.slice()];
@@ -161,10 +171,18 @@ export class Restarts {
     // If none fits, the next event shows the difference.
     return (fitting.length > 0 ? fitting : disks.slice(0, 1)).flatMap((state) => {
       for (const part of volatile) parts.copy(part, initial, state);
-      return afterModelledCrashes(this.runner.machine, state, crashes).map((after) =>
-        this.withRecovery(after, volatile),
-      );
+      const lost = disks.indexOf(state);
+      return afterModelledCrashes(this.runner.machine, state, crashes).map((after) => ({
+        state: this.withRecovery(after, volatile),
+        lost,
+      }));
     });
+  }
+
+  /** For each context, the first step that an outcome of a restart has undone although nobody had seen it. */
+  firstLost(restart: BoundEvent, { lost = 0 }: Change): readonly BoundEvent[] {
+    const undone = (this.plans.get(restart) as Plan).unseen.slice(0, lost);
+    return [...new Map(undone.map((step) => [step.logged.context, step])).values()];
   }
 
   /** The state after recovery: of every node, as at their first start, or only of the `volatile` parts. */

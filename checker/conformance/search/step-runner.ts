@@ -168,7 +168,7 @@ export class StepRunner {
     const { machine, sections, state } = this;
     const outcomes: Change[] = [];
     this.script.begin(undefined);
-    for (const shared of restarts.statesAfter(event, state, this.initial)) {
+    for (const { state: shared, lost } of restarts.statesAfter(event, state, this.initial)) {
       machine.choices.reset();
       do {
         const next = shared.slice();
@@ -177,7 +177,7 @@ export class StepRunner {
         this.attempt(() => {
           for (const process of restarts.startingAfresh(event)) sections.restart(process);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
-          add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)) });
+          add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)), lost });
           return true;
         });
       } while (machine.choices.advance());

@@ -1,0 +1,64 @@
+import type { Invariants } from './invariants.ts';
+import type { LoggedSpec } from './logged-spec.ts';
+import type { Log } from './logs/log.ts';
+import type { ValidationOptions } from './options.ts';
+import type { Violation } from './report/warnings.ts';
+import { statesOf } from './search/behaviour.ts';
+import type { BoundEvent } from './search/bound-event.ts';
+import type { Explanation } from './search/explanation.ts';
+import { explanationOf } from './search/explanation.ts';
+
+/**
+ * The first violation of an invariant in an explained run.
+ *
+ * A restart undoes lost steps only on their own node. Their messages and outputs never left it, but they stay in the
+ * state, where a later receive may even take one for an equal message. In the spec, such a run is one that crashed
+ * before those steps. So a violation after a loss counts only if that shorter run has one too, or has no behaviour.
+ */
+export function brokenInvariant(
+  invariants: Invariants,
+  spec: LoggedSpec,
+  whole: Explanation,
+  options: ValidationOptions,
+): Violation | undefined {
+  for (let explanation = whole; ;) {
+    const found = firstViolation(invariants, spec, explanation);
+    if (found === undefined || found.lost.length === 0) return found?.violation;
+    explanation = explanationOf(spec, withoutSteps(found.lost, explanation), options);
+    if (explanation.result !== 'conforms') return found.violation;
+  }
+}
+
+/** `lost` has the first steps that each restart before the violation has undone. */
+function firstViolation(
+  invariants: Invariants,
+  { layout }: LoggedSpec,
+  { start, moves, bound, restarts }: Explanation,
+): { readonly violation: Violation; readonly lost: readonly BoundEvent[] } | undefined {
+  const [first] = moves;
+  if (start === undefined || first === undefined) return undefined;
+  const states = invariants.hold(start)
+    ? statesOf(start, moves, bound.parts, layout.sharedSize)
+    : [[first, start, 0] as const];
+  const lost: BoundEvent[] = [];
+  for (const [{ event, change }, state, explained] of states) {
+    if (event.restarted !== undefined) lost.push(...restarts.firstLost(event, change));
+    if (invariants.hold(state)) continue;
+    const { logged, label } = event;
+    const place = { ...logged.place, process: logged.context.name, label, explained };
+    return { violation: { ...place, ...invariants.failure(state) }, lost };
+  }
+  return undefined;
+}
+
+/** The logs without some steps, and without the events of the same life that depend on them. */
+function withoutSteps(steps: readonly BoundEvent[], { logs, bound }: Explanation): readonly Log[] {
+  const isRemoved = ({ logged, process, position, needs }: BoundEvent): boolean =>
+    steps.some(
+      (step) =>
+        step.logged.context.life === logged.context.life &&
+        step.position < (step.process === process ? position + 1 : (needs[step.process] as number)),
+    );
+  const removed = new Set(bound.timeline.filter(isRemoved).map(({ logged }) => logged));
+  return logs.map((log) => ({ ...log, events: log.events.filter((event) => !removed.has(event)) }));
+}

@@ -1,0 +1,48 @@
+import type { SlotValues } from '../../model/internals.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import type { Log } from '../logs/log.ts';
+import { LogProblem } from '../logs/log.ts';
+import type { ValidationOptions } from '../options.ts';
+import { attemptLimit } from '../options.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import { bindLogs } from './bind-logs.ts';
+import type { BoundEvent } from './bound-event.ts';
+import type { Decision } from './decide.ts';
+import { decide } from './decide.ts';
+import { Restarts } from './restarts.ts';
+import { StepRunner } from './step-runner.ts';
+
+/** The result of the search for one set of logs, with all that it was built from. */
+export interface Explanation extends Decision {
+  readonly logs: readonly Log[];
+  readonly runner: StepRunner;
+  readonly bound: BoundLogs;
+  readonly restarts: Restarts;
+  readonly initial: readonly SlotValues[];
+  /** The number of logged attempts that the behaviour must explain. */
+  readonly judged: number;
+  /** The most attempts that the search may take. */
+  readonly limit: number;
+}
+
+/** Resolves logs in a spec, and searches for a behaviour that explains them. Throws LogProblem. */
+export function explanationOf(
+  spec: LoggedSpec,
+  logs: readonly Log[],
+  options: ValidationOptions,
+): Explanation {
+  const runner = new StepRunner(spec);
+  const bound = bindLogs(logs, spec, runner, options);
+  const restarts = new Restarts(spec, bound, runner, options.restarts);
+  runner.restarts = restarts;
+  const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
+  if (initial.length === 0)
+    throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
+  const judged = bound.timeline.filter(isAttempt).length;
+  const limit = attemptLimit(options, judged);
+  return { ...decide(runner, bound, initial, limit), logs, runner, bound, restarts, initial, judged, limit };
+}
+
+export function isAttempt({ isAssumed, restarted }: BoundEvent): boolean {
+  return !isAssumed && restarted === undefined;
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { conformanceText, validateRun } from '../../../../checker/index.ts';
+import { specOf } from '../mail.ts';
+import type { Recorded } from '../recordings.ts';
+import { end, recordings } from '../recordings.ts';
+
+/** A backup stores a version and acknowledges it. The primary counts on each acknowledgement that it gets. */
+const textWith = (mailbox: string): string => `---- MODULE acks ----
+EXTENDS Naturals, Resources
+(* --mpcal acks {
+  archetype ABackup(ref net[_], ref disk, ref screen) {
+    save: while (TRUE) {
+      with (version = disk + 1) { disk := version; either { net[0] := version; } or { screen := version; } }
+    }
+  }
+  archetype APrimary(ref net[_]) variables acked = 0; { count: while (TRUE) { acked := net[self]; } }
+  variables network = NewMailboxes({0}), stored = 0, shown = <<>>;
+  process (Primary = 0) == instance APrimary(ref network[_]) mapping network[_] via ${mailbox};
+  process (Backup = 1) == instance ABackup(ref network[_], ref stored, ref shown)
+    mapping network[_] via ${mailbox} mapping stored via Persistent mapping shown via OutputChannel;
+} *)
+AckedIsStored == acked <= stored
+SentIsStored == \\A version \\in Unread(network[0]) : version <= stored
+NeverTwo == stored # 2
+====`;
+
+const save = (version: number): string =>
+  `save -> save: read disk = ${version - 1}; write disk = ${version}; write net[0] = ${version} | held`;
+const count = (version: number): string => `count -> count: receive net[0] = ${version}`;
+const backup = (life: string, ...lines: Recorded['lines']): Recorded => ({ of: `ABackup(1)@${life}`, lines });
+const primary = (...lines: Recorded['lines']): Recorded => ({ of: 'APrimary(0)@p', lines: [...lines, end] });
+const fullDisk = { stopped: 'failure', message: 'DurabilityError: the storage failed' };
+
+describe.each(['RelaxedMailbox', 'TcpMailbox'])('a crash that loses a step, with %s', (mailbox) => {
+  const specs = {
+    AckedIsStored: specOf('acks', textWith(mailbox), 'INVARIANT AckedIsStored'),
+    SentIsStored: specOf('acks', textWith(mailbox), 'INVARIANT SentIsStored'),
+    NeverTwo: specOf('acks', textWith(mailbox), 'INVARIANT NeverTwo'),
+  };
+  const verdict = (invariant: keyof typeof specs, contexts: readonly Recorded[]): string => {
+    const report = validateRun(specs[invariant], recordings(contexts), { strict: true });
+    return report.result === 'conforms' ? report.result : conformanceText(report);
+  };
+  const resent = backup('b', save(1), { released: 1 }, end);
+
+  it('does not deliver its message in place of an equal one without a clock', () => {
+    expect(verdict('AckedIsStored', [backup('a', save(1), fullDisk), primary(count(1)), resent])).toBe(
+      'conforms',
+    );
+  });
+
+  it('does not leave its message in the mailbox', () => {
+    const taken = primary(`${count(1)} | ABackup(1)@b:1`);
+    expect(verdict('SentIsStored', [backup('a', save(1)), resent, taken])).toBe('conforms');
+  });
+
+  it('is judged likewise when it happens twice', () => {
+    const lives = [backup('a', save(1)), backup('b', save(1), { released: 1 }, save(2))];
+    const last = backup('c', save(2), { released: 1 }, end);
+    expect(verdict('AckedIsStored', [primary(count(1), count(2)), ...lives, last])).toBe('conforms');
+  });
+
+  it('is rejected if only the lost step can have sent a message that arrived', () => {
+    const shows = 'save -> save: read disk = 0; write disk = 1; write screen = 1 | held';
+    expect(verdict('AckedIsStored', [backup('a', save(1)), primary(count(1)), backup('b', shows)])).toContain(
+      'violates the invariant AckedIsStored',
+    );
+  });
+
+  it('is rejected if the message of the step had left', () => {
+    expect(
+      verdict('AckedIsStored', [backup('a', save(1), { released: 1 }), primary(count(1)), resent]),
+    ).toContain('has no behaviour');
+  });
+
+  it('hides no violation, in the lost step or after the restart', () => {
+    const inLost = [backup('a', save(1), { released: 1 }, save(2)), backup('b', save(2))];
+    expect(verdict('NeverTwo', inLost)).toContain('ABackup(1)@a.log:4: the run violates');
+    expect(verdict('NeverTwo', [backup('a', save(1)), backup('b', save(1), save(2))])).toContain(
+      'ABackup(1)@b.log:3: the run violates',
+    );
+  });
+
+  it('is not assumed if the crash has only cut off the note that a message left', () => {
+    expect(verdict('AckedIsStored', [backup('a', save(1)), primary(count(1)), backup('b', save(2))])).toBe(
+      'conforms',
+    );
+  });
+});
