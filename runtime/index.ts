@@ -16,8 +16,8 @@ export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
 export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
 export type { InspectedFrame, Inspection } from './kernel/index.ts';
 export { Durations } from './kernel/index.ts';
-export { runtimeMetrics } from './node/index.ts';
-export type { MetricSources } from './node/index.ts';
+export { openMetricsPort, runtimeMetrics } from './node/index.ts';
+export type { MetricSources, MetricsPort, MetricsPortOptions, MetricsPortPage } from './node/index.ts';
 
 // Building values. Unlike those of generated code, these functions check their arguments.
 export { makeRecordFromObject, makeSet, makeTuple, makeTupleFrom } from './tla/host/constructors.ts';

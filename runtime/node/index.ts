@@ -1,6 +1,8 @@
 /** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
 export { runtimeMetrics } from './metrics.ts';
 export type { MetricSources } from './metrics.ts';
+export { openMetricsPort } from './metrics-port.ts';
+export type { MetricsPort, MetricsPortOptions, MetricsPortPage } from './metrics-port.ts';
 export { openNode } from './open-node.ts';
 export type { NodeOptions } from './open-node.ts';
 export type {

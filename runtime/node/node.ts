@@ -248,7 +248,7 @@ export class SystemNode<Self = Plain> {
   async serveMetrics(address: string): Promise<string> {
     this.requireOpen();
     if (this.environment.simulation !== undefined) return address;
-    const port = openMetricsPort(address, () => this.metrics());
+    const port = openMetricsPort(address, { metrics: () => this.metrics() });
     this.metricsPorts.push(port);
     return (await port).address;
   }

@@ -1,7 +1,6 @@
-import { createServer } from 'node:http';
-import type { Server, ServerResponse } from 'node:http';
+import { openMetricsPort } from 'mpcal-ts/runtime';
+import type { MetricsPort, MetricsPortPage } from 'mpcal-ts/runtime';
 import { canonicalAddress, parseAddress } from '../../shared/address.ts';
-import { messageOf } from '../../shared/text.ts';
 import { startFailure } from '../start-failure.ts';
 
 /** A server's own view of its protocol state. */
@@ -61,54 +60,34 @@ export interface Observable {
   metrics(): Promise<string>;
 }
 
-/** Serves GET /status, /health and /ready (JSON) and GET /metrics (Prometheus) over HTTP. */
-export interface StatusServer {
-  /** Closes the port and every connection to it. */
-  close(): Promise<void>;
-}
-
-/** Listens at `address` (`host:port`). Rejects with RAFTKVS_CANNOT_START if that fails. */
-export function serveStatus(address: string, server: Observable): Promise<StatusServer> {
+/**
+ * Serves GET /status, /health and /ready (JSON) and GET /metrics (Prometheus) at `address` (`host:port`). Rejects with
+ * RAFTKVS_CANNOT_START if it cannot listen.
+ */
+export async function serveStatus(address: string, server: Observable): Promise<MetricsPort> {
   const place = parseAddress(address);
-  if (place === undefined) return Promise.reject(new RangeError(`no address: ${address}`));
-  const http = createServer((request, response) => {
-    answer(request.method ?? '', request.url ?? '', response, server).catch((error: unknown) => {
-      response.writeHead(500).end(`${messageOf(error)}\n`);
+  if (place === undefined) throw new RangeError(`no address: ${address}`);
+  try {
+    return await openMetricsPort(address, {
+      metrics: () => server.metrics(),
+      page: (path) => pageAt(path, server),
+      // A probe that is turned away would get a healthy server restarted.
+      maxConnections: Infinity,
     });
-  });
-  return new Promise((resolve, reject) => {
-    http.once('error', (error) =>
-      reject(startFailure(error, `the status address ${canonicalAddress(place)}`)),
-    );
-    http.listen(place.port, place.host, () => resolve({ close: () => close(http) }));
-  });
+  } catch (error) {
+    // The system's own error has the more precise code.
+    throw startFailure((error as Error).cause ?? error, `the status address ${canonicalAddress(place)}`);
+  }
 }
 
-async function answer(
-  method: string,
-  url: string,
-  response: ServerResponse,
-  server: Observable,
-): Promise<void> {
-  const path = url.split('?')[0];
-  if (method !== 'GET' && method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
-  else if (path === '/status') answerJson(response, 200, server.status());
-  else if (path === '/health' || path === '/ready') {
-    const health = server.health();
-    answerJson(response, (path === '/health' ? health.isHealthy : health.isReady) ? 200 : 503, health);
-  } else if (path === '/metrics') {
-    const text = await server.metrics();
-    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' }).end(text);
-  } else response.writeHead(404).end('there are /status, /health, /ready and /metrics\n');
+function pageAt(path: string, server: Observable): MetricsPortPage {
+  if (path === '/status') return jsonPage(200, server.status());
+  if (path !== '/health' && path !== '/ready')
+    return { status: 404, body: 'there are /status, /health, /ready and /metrics\n' };
+  const health = server.health();
+  return jsonPage((path === '/health' ? health.isHealthy : health.isReady) ? 200 : 503, health);
 }
 
-function answerJson(response: ServerResponse, code: number, body: object): void {
-  response.writeHead(code, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`);
-}
-
-function close(http: Server): Promise<void> {
-  return new Promise((resolve) => {
-    http.close(() => resolve());
-    http.closeAllConnections();
-  });
+function jsonPage(status: number, body: object): MetricsPortPage {
+  return { status, contentType: 'application/json', body: `${JSON.stringify(body)}\n` };
 }

@@ -41,6 +41,7 @@ describe('the metrics of a node', () => {
     const text = await (await fetch(`http://${address}/metrics`)).text();
     expect(text).toContain('\nmpcal_network_dropped_connections_total{cause="garbage"} 0\n');
     expect((await fetch(`http://${address}/other`)).status).toBe(404);
+    expect((await fetch(`http://${address}/metrics`, { method: 'POST' })).status).toBe(405);
     await expect(node.serveMetrics(address)).rejects.toMatchObject({ code: 'ADDRESS_IN_USE' });
     await node.close();
     await expect(fetch(`http://${address}/metrics`)).rejects.toThrow();

@@ -2,10 +2,11 @@ import { createServer } from 'node:http';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startHub, nodeEnvironment, Scheduler } from '../../../runtime/index.ts';
+import type { MetricsPort } from '../../../runtime/index.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
 import { newServerMetrics } from '../../../systems/raftkvs/server/metrics.ts';
 import { serveStatus } from '../../../systems/raftkvs/server/status.ts';
-import type { Observable, ServerStatus, StatusServer } from '../../../systems/raftkvs/server/status.ts';
+import type { Observable, ServerStatus } from '../../../systems/raftkvs/server/status.ts';
 
 const status: ServerStatus = {
   id: 2,
@@ -30,7 +31,7 @@ const status: ServerStatus = {
 const health = { isHealthy: true, isReady: false, cause: 'the server is stopping' };
 const readings = { status: () => status, health: () => health };
 
-let open: StatusServer | undefined;
+let open: MetricsPort | undefined;
 afterEach(async () => {
   await open?.close();
   open = undefined;
@@ -92,6 +93,19 @@ describe('the status port of a server', () => {
     const address = await serve();
     expect((await fetch(`${address}/secrets`)).status).toBe(404);
     expect((await fetch(`${address}/status`, { method: 'DELETE' })).status).toBe(405);
+    expect((await fetch(`${address}/secrets`, { method: 'DELETE' })).status).toBe(405);
+  });
+
+  it('answers 500 if a reading fails', async () => {
+    const fail = (): never => {
+      throw new Error('no reading');
+    };
+    const [port] = await freePorts(1);
+    open = await serveStatus(`127.0.0.1:${port}`, { status: fail, health: fail, metrics: fail });
+    for (const path of ['/status?verbose', '/metrics']) {
+      const response = await fetch(`http://${open.address}${path}`);
+      expect([response.status, await response.text()]).toEqual([500, 'no reading\n']);
+    }
   });
 
   it('fails to start with a cause and remedy if it is in use', async () => {
