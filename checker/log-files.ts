@@ -20,8 +20,6 @@ export interface ReadLogsOptions extends LogReaderOptions {
 const leastLineCost = 300;
 /** Validation reads the rest of a step log on demand, so it keeps only enough for a page. */
 export const megabytesOfKeptSteps = 32;
-/** The number of lines that decide whether a file with an unusual name is a log. */
-const probedLines = 1000;
 const probedDepth = 3;
 /** The specs, pages and program output that belong in the folder of a run. */
 const neverLogs = /\.(?:tla|cfg|html|md|[cm]?[jt]s)$|^output\.txt$/i;
@@ -83,22 +81,42 @@ function logAt(
   }
   if (!status.isFile() || neverLogs.test(name) || (depth > 0 && !isLogName(name))) return undefined;
   if (/\.(?:log|jsonl|ndjson)\b.*\.(?:zst|bz2|xz|zip|lz4)$/i.test(name)) return path;
-  // A JSON document, such as a file of assumptions, may have a line that looks like a step.
-  return hasEvents(path, name.endsWith('.json') ? 1 : probedLines, options) ? path : undefined;
+  return hasEvents(path, options) ? path : undefined;
 }
 
-function hasEvents(path: string, mostLines: number, options: ReadLogsOptions): boolean {
-  const parser = new LogReader(options).open(path);
-  const { events, steps, starts } = parser.log;
-  try {
+/** True if any line of a text file is an event, also after damaged ones. */
+function hasEvents(path: string, options: ReadLogsOptions): boolean {
+  const reader = new LogReader(options);
+  let parser = reader.open(path);
+  const add = (line: string): void => {
+    const { torn } = parser.log;
+    if (succeeds(() => parser.add(line))) return;
+    parser = reader.open(path);
+    // The parser has refused the previous line.
+    if (torn !== undefined) add(line);
+  };
+  let isFound = false;
+  succeeds(() => {
     for (const line of linesOf(fileSource(path, path))()) {
-      parser.add(line);
-      if (parser.lines >= mostLines || events.length + steps.length + starts.length > 0) break;
+      // A JSON document, such as a file of assumptions, may have a line that looks like a step.
+      if (parser.lines === 0 && path.endsWith('.json') && !line.trimEnd().endsWith('}')) return;
+      add(line);
+      const { events, steps, starts } = parser.log;
+      isFound = events.length + steps.length + starts.length > 0;
+      if (isFound || line.includes('\0')) return;
     }
+  });
+  return isFound;
+}
+
+function succeeds(read: () => void): boolean {
+  try {
+    read();
+    return true;
   } catch (error) {
-    if (!(error instanceof LogProblem)) throw error;
+    if (error instanceof LogProblem) return false;
+    throw error;
   }
-  return events.length + steps.length + starts.length > 0;
 }
 
 /** `keptMegabytes` limits the steps that stay in memory. Throws LogProblem or a file system error. */

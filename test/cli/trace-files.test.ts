@@ -56,6 +56,24 @@ describe('trace validate', () => {
       'old.txt: This looks like a log',
     ],
     [
+      'beside a log whose steps follow much other output',
+      { 'app.log': build, 'old.txt': 'starting\n'.repeat(2000) + merge },
+      1,
+      'old.txt: This looks like a log',
+    ],
+    [
+      'beside a log that begins with a damaged line',
+      { 'app.log': build, 'old.txt': `{"action": "Bui\n${merge}` },
+      1,
+      'old.txt: This looks like a log',
+    ],
+    [
+      'beside JSON lines in a .json file',
+      { 'app.log': build, 'old.json': `{"msg": "up"}\n${merge}` },
+      1,
+      'old.json: This looks like a log',
+    ],
+    [
       'beside a folder of logs',
       { 'app.log': build, 'old/node2/app.log': merge },
       1,
