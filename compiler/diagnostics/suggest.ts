@@ -1,10 +1,10 @@
 /**
  * Finds the candidate with the fewest edits from a misspelt word: insertions, deletions, replacements and adjacent
- * swaps. Returns undefined if that takes more than two edits or more than a third of the letters. A difference in case
+ * swaps. Returns undefined if that takes more than `mostEdits` or more than a third of the letters. A difference in case
  * alone always wins: `OK` means `Ok`.
  */
-export function closest(word: string, candidates: Iterable<string>): string | undefined {
-  const limit = Math.min(2, Math.floor(word.length / 3));
+export function closest(word: string, candidates: Iterable<string>, mostEdits = 2): string | undefined {
+  const limit = Math.min(mostEdits, Math.floor(word.length / 3));
   let best: string | undefined;
   let bestDistance = limit + 1;
   const inSmallLetters = word.toLowerCase();

@@ -144,6 +144,17 @@ export interface LoggedStep {
   readonly sequence: number | undefined;
 }
 
+/** A key of a step log that validation ignores. The program may have meant it to be compared. */
+export interface OtherKey {
+  readonly key: string;
+  /** The keys of its value, if that is an object. */
+  readonly inner: readonly string[];
+  /** The action of its line, if that has no `args`. */
+  readonly action: string | undefined;
+  /** The first such line. */
+  readonly place: LogPlace;
+}
+
 /** The contents of one file. */
 export interface Log {
   readonly file: string;
@@ -161,8 +172,8 @@ export interface Log {
   laterSteps?: () => Iterable<LoggedStep>;
   /** The lines that are not steps. */
   skipped?: { readonly count: number; readonly first: LogPlace } | undefined;
-  /** The keys of a step log that mean nothing to validation, each with its first line. */
-  readonly otherKeys?: Map<string, LogPlace>;
+  /** The distinct ways in which a step log uses other keys than ours. */
+  readonly otherKeys?: ReadonlyMap<string, OtherKey>;
 }
 
 /** All steps of a file. Throws LogProblem. */

@@ -13,6 +13,7 @@ import {
 } from '../../../runtime/tla/index.ts';
 import { isFields, valueIn } from '../logs/formats/fields.ts';
 import type { LogPlace } from '../logs/log.ts';
+import { LogProblem } from '../logs/log.ts';
 
 /**
  * Compares JSON with a value of the spec. The spec's value decides whether an array is a sequence or a set. Data from a
@@ -51,11 +52,27 @@ export function matchesJson(value: Value, json: unknown, place: LogPlace): boole
     );
   if ('#tla' in json) return sameValue(value, valueIn(json['#tla'], '#tla', place));
   if (!isFunctionLike(value) || value.size !== Object.keys(json).length) return false;
+  let byValue: ReadonlyMap<string, string> | undefined;
   for (let index = 0; index < value.size; index += 1) {
-    const key = keyText(value.keyAt(index));
-    if (!Object.hasOwn(json, key) || !matchesJson(value.valueAt(index), json[key], place)) return false;
+    const own = value.keyAt(index);
+    let key: string | undefined = keyText(own);
+    if (!Object.hasOwn(json, key))
+      key = typeof own === 'object' ? (byValue ??= keysByValue(json, place)).get(unquoted(own)) : undefined;
+    if (key === undefined || !matchesJson(value.valueAt(index), json[key], place)) return false;
   }
   return true;
+}
+
+/** The keys of an object that are in TLA+ notation, by our spelling of their values: `<<"a",b>>` by `<<a, b>>`. */
+function keysByValue(json: object, place: LogPlace): ReadonlyMap<string, string> {
+  const keys = new Map<string, string>();
+  for (const key of Object.keys(json))
+    try {
+      keys.set(unquoted(valueIn(key, key, place)), key);
+    } catch (error) {
+      if (!(error instanceof LogProblem)) throw error;
+    }
+  return keys;
 }
 
 export function entriesOf(f: TlaFunctionLike): readonly (readonly [Value, Value])[] {

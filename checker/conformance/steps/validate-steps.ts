@@ -23,6 +23,7 @@ import { StepDiagnosis, lineOf } from './step-diagnosis.ts';
 import { idsOfSteps } from './step-ids.ts';
 import type { Point, StepProblem, StepSearchSettings } from './step-search.ts';
 import { StepSearch, settled } from './step-search.ts';
+import { warnOfStrayKeys } from './stray-keys.ts';
 import { Unlogged } from './unlogged.ts';
 
 /** By default, the search gives up after this many attempts that get no further, before it fills the memory. */
@@ -76,7 +77,7 @@ function validate(
   options: ValidationOptions,
 ): Omit<ConformanceReport, 'seconds'> {
   const warnings = new Warnings(options.strict);
-  warnOfStrayVariables(logs, model, warnings);
+  warnOfStrayKeys(logs, model, warnings);
   const binder = new StepBinder(model, config.init?.text ?? 'Init', options);
   const unlogged = new Unlogged(binder, survey, options);
   const invariants = Invariants.of(config, model.spec, (text) => binder.values.expression(text), warnings);
@@ -145,19 +146,6 @@ function violationOf({ binder, invariants }: StepProblem, end: Point | undefined
   if (invariants === undefined || end?.violation === undefined) return undefined;
   const { state, line, count } = end.violation;
   return { ...lineOf(binder, line), explained: count, ...invariants.failure(state) };
-}
-
-function warnOfStrayVariables(logs: readonly Log[], { variables }: BuiltModel, warnings: Warnings): void {
-  const seen = new Set<string>();
-  for (const [key, place] of logs.flatMap(({ otherKeys = [] }) => [...otherKeys])) {
-    const [name = ''] = key.split(/[.[]/);
-    if (!variables.includes(name) || seen.has(name)) continue;
-    seen.add(name);
-    warnings.add(
-      place,
-      `${JSON.stringify(key)} names a variable of the spec, but only values inside "vars" are compared. Move it there, or rename it.`,
-    );
-  }
 }
 
 function warnOfInferredSteps({ inferred }: Tally, unlogged: Unlogged, warnings: Warnings): void {

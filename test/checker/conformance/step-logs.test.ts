@@ -92,6 +92,11 @@ describe('a line of a step log', () => {
       'CONSTANT S = {a, b}',
     );
     expect(validated([{ action: 'Next', vars: { 'f["a", b]': 1 } }], {}, spec).result).toBe('conforms');
+    const resultWith = (last: string): string => {
+      const f = { '<<"a", "a">>': 1, '<<a,b>>': 0, '<<b, a>>': 0, [last]: 0 };
+      return validated([{ action: 'Next', vars: { f } }], {}, spec).result;
+    };
+    expect(['<<b, "b">>', '<<b,a>>', '<<b'].map(resultWith)).toEqual(['conforms', 'differs', 'differs']);
   });
 
   it('without a label may show the initial state, or the same state again', () => {
@@ -123,6 +128,15 @@ describe('a line of a step log', () => {
       events: 1,
       notes: ['Skipped 3 lines without a step, first run.log:1.'],
     });
+  });
+
+  it('may stand among ordinary keys that resemble ours', () => {
+    const lines = [
+      { msg: 'connected', state: { socket: 'open' }, section: 'net' },
+      { ...build, progress: 0.5, req: 7, error: { build: 7, text: 'slow' } },
+      { ...approve('ann'), r: 'ann', vars: { merged: false }, before: { merged: false } },
+    ];
+    expect(validated(lines, { strict: true })).toMatchObject({ result: 'conforms', events: 2 });
   });
 
   it.each([
@@ -175,6 +189,18 @@ describe('a strict validation', () => {
       expect.stringContaining('run.log:1: "build" names a variable'),
     ]);
     expect(() => validated(lines, { strict: true })).toThrow('run.log:1: "build" names a variable');
+  });
+
+  it.each([
+    [{ ...build, "build'": 'failed' }, 'names a variable'],
+    [{ ...build, data: { build: 'failed', 'opinion.ann': 'no' } }, '"data" holds variables'],
+    [{ msg: 'now', state: { merged: true } }, '"state" holds variables'],
+    [{ action: 'Approve', r: 'ann' }, '"r" names a parameter of Approve'],
+    [{ action: 'Approve', input: { r: 'ann' } }, '"input" holds parameters of Approve'],
+  ])('refuses the values that it would not compare in %j', (line, message) => {
+    const lines = [{ action: 'Approve', data: { size: 1 } }, line];
+    expect(validated(lines).warnings).toEqual([expect.stringContaining(message)]);
+    expect(() => validated(lines, { strict: true })).toThrow(message);
   });
 
   it('fails on a violated invariant', () => {

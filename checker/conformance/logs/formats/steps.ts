@@ -1,5 +1,5 @@
 import { closest } from '../../../../compiler/internals.ts';
-import type { LogPlace, LoggedStep } from '../log.ts';
+import type { LogPlace, LoggedStep, OtherKey } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import type { Fields } from './fields.ts';
 import { badField, isFields, textIn } from './fields.ts';
@@ -26,21 +26,28 @@ const keys: Readonly<Record<string, readonly string[]>> = {
 /** Deeper values would overflow the stack when they are printed. */
 const maxNesting = 500;
 const mostOtherKeys = 10_000;
+/** An object whose keys are ids differs on every line, and must not crowd out the other keys. */
+const mostUsesOfKey = 200;
 
 /** Reads the lines of one step log. */
 export class StepLines {
   /** The keys that are not ours, such as a logger's `time` and `level`. */
-  readonly otherKeys = new Map<string, LogPlace>();
-  /** For each of those, the key of ours that it resembles. */
+  readonly otherKeys = new Map<string, OtherKey>();
+  /** For each such key, the key of ours that it resembles. */
   private readonly resembled = new Map<string, string | undefined>();
+  private readonly useCounts = new Map<string, number>();
 
   /** Returns undefined for a line that is not a step. */
   step(fields: Fields, place: LogPlace): LoggedStep | undefined {
     const { process, vars, seq, args } = fields;
     const label = fields['label'] ?? fields['action'] ?? undefined;
     const isStep = label !== undefined || vars !== undefined;
-    for (const key in fields)
-      if (key !== 'args' && !Object.hasOwn(keys, key)) this.noteOtherKey(key, fields, isStep, place);
+    const action = typeof label === 'string' && (args ?? undefined) === undefined ? label : undefined;
+    for (const key in fields) {
+      if (key === 'args' || Object.hasOwn(keys, key)) continue;
+      this.checkSpelling(key, fields, isStep, place);
+      this.noteOtherKey(key, fields, action, place);
+    }
     if (!isStep) return undefined;
     const variables = vars ?? {};
     if (!isFields(variables)) throw badField('vars', 'an object, such as {"count": 1}', place);
@@ -58,25 +65,38 @@ export class StepLines {
     };
   }
 
-  /** A misspelt key would silently weaken the check. The type must fit too: a logger's `req` object is not `seq`. */
-  private noteOtherKey(key: string, fields: Fields, isStep: boolean, place: LogPlace): void {
-    const { resembled, otherKeys } = this;
+  private noteOtherKey(key: string, fields: Fields, action: string | undefined, place: LogPlace): void {
     const { [key]: value, vars } = fields;
+    const isCompared = (name: string): boolean => isFields(vars) && name in vars;
+    const count = this.useCounts.get(key) ?? 0;
+    if (count >= mostUsesOfKey || this.otherKeys.size >= mostOtherKeys || isCompared(key)) return;
+    const inner = isFields(value) ? Object.keys(value).filter((name) => !isCompared(name)) : [];
+    const use = `${key} ${action ?? ''} ${inner.join(' ')}`;
+    if (this.otherKeys.has(use)) return;
+    this.otherKeys.set(use, { key, inner, action, place });
+    this.useCounts.set(key, count + 1);
+  }
+
+  /** A misspelt key would silently weaken the check. The type must fit too: a logger's `labels` object is not `label`. */
+  private checkSpelling(key: string, fields: Fields, isStep: boolean, place: LogPlace): void {
+    const { resembled } = this;
+    const value = fields[key];
     const meant = resembled.has(key) ? resembled.get(key) : resembledKey(key);
-    if (resembled.size < mostOtherKeys) {
-      resembled.set(key, meant);
-      if (!otherKeys.has(key) && !(isFields(vars) && key in vars)) otherKeys.set(key, place);
-    }
+    if (resembled.size < mostOtherKeys) resembled.set(key, meant);
     if (meant === undefined || meant in fields) return;
-    const matters = isStep || ['label', 'action', 'vars'].includes(meant);
+    // A logger's message may well come with a `state`. If that has variables of the spec, it is still reported.
+    const isMessage = 'msg' in fields || 'message' in fields;
+    const matters = isStep || meant === 'label' || meant === 'action' || (meant === 'vars' && !isMessage);
     if (matters && (meant === 'args' ? Array.isArray(value) : keys[meant]?.includes(typeof value) === true))
       throw new LogProblem(place, `"${key}" is not a key of a step log. Did you mean "${meant}"?`);
   }
 }
 
+/** Common words are no misspellings. Two edits would take `section` for `action`, and `progress` for `process`. */
 function resembledKey(key: string): string | undefined {
   if (['arg', 'arguments', 'params', 'parameters'].includes(key)) return 'args';
-  return key === 'variables' || key === 'state' ? 'vars' : closest(key, Object.keys(keys));
+  if (key === 'req' || key === 'sec') return undefined;
+  return key === 'variables' || key === 'state' ? 'vars' : closest(key, Object.keys(keys), 1);
 }
 
 function argumentsIn(args: unknown, label: unknown, place: LogPlace): LoggedStep['args'] {

@@ -1,0 +1,36 @@
+import type { BuiltModel } from '../../model/index.ts';
+import type { Log, OtherKey } from '../logs/log.ts';
+import type { Warnings } from '../report/warnings.ts';
+
+/** Warns of the values that a program logs for the spec, but under keys that validation ignores. */
+export function warnOfStrayKeys(logs: readonly Log[], model: BuiltModel, warnings: Warnings): void {
+  const seen = new Set<string>();
+  for (const use of logs.flatMap(({ otherKeys }) => [...(otherKeys?.values() ?? [])])) {
+    const problem = problemOf(use, model);
+    if (problem === undefined || seen.has(nameIn(use.key))) continue;
+    seen.add(nameIn(use.key));
+    warnings.add(use.place, `${JSON.stringify(use.key)} ${problem}`);
+  }
+}
+
+function problemOf({ key, inner, action }: OtherKey, { variables, spec }: BuiltModel): string | undefined {
+  const isVariable = (name: string): boolean => variables.includes(nameIn(name));
+  const parameters = spec.operators.find(({ symbol }) => symbol.name === action)?.params ?? [];
+  const isParameter = (name: string): boolean => parameters.some((parameter) => parameter.name === name);
+  // One name is not enough: a logger's error has a `stack`, and so has an algorithm with procedures.
+  const holds = (test: (name: string) => boolean): boolean => inner.length > 0 && inner.every(test);
+  if (isVariable(key))
+    return 'names a variable of the spec, but only values inside "vars" are compared. Move it there, or rename it.';
+  if (holds(isVariable))
+    return 'holds variables of the spec, but only values inside "vars" are compared. Move them there.';
+  if (isParameter(key))
+    return `names a parameter of ${action}, but only values inside "args" are compared. Move it there, or rename it.`;
+  return holds(isParameter)
+    ? `holds parameters of ${action}, but only values inside "args" are compared. Move them there.`
+    : undefined;
+}
+
+/** The variable in `queue[1]`, `node.term` or `count'`. */
+function nameIn(key: string): string {
+  return key.split(/[.[']/)[0] ?? key;
+}
