@@ -4350,12 +4350,12 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
 }
 
 /**
- * ValueOf, ModelProperties.tla:139
+ * ValueOf, ModelProperties.tla:142
  * The value that a read of the key returns.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $ModelProperties_139_36)
-    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_139_59), key, $ModelProperties_139_59b)
+  return memberOf(key, xsmDomain, $ModelProperties_142_36)
+    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_142_59), key, $ModelProperties_142_59b)
     : noValue(iface);
 }
 
@@ -14023,9 +14023,6 @@ const $RaftTypes_126_70 = site('RaftTypes.tla', 126, 70, 'ServerId \\cup {Nil}')
 const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
 const $97_7 = site('raftkvs.tla', 97, 7, 'ExploreFail');
 const $RaftTypes_127_75 = site('RaftTypes.tla', 127, 75, 'ServerId \\cup {Nil}');
-const $ModelProperties_139_36 = site('ModelProperties.tla', 139, 36, 'key \\in xsmDomain');
-const $ModelProperties_139_59 = site('ModelProperties.tla', 139, 59, 'xsm.data');
-const $ModelProperties_139_59b = site('ModelProperties.tla', 139, 59, 'xsm.data[key]');
 const $97_66 = site('raftkvs.tla', 97, 66, 'fd[dest]');
 const $RaftTypes_128_31 = site('RaftTypes.tla', 128, 31, 'Seq(STRING)');
 const $RaftTypes_132_3 = site('RaftTypes.tla', 132, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
@@ -14033,6 +14030,9 @@ const $RaftTypes_132_16 = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup 
 const $RaftTypes_132_16b = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
 const $RaftTypes_132_16c = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
 const $RaftTypes_132_16d = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $ModelProperties_142_36 = site('ModelProperties.tla', 142, 36, 'key \\in xsmDomain');
+const $ModelProperties_142_59 = site('ModelProperties.tla', 142, 59, 'xsm.data');
+const $ModelProperties_142_59b = site('ModelProperties.tla', 142, 59, 'xsm.data[key]');
 const $RaftTypes_133_6 = site('RaftTypes.tla', 133, 6, 'message.msource');
 const $RaftTypes_133_6b = site('RaftTypes.tla', 133, 6, 'message.msource # message.mdest');
 const $RaftTypes_133_24 = site('RaftTypes.tla', 133, 24, 'message.mdest');

@@ -5,7 +5,7 @@
    instantiates this module. That binds each constant and variable below to the one of the same name. *)
 EXTENDS Integers, Sequences, FiniteSets, Bags
 
-CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, LogsAfterLoss,
+CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedServers, LogsAfterLoss,
           Leader, Nil, NoValue, Unknown, Get, Put, List, OpenSession, SessionEnded, KeyReused, MaxReceipts, IsKeyed(_),
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
@@ -70,6 +70,9 @@ MatchIndexGrows ==
                  /\ message.mtype = AppendEntriesResponse
                  /\ ~message.msuccess \/ LearnerOf(message) # Unknown]_<<state, currentTerm, matchIndex>>
 
+\* No server returns to an earlier term.
+TermsGrow == [][\A i \in ServerSet : currentTerm'[i] >= currentTerm[i]]_currentTerm
+
 \* A request changes the data once, however often it is logged.
 AppliedOnce ==
   \A i \in ServerSet :
@@ -128,9 +131,9 @@ OneCluster ==
     (commitIndex[i] > 0 /\ members[j].cluster \notin {Unknown, members[i].cluster})
       => ~HasQuorum(members[j], {k \in ServerSet : members[k].cluster = members[j].cluster})
 
-\* In the scenario LogsAfterLoss, every leader has the acknowledged write.
+\* In the scenario LogsAfterLoss, every leader has the acknowledged write. So has the emptied server, once it counts.
 KeptOK ==
-  \A i \in ServerSet : state[i] = Leader =>
+  \A i \in ServerSet : (state[i] = Leader \/ (i \in EmptiedServers /\ ~isLearner[i])) =>
     LastIndex(log[i]) >= 2 /\ (log[i].index < 2 => EntryAt(log[i], 2) = LogsAfterLoss[1].entries[2])
 
 (* Answers. These properties need the whole log, so they are for models without snapshots. *)
