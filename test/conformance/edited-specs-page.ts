@@ -27,9 +27,19 @@ export function editedSpecsPart(results: readonly SystemResults[]): string {
 Validation rejected ${share(rejected, defects.length)} programs that were compiled from an edited spec. It accepted ${accepted} of ${runs.length} long correct runs.
 
 An edit counts as rejected only if the real spec rejects a run that the edited spec explains. This is the easier test,
-because the log shows each value that the code computes. The edited raftkvs runs in a seeded simulation, and locksvc over
-TCP. The mutants of dqueue are left out: they edit only mapping macros and fairness, which no program runs.
-The column "also caught by" repeats the expectations of \`make check-mutants\` and \`make test\`.
+because the log shows each value that the code reads or computes. A run needs only to reach the edit, and no harm needs
+to follow. The mutants of dqueue are left out: they edit only mapping macros and fairness, which no program runs.
+
+The edited locksvc runs over TCP. The edited raftkvs runs on its real servers and clients, in a seeded
+[simulation](simulation.md) whose faults suit the edit. Every simulated run, and the spec that judges it, has small limits:
+a batch has two entries, a snapshot has two parts, and a generation of receipts has two keys.
+
+Validation checks the invariant \`ElectionSafety\` of raftkvs, and in simulated runs also \`HandOverOK\`. If a program skips
+a read of an input, the validator takes the spec's own value. That decides two edits. \`successor_outdated\` is rejected
+because it never reads \`versions\`, although no server of the run is outdated. \`leaving_leader_appends\` never reads
+\`isHandingOver\` for a request, so the spec explains its steps, and only the invariant rejects it.
+
+The column "also caught by" repeats the expectations of \`make check-mutants\` and \`make test-slow\`.
 
 ${results.map(section).join('\n\n')}`;
 }

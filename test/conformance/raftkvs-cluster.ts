@@ -4,7 +4,7 @@ import { connect } from '../../systems/raftkvs/client/connect.ts';
 import type { RaftkvsClient } from '../../systems/raftkvs/client/connect.ts';
 import { LocalCluster } from '../../systems/raftkvs/local-cluster.ts';
 import { seededRandom } from '../seeded-random.ts';
-import { raftkvsAssumptions, recordedSpec } from './raftkvs-spec.ts';
+import { raftkvsAssumptions, recordedSpec } from '../systems/raftkvs/recorded-spec.ts';
 import type { Recording } from './recording.ts';
 import { recorded, validated } from './recording.ts';
 
@@ -65,7 +65,7 @@ export async function runCluster({
 
 export async function recordCluster(run: ClusterRun): Promise<Recording> {
   const logs = await recorded(() => runCluster(run));
-  return (text) => validated(recordedSpec(text, []), logs, raftkvsAssumptions);
+  return (text) => validated(recordedSpec(text), logs, raftkvsAssumptions);
 }
 
 async function load(client: RaftkvsClient, requests: number, random: () => number): Promise<void> {

@@ -1,77 +1,77 @@
-import type { Log } from '../../checker/index.ts';
-import { ArchetypeError } from '../../runtime/kernel/index.ts';
-import { toTlaString } from '../../runtime/tla/index.ts';
-import type { RaftkvsModule } from '../specs/raftkvs/cluster.ts';
-import { SafetyViolation } from '../specs/raftkvs/safety.ts';
-import { Simulation } from '../specs/raftkvs/simulation.ts';
-import type { SimulationOptions } from '../specs/raftkvs/simulation.ts';
-import { trials } from '../specs/raftkvs/trials.ts';
-import type { TrialName } from '../specs/raftkvs/trials.ts';
-import { raftkvsAssumptions, recordedSpec } from './raftkvs-spec.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { LogReader, readLogs } from '../../checker/index.ts';
+import type { Log, TraceSpec } from '../../checker/index.ts';
+import { simulate, SimulationFailure } from '../../simulation/index.ts';
+import type { SimulatedRun, World } from '../../simulation/index.ts';
+import { wholeSpec } from '../specs/compiled-spec.ts';
+import { installSmallBuild } from '../systems/raftkvs/small-build.ts';
+import { assumptionsOf, specOf, turmoilOptions } from '../systems/raftkvs/turmoil-spec.ts';
+import { idsFrom, runTurmoil, turmoils } from '../systems/raftkvs/turmoil.ts';
+import type { Turmoil, TurmoilName } from '../systems/raftkvs/turmoil.ts';
 import type { Recording } from './recording.ts';
-import { recorded, validated } from './recording.ts';
+import { validated } from './recording.ts';
 
-/** test/specs/raftkvs/small-portions.ts in TLA+. */
-const smallPortions = `
-TwoEntries(entries) == Lesser(2, Len(entries))
-OneElement(xsm, after) ==
-    LET sent == IF after = <<>> THEN 0 ELSE after[1]
-        Size(f) == Cardinality(DOMAIN f)
-        Nth(f, n) == IF n \\in 1..Size(f) THEN [k \\in {FirstOf(DOMAIN f, n)[n]} |-> f[k]] ELSE <<>>
-    IN [data |-> Nth(xsm.data, sent + 1), sessions |-> Nth(xsm.sessions, sent + 1 - Size(xsm.data)),
-        last |-> <<sent + 1>>, isLast |-> sent + 1 >= Size(xsm.data) + Size(xsm.sessions)]`;
+const longestRunMilliseconds = 12_000;
 
-/** Records a seeded simulation of the compiled archetypes. */
-export async function recordSimulation(
-  module: RaftkvsModule,
-  trial: TrialName,
-  seed: number,
-  steps: number,
-): Promise<Recording> {
-  const options: SimulationOptions = {
-    seed,
-    steps,
-    numClients: 3,
-    maxAppendEntries: 3,
-    maxApply: 2,
-    ...trials[trial],
-  };
-  const logs = await recorded(async () => {
-    try {
-      await new Simulation(module, options).run();
-    } catch (error) {
-      // A mutant may end early. Only validation judges its logs.
-      if (!(error instanceof SafetyViolation || error instanceof ArchetypeError)) throw error;
-    }
-  });
-  const constants = [
-    ...processSets(logs),
-    `Founders = {${Array.from({ length: options.numServers }, (_, index) => index + 1).join(', ')}}`,
-    ...(options.upgradeStep === undefined ? [] : ['EmptiedServers = {}']),
-    'Fitting <- TwoEntries',
-    'SnapshotPart <- OneElement',
-  ];
-  const { inputs = [], restarts } = raftkvsAssumptions;
-  const withLosses = {
-    ...raftkvsAssumptions,
-    inputs: [...inputs, 'isLearner'],
-    restarts: { ...restarts, rollback: true },
-  };
-  return (text) =>
-    validated(
-      recordedSpec(text, constants, smallPortions),
-      logs,
-      options.events.dataLoss > 0 ? withLosses : raftkvsAssumptions,
-    );
+/** A leader that ignores `isHandingOver` logs no read of it, so only its effect shows. */
+const invariants = ['HandOverOK'];
+
+const realText = wholeSpec('raftkvs');
+
+/** The validator compiles each of these objects once. */
+const realSpecs = new Map<Turmoil, TraceSpec>();
+
+function cachedSpecOf(text: string, turmoil: Turmoil): TraceSpec {
+  if (text !== realText) return specOf(text, turmoil, invariants);
+  const spec = realSpecs.get(turmoil) ?? specOf(text, turmoil, invariants);
+  realSpecs.set(turmoil, spec);
+  return spec;
 }
 
-/** The spec runs `AName` for the ids in `NameSet`. Spare servers and guests add ids. */
-function processSets(logs: readonly Log[]): readonly string[] {
-  const ids = new Map<string, Set<string>>();
-  for (const { context } of logs.flatMap(({ starts }) => starts))
-    ids.set(
-      context.archetype,
-      (ids.get(context.archetype) ?? new Set<string>()).add(toTlaString(context.self)),
-    );
-  return [...ids].map(([archetype, selves]) => `${archetype.slice(1)}Set = {${[...selves].join(', ')}}`);
+/** The logs of each seed. A run that stops the simulation, for example with a busy loop, is the last. */
+async function logsOf(turmoil: Turmoil, seeds: readonly number[]): Promise<readonly (readonly Log[])[]> {
+  // A mutant may get stuck or answer wrongly. Only validation judges it here.
+  const scenario = (world: World): Promise<void> =>
+    Promise.race([runTurmoil(world, turmoil).catch(() => undefined), world.sleep(longestRunMilliseconds)]);
+  const runs: (readonly Log[])[] = [];
+  const onRun = ({ logs }: SimulatedRun): void => {
+    const reader = new LogReader();
+    runs.push(Object.entries(logs).map(([file, text]) => reader.read(file, text)));
+  };
+  const directory = mkdtempSync(join(tmpdir(), 'mpcal-ts-conformance-'));
+  try {
+    await simulate({ ...turmoilOptions, maxSteps: 30_000, spec: false, seeds, directory, onRun }, scenario);
+  } catch (failure) {
+    if (!(failure instanceof SimulationFailure) || failure.page === undefined) throw failure;
+    runs.push(readLogs([dirname(failure.page)]));
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+  return runs;
+}
+
+/** Records the seeds from 1 to `count`, in which the real servers and clients run the code of `text`. */
+export async function* simulatedRuns(
+  text: string,
+  name: TurmoilName,
+  count: number,
+): AsyncGenerator<Recording> {
+  const turmoil = turmoils[name];
+  const uninstall = await installSmallBuild(text);
+  try {
+    // Most defects show in the first run, and each call of `simulate` costs two more runs.
+    for (let first = 1; first <= count; first *= 3)
+      for (const logs of await logsOf(turmoil, idsFrom(first, Math.min(2 * first, count + 1 - first))))
+        yield (judge) => validated(cachedSpecOf(judge, turmoil), logs, assumptionsOf(turmoil));
+  } finally {
+    uninstall();
+  }
+}
+
+/** The first run of the real spec. */
+export async function recordSimulation(name: TurmoilName): Promise<Recording> {
+  for await (const recording of simulatedRuns(realText, name, 1)) return recording;
+  throw new Error(`the simulation of ${name} made no run`);
 }

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { conformanceText } from '../../checker/index.ts';
-import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
 import { simulate } from '../../simulation/index.ts';
 import { isDone, jobQueue, openBroker, runWorker } from '../simulation/hosts.ts';
 import { specText, wholeSpec } from '../specs/compiled-spec.ts';
@@ -43,7 +42,7 @@ describe('a recorded run', { timeout: 120_000 }, () => {
     }));
 
   it('a run of simulated raftkvs servers with crashes conforms', async () => {
-    const recording = await recordSimulation(raftkvs, 'turmoil', 1, 1000);
+    const recording = await recordSimulation('two servers that crash');
     const text = conformanceText(recording(wholeSpec('raftkvs')));
     expect(text).toMatch(/restarts[^]*explains all/);
     expect(text).not.toContain('stale');

@@ -1,12 +1,8 @@
 import type * as locksvc from '../../generated/locksvc/locksvc.ts';
-import * as raftkvs from '../../generated/raftkvs/raftkvs.ts';
 import { loadCompiled } from '../specs/compiled-spec.ts';
-import { raftkvsMutants } from '../specs/mutants/raftkvs.ts';
-import type { RaftkvsModule } from '../specs/raftkvs/cluster.ts';
-import { mutants } from '../specs/raftkvs/mutants.ts';
-import type { Mutant } from '../specs/raftkvs/mutants.ts';
+import { raftkvsMutants, usualTurmoil } from '../specs/mutants/raftkvs.ts';
 import { recordCluster } from './raftkvs-cluster.ts';
-import { recordSimulation } from './raftkvs-simulation.ts';
+import { recordSimulation, simulatedRuns } from './raftkvs-simulation.ts';
 import type { Recording } from './recording.ts';
 import { recordDqueue, recordLocksvc } from './tcp-systems.ts';
 
@@ -21,12 +17,14 @@ export interface System {
   readonly undetected?: Readonly<Record<string, string>>;
 }
 
-const simulatedSteps = 12_000;
-const mostSeeds = 100;
+const mostSeeds = 26;
 
-function simulatedMutant(name: string): Mutant | undefined {
-  return mutants.find((mutant) => mutant.name.replaceAll('-', '_') === name);
-}
+const simulatedControls = [
+  'isolated leaders',
+  'hand-overs',
+  'changing members',
+  'lost disks of three servers',
+] as const;
 
 export const systems: readonly System[] = [
   {
@@ -47,25 +45,15 @@ export const systems: readonly System[] = [
         recordCluster({ servers: 3, requests: 60, crashes: 2, hasSlowDisks: true }),
       '5 servers, leader killed and restarted twice': () =>
         recordCluster({ servers: 5, requests: 60, crashes: 2 }),
-      'simulated: partitions and crashes': () => recordSimulation(raftkvs, 'partitions', 1, simulatedSteps),
-      'simulated: membership changes and lost disks': () =>
-        recordSimulation(raftkvs, 'everything', 1, simulatedSteps),
-    },
-    undetected: Object.fromEntries(
-      raftkvsMutants.flatMap(({ name, model }) =>
-        simulatedMutant(name) === undefined
-          ? [[name, `No recorded run reaches it. ${model} catches it.`]]
-          : [],
+      ...Object.fromEntries(
+        simulatedControls.map((name) => [`simulated: ${name}`, () => recordSimulation(name)]),
       ),
-    ),
-    async *defectiveRuns(mutant, text) {
-      const simulated = simulatedMutant(mutant);
-      if (simulated === undefined) return;
-      const module = (await loadCompiled('raftkvs', text)) as RaftkvsModule;
-      // Recording does not change a simulation, so the seeds of the mutant's own test show its defect.
-      const { under = 'partitions', from = 1 } = simulated;
-      for (let seed = from; seed < from + mostSeeds; seed += 1)
-        yield await recordSimulation(module, under, seed, simulatedSteps);
     },
+    defectiveRuns: (mutant, text) =>
+      simulatedRuns(
+        text,
+        raftkvsMutants.find(({ name }) => name === mutant)?.under ?? usualTurmoil,
+        mostSeeds,
+      ),
   },
 ];

@@ -15,7 +15,7 @@ export interface SpecMutant {
   readonly mayRestart?: boolean;
   /** Its check takes more than a second or two, so only `make check-mutants` runs it. */
   readonly isSlow?: boolean;
-  /** Caught by simulating the compiled archetypes (test/specs/raftkvs/mutants.long.ts) rather than by model checking. */
+  /** Caught by simulating the servers (test/systems/raftkvs/mutants.long.ts) rather than by model checking. */
   readonly isCaughtElsewhere?: boolean;
   /** The accepted results, each with the violated property unless it is an assertion or a deadlock. */
   readonly caughtBy: readonly string[];

@@ -1,72 +1,400 @@
-import { mutants } from '../raftkvs/mutants.ts';
+import type { TurmoilName } from '../../systems/raftkvs/turmoil.ts';
 import type { SpecMutant } from './mutant.ts';
 
-/** The configuration that catches a mutant, and the violations that it may report first. */
-type Found = Pick<SpecMutant, 'model' | 'constants' | 'properties' | 'caughtBy'>;
+export interface RaftkvsMutant extends SpecMutant {
+  /** The simulation whose runs reach the defect soonest. Default: `usualTurmoil`. */
+  readonly under?: TurmoilName;
+}
 
-const elections = { model: 'MC_election.cfg', caughtBy: ['ElectionSafety'] } as const;
-const sessions = { model: 'MC_sessions.cfg' } as const;
+export const usualTurmoil: TurmoilName = 'isolated leaders';
 
-/** A second message may overtake the first. */
-const overtaking = { model: 'MC_two.cfg', constants: { BufferSize: '2' } } as const;
-const diverged = { model: 'MC_diverged.cfg' } as const;
-const followed = { model: 'LIVE_follow.cfg', caughtBy: ['FollowersFollow'] } as const;
+/** These defects need behaviours that are too long for a search, or an outside observer. */
+const simulated = { model: 'SIM.cfg', isCaughtElsewhere: true } as const;
 
-/**
- * The mutants that model checking catches. The others need longer behaviours or an outside observer, so the simulation
- * of the compiled servers catches them.
- */
-const found: Readonly<Record<string, Found>> = {
-  'cut-always': { ...overtaking, caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'] },
-  'no-sessions': { ...sessions, caughtBy: ['AppliedOnce'] },
-  'merge-order': { ...sessions, caughtBy: ['LastPutWins', 'ReadsOK'] },
-  'no-step-down': elections,
-  'vote-twice': elections,
-  'vote-forgotten': elections,
-  'stale-log-vote': { model: 'MC_three.cfg', caughtBy: ['LeaderCompleteness'] },
-  'commit-old-term': { ...diverged, caughtBy: ['LeaderCompleteness'] },
-  'half-quorum': { ...elections, constants: { NumServers: '2' } },
-  'conflict-kept': { ...diverged, caughtBy: ['LeaderStateOK', 'LogMatching'] },
-  'commit-ahead': {
-    ...diverged,
+export const raftkvsMutants: readonly RaftkvsMutant[] = [
+  {
+    name: 'cut_always',
+    defect: 'a follower cuts its log at mprevLogIndex on every accepted message',
+    edits: [
+      ['agreed = LastMatchingIndex(xlog, prev, entries, 0),', 'agreed = prev,'],
+      ['if (agreed < last) ', 'if (agreed < last \\/ agreed < LastIndex(xlog)) '],
+    ],
+    model: 'MC_two.cfg',
+    constants: { BufferSize: '2' },
+    caughtBy: ['LeaderStateOK', 'CommittedOnQuorum'],
+  },
+  {
+    name: 'no_sessions',
+    defect: 'every entry of the log is applied',
+    edits: [['ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)', 'ELSE IF FALSE']],
+    model: 'MC_sessions.cfg',
+    caughtBy: ['AppliedOnce'],
+  },
+  {
+    name: 'merge_order',
+    defect: 'a put does not replace the value of a key',
+    edits: [['(cmd.key :> cmd.value) @@ xsm.data', 'xsm.data @@ (cmd.key :> cmd.value)']],
+    model: 'MC_sessions.cfg',
+    caughtBy: ['LastPutWins', 'ReadsOK'],
+    under: 'one server that crashes',
+  },
+  {
+    name: 'no_step_down',
+    defect: 'a leader that learns of a later term goes on leading',
+    edits: [
+      [
+        'state[srvId] := Follower;\n    leader[srvId] := Nil;',
+        'if (state[srvId] # Leader) { state[srvId] := Follower; };\n    leader[srvId] := Nil;',
+      ],
+    ],
+    model: 'MC_election.cfg',
+    caughtBy: ['ElectionSafety'],
+  },
+  {
+    name: 'term_shrinks',
+    defect: 'a server adopts an earlier term',
+    edits: [['if (term > currentTerm[srvId]) {', 'if (term # currentTerm[srvId]) {']],
+    model: 'MC_election.cfg',
+    caughtBy: ['TermsGrow'],
+  },
+  {
+    name: 'vote_twice',
+    defect: 'a vote is granted though another was',
+    edits: [['/\\ votedFor[srvId] \\in {Nil, m.msource}', '']],
+    model: 'MC_election.cfg',
+    caughtBy: ['ElectionSafety'],
+    under: 'split votes among five servers',
+  },
+  {
+    name: 'vote_forgotten',
+    defect: 'the vote is not remembered',
+    edits: [['votedFor[srvId] := m.msource;', 'skip;']],
+    model: 'MC_election.cfg',
+    caughtBy: ['ElectionSafety'],
+    under: 'split votes among five servers',
+  },
+  {
+    name: 'stale_log_vote',
+    defect: 'votes are granted without a look at the log of the candidate',
+    edits: [['  /\\ IsUpToDate(m, log[srvId])', '  /\\ TRUE']],
+    model: 'MC_three.cfg',
+    caughtBy: ['LeaderCompleteness'],
+  },
+  {
+    name: 'commit_old_term',
+    defect: 'entries of earlier terms are committed by counting',
+    edits: [['await TermAt(xlog, agreed) = currentTerm[srvId];', 'skip;']],
+    model: 'MC_diverged.cfg',
+    caughtBy: ['LeaderCompleteness'],
+  },
+  {
+    name: 'half_quorum',
+    defect: 'half of the servers are a quorum',
+    edits: [
+      [
+        'IsQuorum(s) == Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)',
+        'IsQuorum(s) == Cardinality({k \\in DOMAIN s : s[k]}) * 2 + 1 > Cardinality(DOMAIN s)',
+      ],
+      ['* 2 > Cardinality(members.voters)', '* 2 + 1 > Cardinality(members.voters)'],
+    ],
+    model: 'MC_election.cfg',
+    constants: { NumServers: '2' },
+    caughtBy: ['ElectionSafety'],
+    under: 'split votes among four servers',
+  },
+  {
+    name: 'conflict_kept',
+    defect: 'entries that conflict are not removed',
+    edits: [
+      ['TruncateAndAppend(xlog, agreed, new)', 'TruncateAndAppend(xlog, LastIndex(xlog), new)'],
+      ['if (agreed < LastIndex(xlog)) {', 'if (FALSE) {'],
+    ],
+    model: 'MC_diverged.cfg',
+    caughtBy: ['LeaderStateOK', 'LogMatching'],
+  },
+  {
+    name: 'commit_ahead',
+    defect: 'a follower takes its whole log for the one the commit index of the message is about',
+    edits: [
+      [
+        'committed = Lesser(m.mcommitIndex, last)',
+        'committed = Lesser(m.mcommitIndex, Greater(LastIndex(xlog), last))',
+      ],
+    ],
+    model: 'MC_diverged.cfg',
     constants: { NumRequests: '1', BufferSize: '1', MaxAppendEntries: '1' },
     caughtBy: ['error', 'StateMachineSafety'],
   },
-  'hint-as-match': { ...diverged, caughtBy: ['LeaderStateOK'] },
-  'match-shrinks': { ...overtaking, caughtBy: ['MatchIndexGrows'] },
-  'any-match': { ...diverged, caughtBy: ['LeaderStateOK', 'LogMatching'] },
-  'stale-votes': { ...elections, constants: { MaxElections: '3' } },
-  'log-not-cut-on-disk': { ...diverged, caughtBy: ['plogOK'] },
-  'answer-early': { ...overtaking, caughtBy: ['AnswersOK'] },
-  'read-too-early': { model: 'MC_reads.cfg', caughtBy: ['ReadsOK'] },
-  'leader-not-written': { model: 'MC_two.cfg', caughtBy: ['plogOK'] },
-  'not-written-in-the-end': {
+  {
+    name: 'hint_as_match',
+    defect: 'a rejection counts as a match',
+    edits: [
+      [
+        '} else if (m.mprevLogIndex > 0) {',
+        '} else if (m.mprevLogIndex > 0) { matchIndex[srvId] := [matched EXCEPT ![j] = Greater(matched[j], m.mmatchIndex)];',
+      ],
+    ],
+    model: 'MC_diverged.cfg',
+    caughtBy: ['LeaderStateOK'],
+  },
+  {
+    name: 'match_shrinks',
+    defect: 'a late answer takes matchIndex back',
+    edits: [['if (m.mmatchIndex > matched[j]) {', 'if (TRUE) {']],
+    model: 'MC_two.cfg',
+    constants: { BufferSize: '2' },
+    caughtBy: ['MatchIndexGrows'],
+  },
+  {
+    name: 'any_match',
+    defect: 'AppendEntries is accepted whatever the entry before',
+    edits: [['if (~HasEntry(xlog, prev, m.mprevLogTerm)) {', 'if (prev > LastIndex(xlog)) {']],
+    model: 'MC_diverged.cfg',
+    caughtBy: ['LeaderStateOK', 'LogMatching'],
+  },
+  {
+    name: 'stale_votes',
+    defect: 'votes of earlier terms count',
+    edits: [
+      ['if (m.mterm = currentTerm[srvId] /\\ state[srvId] = Candidate) {', 'if (state[srvId] = Candidate) {'],
+    ],
+    model: 'MC_election.cfg',
+    constants: { MaxElections: '3' },
+    caughtBy: ['ElectionSafety'],
+    under: 'split votes among five servers',
+  },
+  {
+    name: 'log_not_cut_on_disk',
+    defect: 'the persistent log is not cut',
+    edits: [['plog[srvId] := [cmd |-> LogPop, cnt |-> LastIndex(xlog) - agreed];', 'skip;']],
+    model: 'MC_diverged.cfg',
+    caughtBy: ['plogOK'],
+  },
+  {
+    name: 'answer_early',
+    defect: 'a put is answered when it is in the log of the leader',
+    edits: [
+      [
+        'log[srvId] := AppendToLog(xlog, entry);',
+        'log[srvId] := AppendToLog(xlog, entry); net[m.msource] := ClientResponse(m.mcmd, TRUE, m.mcmd.value, TRUE, srvId, srvId, m.msource);',
+      ],
+    ],
+    model: 'MC_two.cfg',
+    constants: { BufferSize: '2' },
+    caughtBy: ['AnswersOK'],
+  },
+  {
+    name: 'read_locally',
+    defect: 'a leader answers reads from its state machine, without asking whether it still is one',
+    edits: [['await HasQuorum(members[srvId], confirmed);', '']],
+    ...simulated,
+    caughtBy: ['Linearizability'],
+  },
+  {
+    name: 'read_too_early',
+    defect: 'a leader reads before it has committed an entry of its term',
+    edits: [['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = term) {', 'if (IsRead(m.mcmd)) {']],
+    model: 'MC_reads.cfg',
+    caughtBy: ['ReadsOK'],
+  },
+  {
+    name: 'confirmed_for_ever',
+    defect: 'the first quorum that confirms a leader is one for ever',
+    edits: [['confirmed := {srvId};', '']],
+    ...simulated,
+    caughtBy: ['Linearizability'],
+  },
+  {
+    name: 'never_asked_again',
+    defect: 'the question who leads is lost for ever',
+    edits: [['} else if (asked # <<>> /\\ j \\notin confirmed) {', '} else if (FALSE) {']],
+    ...simulated,
+    caughtBy: ['Progress'],
+    under: 'two servers that crash',
+  },
+  {
+    name: 'leader_not_written',
+    defect: 'a leader counts itself before its disk does',
+    edits: [['plog[srvId] := PersistAfter(xlog, matched[srvId]);', '']],
+    model: 'MC_two.cfg',
+    caughtBy: ['plogOK'],
+    under: 'a deaf leader',
+  },
+  {
+    name: 'not_written_in_the_end',
+    defect: 'a leader that steps down leaves its persistent log behind',
+    edits: [['if (written < LastIndex(xlog)) {', 'if (FALSE) {']],
     model: 'MC_two.cfg',
     constants: { MaxElections: '2', MaxTerm: '2' },
     caughtBy: ['plogOK'],
+    under: 'paused leaders',
   },
-  'heartbeat-silent': followed,
-  'lost-for-ever': followed,
-  'learner-votes': { model: 'MC_lost.cfg', caughtBy: ['KeptOK'] },
-  'learner-founds-anew': { model: 'MC_lost.cfg', caughtBy: ['KeptOK'] },
-  'learner-commits': { model: 'MC_lost.cfg', caughtBy: ['AcceptedByOthers'] },
-  'changes-overlap': { model: 'MC_members.cfg', caughtBy: ['OneChangeAtATime'] },
-  'second-cluster': { model: 'MC_grown.cfg', caughtBy: ['OneCluster'] },
-  'promoted-too-early': { model: 'MC_members.cfg', caughtBy: ['NewVotersCount'] },
-  'never-in-doubt': { model: 'MC_failures.cfg', caughtBy: ['FailuresOK'] },
-  'members-ignored': { model: 'MC_members.cfg', caughtBy: ['MembersOK'] },
-  'snapshot-loses-parts': { model: 'MC_snapshot.cfg', caughtBy: ['SnapshotsOK'] },
-  'snapshot-loses-sessions': { model: 'MC_snapshot.cfg', caughtBy: ['SnapshotsOK'] },
-};
-
-/** The users of the simulation send no idempotency keys, so only models catch these. */
-const ofReceipts: readonly SpecMutant[] = [
+  {
+    name: 'heartbeat_silent',
+    defect: 'a leader without new entries sends nothing',
+    edits: [['if (heartbeat \\/ entries # <<>>) {', 'if (entries # <<>>) {']],
+    model: 'LIVE_follow.cfg',
+    caughtBy: ['FollowersFollow'],
+  },
+  {
+    name: 'lost_for_ever',
+    defect: 'a leader does not back up when entries got lost',
+    edits: [['} else if (m.mprevLogIndex > 0) {', '} else if (FALSE) {']],
+    model: 'LIVE_follow.cfg',
+    caughtBy: ['FollowersFollow'],
+  },
+  {
+    name: 'learner_votes',
+    defect: 'the vote of a server that lost its data counts',
+    edits: [['HasQuorum(members, granted \\ learners)', 'HasQuorum(members, granted)']],
+    model: 'MC_lost.cfg',
+    caughtBy: ['KeptOK'],
+    under: 'lost disks of three servers',
+  },
+  {
+    name: 'learner_counts_early',
+    defect: 'a learner counts as soon as it has any entry',
+    edits: [
+      ['await config.incarnations[srvId].name = incarnation[srvId];', 'await LastIndex(log[srvId]) > 0;'],
+    ],
+    model: 'MC_lost.cfg',
+    constants: { MaxAppendEntries: '1' },
+    caughtBy: ['KeptOK'],
+    under: 'lost disks of three servers',
+  },
+  {
+    name: 'learner_founds_anew',
+    defect: 'a server that lost its data takes the cluster for new',
+    edits: [['await \\A j \\in DOMAIN known : known[j] # "data";', 'skip;']],
+    model: 'MC_lost.cfg',
+    caughtBy: ['KeptOK'],
+    under: 'lost disks of three servers',
+  },
+  {
+    name: 'learner_commits',
+    defect: 'the answers of a learner count for commits',
+    edits: [['IF k \\in DOMAIN joining THEN Min', 'IF FALSE THEN Min']],
+    model: 'MC_lost.cfg',
+    caughtBy: ['AcceptedByOthers'],
+    under: 'lost disks of three servers',
+  },
+  {
+    name: 'never_unanimous',
+    defect: 'votes of learners never count',
+    edits: [[' \\/ Electorate(members) \\subseteq granted', '']],
+    ...simulated,
+    caughtBy: ['Progress'],
+    under: 'lost disks of two servers',
+  },
+  {
+    name: 'follower_disbelieved',
+    defect: 'a leader never lowers matchIndex',
+    edits: [
+      ['IF m.mprevLogIndex > matched[j] THEN matched[j] ELSE 0,', 'matched[j],'],
+      ['matchIndex[srvId] := [matchIndex[srvId] EXCEPT ![j] = 0];', ''],
+    ],
+    ...simulated,
+    caughtBy: ['Progress'],
+    under: 'lost disks of three servers',
+  },
+  {
+    name: 'changes_overlap',
+    defect: 'a change of servers begins before the last one is committed',
+    edits: [['await config.index > 0 /\\ config.index <= commitIndex[srvId];', 'skip;']],
+    model: 'MC_members.cfg',
+    caughtBy: ['OneChangeAtATime'],
+    under: 'changing members',
+  },
+  {
+    name: 'members_ignored',
+    defect: 'followers keep the configuration they have',
+    edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'members[srvId].index = 0']],
+    model: 'MC_members.cfg',
+    caughtBy: ['MembersOK'],
+    under: 'changing members',
+  },
+  {
+    name: 'members_not_undone',
+    defect: 'a configuration stays when its entry is cut off',
+    edits: [['members[srvId].index > agreed \\/ HasMembers(new)', 'HasMembers(new)']],
+    ...simulated,
+    caughtBy: ['MembersOK'],
+    under: 'changing members',
+  },
+  {
+    name: 'snapshot_loses_parts',
+    defect: 'a follower keeps only the last part of a snapshot',
+    edits: [['had.data @@ content.data', 'content.data']],
+    model: 'MC_snapshot.cfg',
+    caughtBy: ['SnapshotsOK'],
+  },
+  {
+    name: 'snapshot_loses_sessions',
+    defect: 'a snapshot is installed without sessions',
+    edits: [['had.sessions @@ content.sessions', 'had.sessions']],
+    model: 'MC_snapshot.cfg',
+    caughtBy: ['SnapshotsOK'],
+  },
+  {
+    name: 'session_reopened',
+    defect: 'a restarted client continues its old session',
+    edits: [['IF isKnown /\\ xsm.sessions[client].nonce = cmd.idx THEN xsm', 'IF isKnown THEN xsm']],
+    ...simulated,
+    caughtBy: ['Linearizability', 'Progress'],
+    under: 'one server that crashes',
+  },
+  {
+    name: 'compare_ignored',
+    defect: 'compare-and-set always sets',
+    edits: [[' /\\ IsAsExpected(cmd, xsm.data))', ')']],
+    ...simulated,
+    caughtBy: ['Linearizability'],
+    under: 'one server that crashes',
+  },
+  {
+    name: 'deaf_leader_stays',
+    defect: 'a leader that hears nobody goes on leading',
+    edits: [['{ StepDown(); };\n  reach', '{ skip; };\n  reach']],
+    ...simulated,
+    caughtBy: ['Progress'],
+    under: 'a deaf leader',
+  },
+  {
+    name: 'second_cluster',
+    defect: 'a majority of the founders starts a cluster without the added servers',
+    edits: [['* 2 > Cardinality(Contacts)', '* 2 > Cardinality(Founders)']],
+    model: 'MC_grown.cfg',
+    caughtBy: ['OneCluster'],
+    under: 'a growing cluster that loses disks',
+  },
+  {
+    name: 'promoted_too_early',
+    defect: 'an added server becomes a voter before it knows that it counts',
+    edits: [
+      [
+        'await j \\notin DOMAIN joining[srvId];',
+        'await j \\in DOMAIN joining[srvId] => joining[srvId][j].name = config.incarnations[j].name;',
+      ],
+    ],
+    model: 'MC_members.cfg',
+    caughtBy: ['NewVotersCount'],
+    under: 'changing members',
+  },
+  {
+    name: 'never_in_doubt',
+    defect: 'a client reports a request as failed although a server may still have it',
+    edits: [['isInDoubt := session # Nil;', '']],
+    model: 'MC_failures.cfg',
+    caughtBy: ['FailuresOK'],
+    under: 'refused and abandoned requests',
+  },
   {
     name: 'receipt_ignored',
     defect: 'a repeated keyed write takes effect again',
     edits: [['ELSE IF IsRepeated(cmd, xsm)', 'ELSE IF FALSE']],
     model: 'MC_keys.cfg',
     caughtBy: ['KeyedOnce'],
+    under: 'one server that crashes',
   },
   {
     name: 'receipt_expires_early',
@@ -74,6 +402,7 @@ const ofReceipts: readonly SpecMutant[] = [
     edits: [['earlier |-> had.recent]', 'earlier |-> <<>>]']],
     model: 'MC_keys.cfg',
     caughtBy: ['KeyedOnce'],
+    under: 'one server that crashes',
   },
   {
     name: 'reuse_unnoticed',
@@ -81,6 +410,7 @@ const ofReceipts: readonly SpecMutant[] = [
     edits: [['ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest', 'FALSE']],
     model: 'MC_keys.cfg',
     caughtBy: ['KeyedOnce'],
+    under: 'one server that crashes',
   },
   {
     name: 'snapshot_loses_receipts',
@@ -89,30 +419,30 @@ const ofReceipts: readonly SpecMutant[] = [
     model: 'MC_snapshot.cfg',
     caughtBy: ['SnapshotsOK'],
   },
-];
-
-const handedOver = { model: 'MC_handover.cfg', caughtBy: ['HandOverOK'] } as const;
-
-/** These cost an election timeout or a retry, which the simulation tolerates. */
-const ofHandOver: readonly SpecMutant[] = [
   {
     name: 'successor_behind',
     defect: 'a leader nominates a follower that lacks entries',
     edits: [['m.mmatchIndex = last /\\ commitIndex[srvId] = last', 'commitIndex[srvId] = last']],
-    ...handedOver,
+    model: 'MC_handover.cfg',
     constants: { BufferSize: '2' },
+    caughtBy: ['HandOverOK'],
+    under: 'hand-overs',
   },
   {
     name: 'successor_outdated',
     defect: 'a leader sends TimeoutNow to a server that does not know it',
     edits: [[' /\\ j \\in versions.current) {', ') {']],
-    ...handedOver,
+    model: 'MC_handover.cfg',
+    caughtBy: ['HandOverOK'],
+    under: 'hand-overs',
   },
   {
     name: 'leaving_leader_appends',
     defect: 'a leader accepts requests while it hands over',
     edits: [['state[srvId] # Leader \\/ isHandingOver[srvId]', 'state[srvId] # Leader']],
-    ...handedOver,
+    model: 'MC_handover.cfg',
+    caughtBy: ['HandOverOK'],
+    under: 'hand-overs',
   },
   {
     name: 'nomination_ignored',
@@ -120,14 +450,6 @@ const ofHandOver: readonly SpecMutant[] = [
     edits: [['nomination[srvId] := m.mterm + 1;', 'skip;']],
     model: 'LIVE_handover.cfg',
     caughtBy: ['HandOverEnds'],
+    under: 'hand-overs',
   },
 ];
-
-const simulated = mutants.map(({ name, defect, edits, caughtBy }) => ({
-  name: name.replaceAll('-', '_'),
-  defect,
-  edits,
-  ...(found[name] ?? { model: 'SIM.cfg', caughtBy, isCaughtElsewhere: true }),
-}));
-
-export const raftkvsMutants: readonly SpecMutant[] = [...simulated, ...ofReceipts, ...ofHandOver];

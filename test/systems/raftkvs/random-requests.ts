@@ -10,15 +10,20 @@ export interface Request {
   readonly key: string;
   readonly value: string;
   readonly expected?: string | undefined;
+  readonly idempotencyKey?: string;
+  /** Set afterwards, if the client promised that the request has no effect. */
+  isRefused?: boolean;
 }
 
 export const newHistory = (): History<Request, unknown> => new History();
 
-export function ask(store: KeyValueStore, { kind, key, value, expected }: Request): Promise<unknown> {
+export function ask(store: KeyValueStore, request: Request): Promise<unknown> {
+  const { kind, key, value, expected, idempotencyKey } = request;
+  const options = { idempotencyKey };
   if (kind === 'get') return store.get(key);
-  if (kind === 'put') return store.put(key, value);
-  if (kind === 'delete') return store.delete(key);
-  if (kind === 'cas') return store.compareAndSet(key, expected, value);
+  if (kind === 'put') return store.put(key, value, options);
+  if (kind === 'delete') return store.delete(key, options);
+  if (kind === 'cas') return store.compareAndSet(key, expected, value, options);
   return store.list({ prefix: key });
 }
 
@@ -65,3 +70,33 @@ export const keyValueModel: SequentialModel<Data, Request, unknown> = {
     return [data.filter(([name]) => name.startsWith(key)), data];
   },
 };
+
+type Receipt = readonly [request: Request, answer: unknown];
+
+interface Receipted {
+  readonly data: Data;
+  readonly recent: readonly Receipt[];
+  readonly earlier: readonly Receipt[];
+}
+
+/** The same store with refusals, and with two generations of `size` receipts for idempotency keys. */
+export const receiptsModel = (size: number): SequentialModel<Receipted, Request, unknown> => ({
+  initial: { data: [], recent: [], earlier: [] },
+  step(state, request) {
+    const { recent, earlier } = state;
+    const { idempotencyKey, isRefused = false } = request;
+    if (isRefused) return ['refused', state];
+    const [answer, data] = keyValueModel.step(state.data, request);
+    if (idempotencyKey === undefined) return [answer, { data, recent, earlier }];
+    const first = [...recent, ...earlier].find(([other]) => other.idempotencyKey === idempotencyKey);
+    if (first !== undefined) return [meaningOf(first[0]) === meaningOf(request) ? first[1] : 'reused', state];
+    const receipt = [request, answer] as const;
+    return recent.length < size
+      ? [answer, { data, recent: [...recent, receipt], earlier }]
+      : [answer, { data, recent: [receipt], earlier: recent }];
+  },
+});
+
+function meaningOf({ kind, key, value, expected }: Request): string {
+  return JSON.stringify([kind, key, kind !== 'delete' && value, kind === 'cas' && expected]);
+}

@@ -1,0 +1,112 @@
+import { SimulationError } from 'mpcal-ts/testing';
+import type { SimulatedNode } from 'mpcal-ts/testing';
+import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
+import { addressesOf } from './simulated-site.ts';
+import type { Site } from './simulated-site.ts';
+
+/** A disturbance that is aimed at the protocol. Random faults alone seldom hit the right server at the right time. */
+export type Incident = (site: Site) => Promise<void>;
+
+export function pick<T>({ world }: Site, choices: readonly T[]): T {
+  return choices[Math.floor(world.random() * choices.length)] as T;
+}
+
+async function leaderAndOthers(site: Site): Promise<readonly [SimulatedNode, SimulatedNode[]]> {
+  const leader = site.server((await site.leader()).id);
+  return [leader, [...site.servers.values()].filter((server) => server !== leader)];
+}
+
+/** An operator may find that a node is down, or that the cluster refuses. */
+function tolerate(error: unknown): void {
+  const isRefusal = error instanceof RaftkvsError && /BAD_REQUEST|NO_ANSWER/u.test(error.code);
+  if (!isRefusal && !(error instanceof SimulationError)) throw error;
+}
+
+/** A server crashes, often in the middle of a round, and soon returns. */
+export const crash: Incident = async (site) => {
+  const at = pick(site, [undefined, 'requestVoteLoop', 'appendEntriesLoop', 'applyLoop', 'askLoop']);
+  const victim = at === undefined ? pick(site, [...site.servers.values()]) : (await leaderAndOthers(site))[0];
+  void victim.crash({ ...(at !== undefined && { at }), milliseconds: 1_500 * site.world.random() ** 2 });
+};
+
+/** A follower is down while the leader sends it something, and returns before the leader misses it. */
+export const blink: Incident = async (site) => {
+  const follower = pick(site, (await leaderAndOthers(site))[1]);
+  follower.fault('pause', { milliseconds: 300 });
+  await site.world.sleep(290);
+  await follower.crash({ milliseconds: 50 });
+};
+
+export const restartClient: Incident = (site) => pick(site, site.clients).crash({ milliseconds: 50 });
+
+/** The leader keeps some of the clients, while the others find its successor. */
+export const isolateLeader: Incident = async (site) => {
+  const [leader, others] = await leaderAndOthers(site);
+  const far = [...others, ...site.clients.filter(() => site.world.random() < 0.4)];
+  site.world.partition([leader], far, { milliseconds: 500 + 2_000 * site.world.random() });
+};
+
+/** The leader hears no server, but they hear it. That lasts until the end, so they must elect another. */
+export const deafenLeader: Incident = async (site) => {
+  await site.allCaughtUp();
+  const { id, term } = await site.leader();
+  const others = [...site.servers].flatMap(([other, server]) => (other === id ? [] : [server]));
+  site.world.partition(others, [site.server(id)], { oneWay: true, milliseconds: Infinity });
+  await site.world.until(async () => (await site.leader()).term > term);
+};
+
+/** Messages take as long as an election timeout, so several candidates stand at once, and votes arrive late. */
+export const splitVotes: Incident = async (site) => {
+  for (const server of site.servers.values())
+    server.fault('delay', { size: 400 * site.world.random(), milliseconds: 3_000 });
+  await (await leaderAndOthers(site))[0].crash({ milliseconds: 800 });
+};
+
+/** A hand-over succeeds or is given up, while one follower lags. */
+export const handOver: Incident = async (site) => {
+  const { id } = await site.leader();
+  pick(site, (await leaderAndOthers(site))[1]).fault('delay', { size: 100, milliseconds: 500 });
+  await site.world.sleep(200 * site.world.random());
+  await site
+    .server(id)
+    .call((server) => server.handOver())
+    .catch(tolerate);
+};
+
+/** One server at a time loses its data. */
+export const loseData: Incident = (site) =>
+  site.inTurn(async () => {
+    await site.allCaughtUp();
+    const { voters } = await site.leader();
+    if (voters.length < 2) return;
+    const id = pick(site, voters);
+    await site.loseData(id, site.world.random() < 0.5);
+    await site.world.sleep(1_000 * site.world.random() ** 2);
+    site.server(id).restart();
+  });
+
+/** Adds or removes a server. Two voters stay, so that one of them may lose its data. */
+export const changeServer: Incident = (site) =>
+  site.inTurn(async () => {
+    const { servers, voters } = await site.leader();
+    const id = pick(
+      site,
+      [...site.servers.keys()].filter((one) => voters.length > 2 || !voters.includes(one)),
+    );
+    await site.clients[0]?.retry((store) =>
+      (servers.includes(id) ? store.removeServer(id) : store.addServer(id, addressesOf(id))).catch(tolerate),
+    );
+  });
+
+/** The leader logs a change that it cannot commit, and its successor removes that entry. */
+export const changeInVain: Incident = async (site) => {
+  await site.allCaughtUp();
+  const [leader, others] = await leaderAndOthers(site);
+  site.world.partition([leader], others, { milliseconds: 1_200 });
+  await changeServer(site);
+};
+
+/** The leader wakes up to its clients' requests, and to the messages of its successor. */
+export const pauseLeader: Incident = async (site) => {
+  (await leaderAndOthers(site))[0].fault('pause', { milliseconds: 500 + 1_000 * site.world.random() });
+};
