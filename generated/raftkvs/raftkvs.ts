@@ -8,10 +8,9 @@ import {
   except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, fromValue, functionSet,
   greaterOrEqual, greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len,
   lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple, memberOf,
-  mergeFunctions, multiply, negate, newBoundContext, notEquals, notMemberOf, powerSet, recordMaker,
-  recordShape, schema, selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, singletonFunction,
-  site, subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionOfMap, unionWith,
-  withConstants,
+  mergeFunctions, mergeWithPair, multiply, negate, newBoundContext, notEquals, notMemberOf, powerSet,
+  recordMaker, recordShape, schema, selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, site,
+  subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionOfMap, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -2013,11 +2012,9 @@ export function withReceipt(iface: ArchetypeInterface, cmd: Value, ok: Value, xs
       /* receipts: */ except(
         except(kept, 'count', (old) => add(old, 1, $RaftReceipts_34_43), $RaftReceipts_34_20),
         'recent',
-        (old) => mergeFunctions(
-          singletonFunction(
-            fieldOf(fieldOf(cmd, 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
-            receipt()
-          ),
+        (old) => mergeWithPair(
+          fieldOf(fieldOf(cmd, 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
+          receipt(),
           old,
           $RaftReceipts_34_61
         ),
@@ -2128,7 +2125,7 @@ export function withSession(_iface: ArchetypeInterface, cmd: Value, client: Valu
       except(
         xsm,
         'sessions',
-        (old) => mergeFunctions(singletonFunction(client, session()), old, $RaftStateMachine_29_36),
+        (old) => mergeWithPair(client, session(), old, $RaftStateMachine_29_36),
         $RaftStateMachine_29_11
       ),
       'opened',
@@ -2246,7 +2243,7 @@ export function afterRequest(iface: ArchetypeInterface, xentry: Value, xsm: Valu
   const after = except(
     except(xsm, 'data', data, $RaftStateMachine_48_18),
     'sessions',
-    (old) => mergeFunctions(singletonFunction(client(), session()), old, $RaftStateMachine_48_58),
+    (old) => mergeWithPair(client(), session(), old, $RaftStateMachine_48_58),
     $RaftStateMachine_48_18
   );
   return isKeyed(iface, cmd) && !isRepeated(iface, cmd, xsm) ? withReceipt(iface, cmd, ok, after) : after;
@@ -2359,11 +2356,9 @@ export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Val
                 xentry,
                 xsm,
                 lazy(
-                  () => mergeFunctions(
-                    singletonFunction(
-                      fieldOf(cmd, 'key', $RaftStateMachine_72_40),
-                      fieldOf(cmd, 'value', $RaftStateMachine_72_51)
-                    ),
+                  () => mergeWithPair(
+                    fieldOf(cmd, 'key', $RaftStateMachine_72_40),
+                    fieldOf(cmd, 'value', $RaftStateMachine_72_51),
                     fieldOf(xsm, 'data', $RaftStateMachine_72_65),
                     $RaftStateMachine_72_39
                   )
@@ -4475,7 +4470,7 @@ function afterRequest$lazy(
   const after = except(
     except(xsm, 'data', () => data(), $RaftStateMachine_48_18),
     'sessions',
-    (old) => mergeFunctions(singletonFunction(client(), session()), old, $RaftStateMachine_48_58),
+    (old) => mergeWithPair(client(), session(), old, $RaftStateMachine_48_58),
     $RaftStateMachine_48_18
   );
   return isKeyed(iface, cmd) && !isRepeated(iface, cmd, xsm)
@@ -4830,11 +4825,9 @@ function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () =>
       /* receipts: */ except(
         except(kept, 'count', (old) => add(old, 1, $RaftReceipts_34_43), $RaftReceipts_34_20),
         'recent',
-        (old) => mergeFunctions(
-          singletonFunction(
-            fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
-            receipt()
-          ),
+        (old) => mergeWithPair(
+          fieldOf(fieldOf(cmd(), 'once', $RaftReceipts_34_62), 'key', $RaftReceipts_34_62b),
+          receipt(),
           old,
           $RaftReceipts_34_61
         ),
@@ -7508,7 +7501,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         // raftkvs.tla:958
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeFunctions(singletonFunction(srvId, 'new'), origins, $958_23);
+        const known = mergeWithPair(srvId, 'new', origins, $958_23);
         // raftkvs.tla:959
         if (!forAll(
           domain(known, $959_26),
@@ -8036,7 +8029,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $869_24), 'data'), origins_3, $869_23)
+                mergeWithPair(fieldOf(m, 'msource', $869_24), 'data', origins_3, $869_23)
               ))
                 return BLOCKED;
               // raftkvs.tla:870
@@ -8062,7 +8055,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeFunctions(singletonFunction(fieldOf(m, 'msource', $869_24), 'data'), origins_3, $869_23)
+                mergeWithPair(fieldOf(m, 'msource', $869_24), 'data', origins_3, $869_23)
               ))
                 return BLOCKED;
               // raftkvs.tla:870
@@ -8178,11 +8171,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         if (!iface.writeAt(
                           frame.joining,
                           srvId,
-                          mergeFunctions(
-                            singletonFunction(
-                              fieldOf(m, 'msource', $996_22),
-                              record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2))
-                            ),
+                          mergeWithPair(
+                            fieldOf(m, 'msource', $996_22),
+                            record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
                             $857_27
                           )
@@ -8461,11 +8452,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
                   // raftkvs.tla:760
-                  if (!iface.writeAt(
-                    frame.transfers,
-                    srvId,
-                    mergeFunctions(singletonFunction(j(), sent_2), active, $760_29)
-                  ))
+                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $760_29)))
                     return BLOCKED;
                   // raftkvs.tla:761
                   reply = makeTuple(
@@ -8859,11 +8846,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                   if (!iface.writeAt(
                     frame.origins,
                     srvId,
-                    mergeFunctions(
-                      singletonFunction(
-                        fieldOf(m, 'msource', $869_24),
-                        equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data'
-                      ),
+                    mergeWithPair(
+                      fieldOf(m, 'msource', $869_24),
+                      equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data',
                       origins_3,
                       $869_23
                     )
@@ -9041,13 +9026,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 if (!iface.writeAt(
                   frame.origins,
                   srvId,
-                  mergeFunctions(
-                    singletonFunction(
-                      fieldOf(m, 'msource', $869_24),
-                      !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
-                        ? 'data'
-                        : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new'
-                    ),
+                  mergeWithPair(
+                    fieldOf(m, 'msource', $869_24),
+                    !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
+                      ? 'data'
+                      : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new',
                     origins_3,
                     $869_23
                   )

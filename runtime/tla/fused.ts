@@ -4,6 +4,8 @@
  */
 import { EnumeratedSet, makeSet } from './sets/enumerated-set.ts';
 import { TlaFunction } from './functions/function.ts';
+import { singletonFunction } from './functions/function-literals.ts';
+import { mergeFunctions } from './functions/function-merge.ts';
 import { domain } from './functions/operators.ts';
 import { interval } from './integers.ts';
 import { TlaRecord } from './functions/record.ts';
@@ -34,6 +36,12 @@ export function unionWith(set: Value, x: Value, at?: Site): Value {
 export function differenceWith(set: Value, x: Value, at?: Site): TlaSet {
   if (set instanceof EnumeratedSet && set.size > 0) return set.without(x, at);
   return difference(set, makeSet([x]), at);
+}
+
+/** `(key :> value) @@ f`. */
+export function mergeWithPair(key: Value, value: Value, f: Value, at?: Site): Value {
+  if (f instanceof TlaFunction) return f.replaced(key, value) ?? f.extended(key, value, at);
+  return mergeFunctions(singletonFunction(key, value), f, at);
 }
 
 /** `UNION {e : x \in S}`. The sets e may be large or infinite, because they are never compared with each other. */

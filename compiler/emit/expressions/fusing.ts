@@ -105,10 +105,22 @@ function membership(
   return undefined;
 }
 
-/** `Cardinality({x \in S : P})`: the elements are counted. Undefined for everything else. */
+/** `Cardinality({x \in S : P})` and `(key :> value) @@ f`. Undefined for everything else. */
 export function fusedApplication(core: CoreApply, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  if (isStandard(core, 'mergeFunctions')) return mergeWithPair(core, emitter, block);
+  return isStandard(core, 'cardinality') ? countWhere(core, emitter, block) : undefined;
+}
+
+function mergeWithPair(core: CoreApply, emitter: FusingEmitter, block: Block): Emitted | undefined {
+  const [pair, rest] = core.args as readonly [Core, Core];
+  if (pair.kind !== 'apply' || !isStandard(pair, 'singletonFunction')) return undefined;
+  const operands = [...(pair.args as readonly Core[]), rest];
+  return atom(fusedCall('mergeWithPair', operands, [core], emitter, block));
+}
+
+function countWhere(core: CoreApply, emitter: FusingEmitter, block: Block): Emitted | undefined {
   const [filter] = core.args;
-  if (filter?.kind !== 'setFilter' || !isStandard(core, 'cardinality')) return undefined;
+  if (filter?.kind !== 'setFilter') return undefined;
   const { module } = emitter;
   const set = emitter.value(filter.set, block);
   return atom(

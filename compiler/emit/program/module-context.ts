@@ -19,7 +19,7 @@ const runtimeValues = [
   'except', 'exceptPath', 'exists', 'fail', 'failAssertion', 'fieldOf', 'forAll', 'Frame', 'functionSet', 'inDomain',
   'inFiltered', 'inInterval',
   'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
-  'makeTuple', 'memberOf', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
+  'makeTuple', 'memberOf', 'mergeWithPair', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
   'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
   'fromValue', 'schema', 'toValue', 'withConstants',
 ] as const; // prettier-ignore

@@ -6,9 +6,9 @@ import {
   defaultInitValue, differenceWith, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
   except, exists, fail, failAssertion, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain,
   interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
-  mergeFunctions, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape, schema,
-  setFilter, setMap, singletonFunction, site, subSeq, subtract, tail, toStringOf, toValue, union,
-  unionWith, withConstants,
+  mergeWithPair, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape, schema,
+  setFilter, setMap, site, subSeq, subtract, tail, toStringOf, toValue, union, unionWith,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -628,15 +628,13 @@ export function isNewRequest(_iface: ArchetypeInterface, cmd: Value, client: Val
 export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value, xsmDomain: Value): Value {
   const cmd = lazy(() => fieldOf(xentry, 'cmd', $166_18));
   const found = lazy(() => memberOf(fieldOf(cmd(), 'key', $167_18), xsmDomain, $167_18b));
-  const SessionsWith = (value: Value, ok: Value): Value => mergeFunctions(
-    singletonFunction(
-      fieldOf(xentry, 'client', $169_14),
-      record$2(
-        /* session: */ fieldOf(cmd(), 'session', $169_44),
-        /* idx: */ fieldOf(cmd(), 'idx', $169_65),
-        /* value: */ value,
-        /* ok: */ ok
-      )
+  const SessionsWith = (value: Value, ok: Value): Value => mergeWithPair(
+    fieldOf(xentry, 'client', $169_14),
+    record$2(
+      /* session: */ fieldOf(cmd(), 'session', $169_44),
+      /* idx: */ fieldOf(cmd(), 'idx', $169_65),
+      /* value: */ value,
+      /* ok: */ ok
     ),
     fieldOf(xsm, 'sessions', $170_20),
     $169_13
@@ -646,8 +644,9 @@ export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Val
     : equals(fieldOf(cmd(), 'type', $173_16), put(iface), $173_16b)
       ? makeTuple(
         record$1(
-          /* data: */ mergeFunctions(
-            singletonFunction(fieldOf(cmd(), 'key', $174_31), fieldOf(cmd(), 'value', $174_42)),
+          /* data: */ mergeWithPair(
+            fieldOf(cmd(), 'key', $174_31),
+            fieldOf(cmd(), 'value', $174_42),
             fieldOf(xsm, 'data', $174_56),
             $174_30
           ),

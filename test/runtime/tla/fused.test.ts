@@ -17,6 +17,9 @@ import {
   makeFunction,
   makeSet,
   memberOf,
+  mergeFunctions,
+  mergeWithPair,
+  singletonFunction,
   powerSet,
   setFilter,
   site,
@@ -87,6 +90,15 @@ describe('a fused operator matches the unfused pair, including errors', () => {
       anyElement,
       (s, x) => differenceWith(s, x, outer),
       (s, x) => difference(s, makeSet([x], inner), outer),
+    );
+  });
+
+  it('(key :> value) @@ f', () => {
+    agree(
+      anyElement,
+      anyFunction,
+      (key, f) => mergeWithPair(key, 7, f, outer),
+      (key, f) => mergeFunctions(singletonFunction(key, 7), f, outer),
     );
   });
 
