@@ -4,7 +4,8 @@ import type { Storage } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { decodeReplacing } from '../../tla/codec/decode.ts';
 import type { IntegerReplacer } from '../../tla/codec/decode.ts';
-import { TlaCodecError, encodeValue } from '../../tla/index.ts';
+import { encodeAfterHeader } from '../../tla/codec/encode.ts';
+import { TlaCodecError } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { ResourceError } from '../errors.ts';
 
@@ -49,11 +50,9 @@ const headerBytes = 5;
 
 /** Encodes a record: the format version, a checksum of key and value, and the value. */
 export function sealRecord(key: string, value: Value): Uint8Array {
-  const payload = encodeValue(value);
-  const record = Buffer.allocUnsafe(headerBytes + payload.length);
+  const record = encodeAfterHeader(value, headerBytes);
   record[0] = formatVersion;
-  record.writeUInt32BE(checksumOf(key, payload), 1);
-  record.set(payload, headerBytes);
+  record.writeUInt32BE(checksumOf(key, record.subarray(headerBytes)), 1);
   return record;
 }
 

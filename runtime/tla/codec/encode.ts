@@ -32,6 +32,13 @@ import type { TlaObject, Value } from '../value.ts';
 const BLOCK_BYTES = 4088;
 /** A new block is started when less than this is free. */
 const LEAST_ROOM_BYTES = 1 << 8;
+/**
+ * Larger values grow in one reused buffer of this size, and are then copied. Growing by doubling would allocate four
+ * times their size, which only the garbage collector frees.
+ */
+const WORKSPACE_BYTES = 1 << 18;
+/** Up to this length, a string is written before its size in UTF-8 is known. */
+const GUESSED_LENGTH = 256;
 
 const encodedNames = new WeakMap<RecordShape, Uint8Array>();
 
@@ -66,27 +73,26 @@ class Encoder {
   #position = 0;
   #shapes: RecordShape[] = [];
   #depth = 0;
+  #workspace: Buffer<ArrayBuffer> | undefined = undefined;
 
-  encode(v: Value): Uint8Array {
+  encode(v: Value, headerBytes: number): Buffer {
     this.#position = this.#start;
     this.#depth = 0;
     while (this.#shapes.length > 0) this.#shapes.pop();
+    this.#reserve(headerBytes);
+    this.#position += headerBytes;
     this.#byte(FORMAT_VERSION);
     this.#value(v);
-    const result = new ByteView(
-      this.#memory,
-      this.#buffer.byteOffset + this.#start,
-      this.#position - this.#start,
-    );
+    const buffer = this.#buffer;
+    const result = new ByteView(this.#memory, buffer.byteOffset + this.#start, this.#position - this.#start);
     this.#start = this.#position;
-    if (this.#buffer.length > BLOCK_BYTES || this.#start + LEAST_ROOM_BYTES > BLOCK_BYTES)
-      this.#moveTo(BLOCK_BYTES);
-    return result;
+    if (buffer.length > BLOCK_BYTES || this.#start + LEAST_ROOM_BYTES > BLOCK_BYTES)
+      this.#moveTo(Buffer.allocUnsafe(BLOCK_BYTES));
+    return buffer === this.#workspace ? Buffer.from(result) : result;
   }
 
-  /** Moves the partly encoded value to a new buffer. */
-  #moveTo(bytes: number): void {
-    const buffer = Buffer.allocUnsafe(bytes);
+  /** Moves the partly encoded value to another buffer. */
+  #moveTo(buffer: Buffer<ArrayBuffer>): void {
     this.#position = this.#buffer.copy(buffer, 0, this.#start, this.#position);
     this.#start = 0;
     this.#buffer = buffer;
@@ -104,7 +110,9 @@ class Encoder {
       throw new TlaCodecError('too-large', `a value needs more than ${MAX_ENCODED_BYTES} bytes`);
     }
     // A long string is usually followed by a few small fields.
-    this.#moveTo(Math.max(BLOCK_BYTES, needed + LEAST_ROOM_BYTES, 2 * begun));
+    const size = Math.max(BLOCK_BYTES, needed + LEAST_ROOM_BYTES, 2 * begun);
+    if (size === BLOCK_BYTES || size > WORKSPACE_BYTES) this.#moveTo(Buffer.allocUnsafe(size));
+    else this.#moveTo((this.#workspace ??= Buffer.allocUnsafeSlow(WORKSPACE_BYTES)));
   }
 
   #byte(byte: number): void {
@@ -161,7 +169,7 @@ class Encoder {
   }
 
   #string(s: string): void {
-    if (s.length < SHORT_LENGTH && this.#shortAscii(s)) return;
+    if (s.length < SHORT_LENGTH ? this.#shortAscii(s) : s.length <= GUESSED_LENGTH && this.#ascii(s)) return;
     if (LONE_SURROGATE.test(s)) {
       this.#byte(Tag.Utf16String);
       this.#varint(s.length * 2);
@@ -187,6 +195,19 @@ class Encoder {
     }
     this.#position = position;
     return true;
+  }
+
+  /** Writes an ASCII string with one native call instead of three. Returns false, without advancing, if it is not ASCII. */
+  #ascii(s: string): boolean {
+    // With room for one more character, a string that is not ASCII writes more bytes than it has characters.
+    const room = s.length + 4;
+    this.#reserve(room + 9);
+    const start = this.#position;
+    this.#byte(Tag.String);
+    this.#varint(s.length);
+    const isAscii = this.#buffer.write(s, this.#position, room) === s.length;
+    this.#position = isAscii ? this.#position + s.length : start;
+    return isAscii;
   }
 
   /** Byte length and UTF-8 bytes of a well-formed string. */
@@ -307,5 +328,10 @@ const encoder = new Encoder();
  * - values that are too large or too deeply nested.
  */
 export function encodeValue(v: Value): Uint8Array {
-  return encoder.encode(v);
+  return encoder.encode(v, 0);
+}
+
+/** Like `encodeValue`, but the result begins with `headerBytes` bytes, which the caller must fill. */
+export function encodeAfterHeader(v: Value, headerBytes: number): Buffer {
+  return encoder.encode(v, headerBytes);
 }

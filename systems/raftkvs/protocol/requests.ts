@@ -70,8 +70,6 @@ export const clientFrameLimitBytes = 4 * 1024 * 1024;
 
 export const longestIdempotencyKey = 255;
 
-const loneSurrogate = /\p{Surrogate}/u;
-
 /** Throws RAFTKVS_BAD_REQUEST if the request is malformed or cannot be stored. */
 export function checkRequest(request: Request): void {
   checkText('key', request.key);
@@ -124,7 +122,7 @@ function checkText(what: string, text: unknown): void {
   if (typeof text !== 'string') {
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', `the ${what} must be a string, but got ${typeof text}`);
   }
-  if (loneSurrogate.test(text)) {
+  if (!text.isWellFormed()) {
     throw new RaftkvsError(
       'RAFTKVS_BAD_REQUEST',
       `the ${what} is not valid Unicode: it contains an unpaired surrogate`,

@@ -82,6 +82,23 @@ describe('the codec', () => {
     expect(sameValue(roundTrip(value), value)).toBe(true);
   });
 
+  it('handles any character at either end of a string of any length', () => {
+    for (let length = 0; length < 300; length++) {
+      for (const character of ['a', 'é', '€', '😀', '\ud800']) {
+        const ascii = 'x'.repeat(length);
+        const texts = makeTuple(character + ascii, ascii + character);
+        expect(sameValue(roundTrip(texts), texts)).toBe(true);
+      }
+    }
+  });
+
+  it('leaves earlier results as they are, whatever their size', () => {
+    const sizes = [1, 100, 1_000, 3, 1_001, 20_000, 100_000, 1_002, 2];
+    const values = sizes.map((length) => makeTupleFrom(Array.from({ length }, (_, i) => `${length} ${i}`)));
+    const decoded = values.map((value) => encodeValue(value)).map((bytes) => decodeValue(bytes));
+    expect(sameValue(makeTupleFrom(decoded), makeTupleFrom(values))).toBe(true);
+  });
+
   it('writes field names once per message', () => {
     const entry = (index: number): Value =>
       makeRecordFromObject({ aLongFieldName: index, anotherLongFieldName: 1 });
