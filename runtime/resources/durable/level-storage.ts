@@ -20,6 +20,8 @@ import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 
 const operationsPerTurn = 1_000;
+/** The library copies options that lack the encodings. */
+const synced = { sync: true, keyEncoding: 'utf8', valueEncoding: 'view' } as const;
 
 export interface LevelStorageOptions {
   /**
@@ -151,8 +153,17 @@ export class LevelStorage implements IdentifiedStorage {
     const [first] = batch;
     // A lightly loaded server writes one record at a time, and `put` costs half as much as a batch of one.
     if (batch.length === 1 && first?.kind === 'put')
-      return this.database.put(dataPrefix + first.key, first.value, { sync: true });
-    return this.writeMany(batch);
+      return this.database.put(dataPrefix + first.key, first.value, synced);
+    if (batch.length > operationsPerTurn) return this.writeMany(batch);
+    // LevelDB's copy of this batch is freed at once. That of a chained batch stays until a full garbage collection.
+    return this.database.batch(
+      batch.map((operation) =>
+        operation.kind === 'put'
+          ? { type: 'put', key: dataPrefix + operation.key, value: operation.value }
+          : { type: 'del', key: dataPrefix + operation.key },
+      ),
+      synced,
+    );
   }
 
   /** Yields to the event loop while passing a large batch to LevelDB. The write is still atomic. */
@@ -164,7 +175,7 @@ export class LevelStorage implements IdentifiedStorage {
       else chained.del(key);
       if (chained.length % operationsPerTurn === 0) await setImmediate();
     }
-    await chained.write({ sync: true });
+    await chained.write(synced);
   }
 }
 

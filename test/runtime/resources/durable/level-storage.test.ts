@@ -30,6 +30,15 @@ describe('a LevelDB database', () => {
     await second.close();
   });
 
+  it.each([2, 2_500])('applies a batch of %i puts and a deletion in order', async (length) => {
+    const storage = await openLevelStorage(directory);
+    const puts = Array.from({ length }, (_, key) => ({ kind: 'put', key: `${key}`, value: bytes }) as const);
+    await storage.write([...puts, { kind: 'delete', key: '0' }]);
+    const keys = await storage.keys('');
+    await storage.close();
+    expect([keys.length, keys[0]]).toEqual([length - 1, '1']);
+  });
+
   it('creates its directory and any missing parents', async () => {
     const storage = await openLevelStorage(join(directory, 'deep', 'er'));
     await storage.close();
