@@ -20,6 +20,8 @@ export interface Edit {
   readonly value: Value | undefined;
   /** The estimated size of a value that is stored whole. */
   readonly bytes: number;
+  /** The value that the element had. */
+  readonly before: Value | undefined;
 }
 
 interface Frame {
@@ -84,18 +86,26 @@ export class StructureChanges {
       }
       const { key, before, after } = change;
       const { path } = frame;
-      if (after === undefined) return { path, key, value: undefined, bytes: bytesPerValue };
+      if (after === undefined) return { path, key, value: undefined, bytes: bytesPerValue, before };
       const holder = storedByElement(after);
       if (holder !== undefined) {
         const old = before !== undefined && isFunctionLike(before) ? before.evaluated() : undefined;
         this.frames.push({ path: [...path, key], next: changesBetween(old ?? emptyTuple, holder) });
-        if (old === undefined && this.inOrder) return { path, key, value: emptyTuple, bytes: bytesPerValue };
+        if (old === undefined && this.inOrder)
+          return { path, key, value: emptyTuple, bytes: bytesPerValue, before };
       } else if (before === undefined || !sameValue(before, after)) {
-        return { path, key, value: after, bytes: bytesOf(after) };
+        return { path, key, value: after, bytes: bytesOf(after), before };
       }
     }
     return undefined;
   }
+}
+
+/** The estimated change in the size of the whole value. -Infinity if a function of unknown size was dropped. */
+export function growthBy({ key, value, bytes, before }: Edit): number {
+  if (before === undefined) return bytesOf(key) + bytes;
+  if (storedByElement(before) !== undefined) return -Infinity;
+  return (value === undefined ? -bytesOf(key) : bytes) - bytesOf(before);
 }
 
 /** The function, if its elements are stored one by one. */

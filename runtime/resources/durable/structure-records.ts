@@ -4,7 +4,7 @@ import { isTuple, makeTuple, makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';
 import type { StoredEntry } from './durable-record.ts';
-import { bytesOf, StructureChanges } from './structure-changes.ts';
+import { bytesOf, growthBy, StructureChanges } from './structure-changes.ts';
 import type { Edit, Path } from './structure-changes.ts';
 import { StructureDraft } from './structure-draft.ts';
 import type { DraftFunction } from './structure-draft.ts';
@@ -12,7 +12,7 @@ import type { DraftFunction } from './structure-draft.ts';
 const numberDigits = 16;
 /** The maximum number of edits in a group. Longer tuples are slow to build. */
 const largestGroup = 64;
-/** A copy starts when the records exceed `copyFactor * valueBytes + copyAfterBytes`. */
+/** A copy starts when the records exceed `copyFactor` times the size of the value, plus `copyAfterBytes`. */
 const copyFactor = 1.5;
 /** Bytes that are copied for each byte of changes. */
 const copiedPerChanged = 2;
@@ -66,6 +66,8 @@ export class StructureRecords {
   private changed: Edit[] = [];
   private copied: Edit[] = [];
   private pendingBytes = 0;
+  /** The value has grown at least this much since the last copy. A copy of a value that only grows would free nothing. */
+  private grownBytes = 0;
 
   /**
    * @param oldest The number of the first record on disk.
@@ -87,7 +89,8 @@ export class StructureRecords {
     const changes = isFirst ? StructureChanges.copying(after, []) : StructureChanges.between(before, after);
     let edit = changes.next();
     if (edit === undefined) return;
-    const isCopyDue = header.storedBytes > copyFactor * header.valueBytes + this.sizes.copyAfterBytes;
+    const valueBytes = header.valueBytes + this.grownBytes;
+    const isCopyDue = header.storedBytes > copyFactor * valueBytes + this.sizes.copyAfterBytes;
     if (header.copyStart === 0 && isCopyDue) {
       header.copyStart = this.next;
       header.bytesSinceCopyStart = 0;
@@ -95,6 +98,7 @@ export class StructureRecords {
     let changedBytes = 0;
     for (; edit !== undefined; edit = changes.next()) {
       changedBytes += bytesOfEdit(edit);
+      if (!isFirst) this.grownBytes = Math.max(0, this.grownBytes + growthBy(edit));
       if (this.add(edit, isFirst, batch)) yield;
     }
     if (header.copyStart !== 0) yield* this.copy(after, copiedPerChanged * changedBytes, batch);
@@ -117,6 +121,7 @@ export class StructureRecords {
         header.start = header.copyStart;
         header.storedBytes = header.bytesSinceCopyStart;
         header.valueBytes = header.copiedBytes;
+        this.grownBytes = 0;
         header.copyStart = 0;
         header.copiedBytes = 0;
         header.copied = [];

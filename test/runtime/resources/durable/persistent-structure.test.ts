@@ -4,6 +4,7 @@ import type { MemoryStorage } from '../../../../runtime/resources/durable/memory
 import { newPersistentStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
 import type { PersistentStructure } from '../../../../runtime/resources/durable/persistent-structure.ts';
 import {
+  encodeValue,
   fieldOf,
   interval,
   makeFunction,
@@ -98,6 +99,35 @@ describe('a persistent structure', () => {
     expect(written / once).toBeLessThan(20 * 5);
     const recovered = await open(storage.crash());
     expect(sameValue(recovered.structure.value, structure.value)).toBe(true);
+  });
+
+  it('writes each element of a growing value once', async () => {
+    const storage = newMemoryStorage();
+    const { harness, run } = await open(storage);
+    let data = database(100);
+    let written = 0;
+    for (let index = 100; index < 5_000; index += 1) {
+      data = put(data, keyOf(index), 'x'.repeat(100));
+      if (index % 100 !== 99) continue;
+      run(data);
+      for (const operation of await harness.domain.sync())
+        if (operation.kind === 'put') written += operation.value.length;
+    }
+    expect(written / encodeValue(data).length).toBeLessThan(1.05);
+  });
+
+  it.each<[string, (round: number) => Value]>([
+    ['an element', (round) => put(database(50), `extra ${round}`, 'z'.repeat(5_000))],
+    ['a large function', (round) => put(database(50), `extra ${round}`, database(50))],
+    ['a long string', (round) => put(database(50), 'extra', 'z'.repeat((round % 2) * 10_000))],
+  ])('does not count %s that comes and goes as growth', async (_what, valueIn) => {
+    const storage = newMemoryStorage();
+    const { harness, run } = await open(storage);
+    for (let round = 0; round < 200; round += 1) {
+      run(valueIn(round));
+      await harness.domain.sync();
+    }
+    expect((await bytesIn(storage)) / encodeValue(valueIn(1)).length).toBeLessThan(4);
   });
 
   it('fails the section that writes a value which cannot be stored', async () => {
