@@ -4,6 +4,7 @@ import type { Duplex } from './wire/duplex.ts';
 import type { Introduction } from './wire/introduction.ts';
 import type { Peers } from './peers.ts';
 import type { Routes } from './relaxed/routes.ts';
+import type { Successions } from './relaxed/succession.ts';
 import type { Warnings } from './warnings.ts';
 import type { NetContext } from './wire/wire.ts';
 
@@ -16,6 +17,7 @@ export interface HubContext extends NetContext {
   readonly announcements: Announcements;
   /** Routes to the mailboxes that peers have announced on relaxed connections. */
   readonly routes: Routes;
+  readonly successions: Successions;
   /** Starts receiving on a connection, after the preambles have been exchanged. */
   receive(duplex: Duplex): void;
   /** Records a peer's introduction. Undefined means an older version that sends none. */

@@ -23,6 +23,7 @@ import type { RelaxedLink } from './relaxed/link.ts';
 import { RelaxedLinks } from './relaxed/links.ts';
 import { ReliableLink, undelivered } from './reliable/link.ts';
 import { Routes } from './relaxed/routes.ts';
+import { Successions } from './relaxed/succession.ts';
 import { transportOf } from './tls/index.ts';
 import type { TransportOptions } from './tls/index.ts';
 import type { Listener, NetEnvironment, PeerIdentity, Transport } from './transport.ts';
@@ -145,6 +146,7 @@ export class Hub {
       peers: new Peers({ address: '', features }),
       announcements: new Announcements(() => this.directory.mailboxes()),
       routes: new Routes(),
+      successions: new Successions(),
       receive: (duplex) => this.acceptor.receive(duplex),
       introduced: (duplex, introduction) => this.acceptor.introduced(duplex, introduction),
     };

@@ -12,9 +12,10 @@ import type { LinkLimits } from '../wire/dialer.ts';
 import { comfortableBodyBytes } from '../wire/frames.ts';
 import { LifeCheck } from '../wire/life-check.ts';
 import type { ProbedChannel } from './gated-channel.ts';
+import { sendSuccession } from './succession.ts';
 import type { Duplex } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
-import { frameKinds } from '../wire/protocol.ts';
+import { frameKinds, randomId } from '../wire/protocol.ts';
 import type { NetTimer } from '../transport.ts';
 import { protocols } from '../wire/wire.ts';
 import type { Wire } from '../wire/wire.ts';
@@ -25,8 +26,7 @@ interface Waiting {
 }
 
 /**
- * The sending side of a relaxed link to one process. Messages arrive at most once, in order per connection, and senders
- * never block.
+ * The sending side of a relaxed link to one process. Messages arrive at most once and in order, and senders never block.
  *
  * Messages to an unreachable peer are dropped immediately. While the connection is opening or full, they wait in a
  * bounded queue. Overflow drops the oldest, because loss-tolerant protocols prefer the newest. Every drop is counted.
@@ -40,6 +40,8 @@ export class RelaxedLink {
   private readonly queue = new Deque<Waiting>();
   private queueBytes = 0;
   private connections = 0;
+  /** Undefined without an address. The peer then dials, and reads only its latest connection. */
+  private readonly id: string | undefined;
   private isUp = false;
   private drains = 0;
   private watchdog: NetTimer | undefined = undefined;
@@ -49,6 +51,7 @@ export class RelaxedLink {
   constructor(context: HubContext, address: Address | undefined, limits: LinkLimits) {
     this.context = context;
     this.limits = limits;
+    this.id = address && randomId(context.environment);
     const { writeTimeoutMilliseconds } = limits;
     this.lifeCheck = new LifeCheck(context.environment, writeTimeoutMilliseconds, () =>
       this.dialer.fail('stalled'),
@@ -63,6 +66,7 @@ export class RelaxedLink {
           this.connections += 1;
           this.isUp = true;
           this.dialer.established();
+          if (this.id !== undefined) sendSuccession(wire, this.id, this.connections);
           this.flush(wire);
           this.notifyWatchers();
         },

@@ -7,7 +7,13 @@ import type { Duplex, Half } from '../wire/duplex.ts';
 import type { HubContext } from '../hub-context.ts';
 import { introductionId, readIntroductionId } from '../wire/introduction.ts';
 import type { Deliverer, MailboxSlot } from '../mailbox-slot.ts';
-import { frameKinds, idLimitBytes, introductionChannel, readId } from '../wire/protocol.ts';
+import {
+  frameKinds,
+  idLimitBytes,
+  introductionChannel,
+  readId,
+  successionChannel,
+} from '../wire/protocol.ts';
 import { channelLimit } from '../reliable/session.ts';
 import type { NetTimer } from '../transport.ts';
 
@@ -27,6 +33,8 @@ export class RelaxedSession implements Half {
   private hasAsked = false;
   private owesAnswer = false;
   private isIntroduced = false;
+  /** Undefined if the sender does not number its connections. */
+  private isSuperseded: (() => boolean) | undefined = undefined;
   private introductionTimer: NetTimer | undefined = undefined;
 
   constructor(context: HubContext, duplex: Duplex) {
@@ -100,6 +108,12 @@ export class RelaxedSession implements Half {
       const number = reader.integer();
       const id = readId(reader.block(idLimitBytes));
       if (id === undefined) return 'badMessage';
+      if (number === successionChannel) {
+        if (this.isSuperseded !== undefined) return 'malformed';
+        this.isSuperseded = this.context.successions.note(this.duplex.wire, id);
+        if (this.isSuperseded === undefined) return 'malformed';
+        continue;
+      }
       if (number >= introductionChannel) {
         const fault = number === introductionChannel ? this.noteIntroduction(id) : this.noteMailboxes(id);
         if (fault !== undefined) return fault;
@@ -133,6 +147,7 @@ export class RelaxedSession implements Half {
 
   private data(reader: ByteReader): DropCause | undefined {
     if (reader.integer() !== 0) return 'malformed';
+    if (this.isSuperseded?.() === true) return 'superseded';
     let hasRefused = false;
     while (!reader.atEnd) {
       const channel = this.channels.get(reader.integer());

@@ -27,6 +27,8 @@ export const idLimitBytes = 2 * 1024;
  * introduction as the mailbox id. Older versions see an unknown mailbox that never gets a message.
  */
 export const introductionChannel = 2 ** 32;
+/** A relaxed link opens this channel to number its connections; see relaxed/succession.ts. */
+export const successionChannel = 2 ** 33;
 /** A message is smaller than the frame limit by at least this. */
 export const dataOverheadBytes = 64;
 

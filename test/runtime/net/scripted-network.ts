@@ -94,6 +94,11 @@ export class ScriptedNetwork implements Transport {
     for (const end of this.endsAt(address)) end.finish('reset');
   }
 
+  /** Breaks every connection, but only the side that dialled notices. Bytes under way still arrive. */
+  cutDiallingEnds(): void {
+    for (const end of this.endsAt(undefined)) if (end.remoteHost === undefined) end.finish('reset');
+  }
+
   /** Silently replaces the machine at `address`. Its old connections stay open but carry nothing. */
   vanish(address: string): void {
     for (const end of this.endsAt(address)) this.network.ends.delete(end);

@@ -123,6 +123,26 @@ describe('a relaxed link', () => {
     expect(b.counters.messagesIn).toBe(numbers.length);
   });
 
+  it('drops a message of a broken connection that arrives after one of the next connection', async () => {
+    const world = new HubWorld();
+    const [a, b] = [await world.hub(A), await world.hub(B)];
+    const inbox = new TextInbox();
+    b.register(2, inbox);
+    const channel = world.relaxed(a, B, 2);
+    sendText(channel, 'first');
+    world.time.advance(200);
+    world.network.distanceMilliseconds = 900;
+    sendText(channel, 'late');
+    world.time.advance(50);
+    world.network.distanceMilliseconds = 0;
+    world.network.cutDiallingEnds();
+    world.time.advance(100);
+    sendText(channel, 'newer');
+    world.time.advance(2_000);
+    expect(inbox.texts).toEqual(['first', 'newer']);
+    expect(b.counters.droppedConnections.superseded).toBe(1);
+  });
+
   it('drops and counts messages to a missing or full mailbox', async () => {
     const world = new HubWorld();
     const [a, b] = [await world.hub(A), await world.hub(B)];
