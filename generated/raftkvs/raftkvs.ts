@@ -20,7 +20,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '0915800f',
+  digest: 'b7495424',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -7753,6 +7753,7 @@ class AServerFrame extends Frame {
   isFull!: Resource;
   isHandingOver!: Resource;
   nomination!: Resource;
+  askTimeout!: Resource;
   idx: Value = defaultInitValue;
   m: Value = defaultInitValue;
   reply: Value = defaultInitValue;
@@ -7762,28 +7763,31 @@ class AServerFrame extends Frame {
   round: Value = defaultInitValue;
   confirmed: Value = defaultInitValue;
   next: Value = defaultInitValue;
+  unasked: Value = defaultInitValue;
   successor: Value = defaultInitValue;
   incoming: Value = defaultInitValue;
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1030
-  frame.idx = 1;
   // raftkvs.tla:1031
-  frame.reply = emptyTuple;
+  frame.idx = 1;
   // raftkvs.tla:1032
-  frame.waiting = emptySet;
+  frame.reply = emptyTuple;
   // raftkvs.tla:1033
+  frame.waiting = emptySet;
+  // raftkvs.tla:1034
   frame.reads = emptyTuple;
-  // raftkvs.tla:1034
-  frame.asked = emptyTuple;
-  // raftkvs.tla:1034
-  frame.round = 0;
   // raftkvs.tla:1035
-  frame.confirmed = emptySet;
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1035
+  frame.round = 0;
   // raftkvs.tla:1036
-  frame.successor = nil(iface);
+  frame.confirmed = emptySet;
   // raftkvs.tla:1037
+  frame.unasked = emptySet;
+  // raftkvs.tla:1038
+  frame.successor = nil(iface);
+  // raftkvs.tla:1039
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -7798,6 +7802,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
   let round = frame.round;
   let confirmed = frame.confirmed;
   let next = frame.next;
+  let unasked = frame.unasked;
   let successor = frame.successor;
   let incoming = frame.incoming;
   // raftkvs.tla:93
@@ -7807,16 +7812,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:1042
+  // raftkvs.tla:1044
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1043
+      // raftkvs.tla:1045
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1044
-      if (memberOf(fieldOf(m, 'mtype', $1044_11), clientRequests(iface), $1044_11b)) {
-        // raftkvs.tla:1044
+      // raftkvs.tla:1046
+      if (memberOf(fieldOf(m, 'mtype', $1046_11), clientRequests(iface), $1046_11b)) {
+        // raftkvs.tla:1046
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:577
@@ -8007,7 +8012,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1045
+        // raftkvs.tla:1047
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
@@ -9161,7 +9166,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       }
-      // raftkvs.tla:1047
+      // raftkvs.tla:1049
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -9217,41 +9222,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1052
-      if (!(notEquals(reads, emptyTuple, $1052_13) && equals(asked, emptyTuple, $1052_29))) return BLOCKED;
-      // raftkvs.tla:1053
-      const arrived = iface.readAt(frame.netLen, srvId);
-      if (arrived === undefined) return BLOCKED;
-      {
-        // raftkvs.tla:1053
-        if (!(equals(arrived, 0, $1053_46) ||
-          greaterOrEqual(len(reads, $1053_61), maxAppendEntries(iface), $1053_61b)))
-          return BLOCKED;
+      // raftkvs.tla:1054
+      if (equals(asked, emptyTuple, $1054_11)) {
+        // raftkvs.tla:1055
+        if (!notEquals(reads, emptyTuple, $1055_15)) return BLOCKED;
+        // raftkvs.tla:1056
+        const arrived = iface.readAt(frame.netLen, srvId);
+        if (arrived === undefined) return BLOCKED;
+        {
+          // raftkvs.tla:1056
+          if (!(equals(arrived, 0, $1056_48) ||
+            greaterOrEqual(len(reads, $1056_63), maxAppendEntries(iface), $1056_63b)))
+            return BLOCKED;
+        }
+        // raftkvs.tla:1057
+        asked = reads;
+        // raftkvs.tla:1057
+        reads = emptyTuple;
+        // raftkvs.tla:1057
+        round = add(round, 1, $1057_51);
+        // raftkvs.tla:1058
+        confirmed = makeSet([srvId], $1058_22);
+        // raftkvs.tla:1059
+        if (notEquals(unasked, emptySet, $1059_13)) {
+          // raftkvs.tla:1059
+          if (!iface.write(frame.askTimeout, leaderTimeoutReset(iface))) return BLOCKED;
+        }
+      } else {
+        // raftkvs.tla:1061
+        if (!notEquals(unasked, emptySet, $1061_15)) return BLOCKED;
+        // raftkvs.tla:1062
+        const askTimeout = iface.read(frame.askTimeout);
+        if (askTimeout === undefined) return BLOCKED;
+        if (!asBoolean(askTimeout, $1062_15)) return BLOCKED;
+        // raftkvs.tla:1063
+        unasked = emptySet;
       }
-      // raftkvs.tla:1054
-      asked = reads;
-      // raftkvs.tla:1054
-      reads = emptyTuple;
-      // raftkvs.tla:1054
-      round = add(round, 1, $1054_49);
-      // raftkvs.tla:1055
-      confirmed = makeSet([srvId], $1055_20);
-      // raftkvs.tla:1056
+      // raftkvs.tla:1065
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
       frame.round = round;
       frame.confirmed = confirmed;
       frame.next = next;
+      frame.unasked = unasked;
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1067
-      if (!notEquals(asked, emptyTuple, $1067_13)) return BLOCKED;
-      // raftkvs.tla:1068
+      // raftkvs.tla:1076
+      if (!notEquals(asked, emptyTuple, $1076_13)) return BLOCKED;
+      // raftkvs.tla:1077
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
+      // raftkvs.tla:1078
+      if (asBoolean(thrifty(iface), $1078_11)) {
+        // raftkvs.tla:1078
+        const members_3 = iface.readAt(frame.members, srvId);
+        if (members_3 === undefined) return BLOCKED;
+        unasked = difference(fieldOf(members_3, 'voters', $1078_33), confirmed, $1078_33b);
+      }
+      frame.unasked = unasked;
       return label$AServer_answerLoop;
     }
     default: {
@@ -9295,10 +9326,11 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const srvId = frame.srvId;
   const round = frame.round;
   let next = frame.next;
-  // raftkvs.tla:1058
+  const unasked = frame.unasked;
+  // raftkvs.tla:1067
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1058_22), $1058_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1067_22), $1067_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9306,10 +9338,11 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1060
+    // raftkvs.tla:1069
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1060_13) && memberOf(next, fieldOf(members_2, 'voters', $1060_38), $1060_29)) {
+    if (notEquals(next, srvId, $1069_13) && memberOf(next, fieldOf(members_2, 'voters', $1069_38), $1069_29) &&
+      notMemberOf(next, unasked, $1069_63)) {
       // raftkvs.tla:97
       if (asBoolean(exploreFail(iface), $97_7)) {
         // raftkvs.tla:97
@@ -9349,8 +9382,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1063
-    next = add(next, 1, $1063_17);
+    // raftkvs.tla:1072
+    next = add(next, 1, $1072_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -9360,8 +9393,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1070
-  if (notEquals(asked, emptyTuple, $1070_14)) {
+  // raftkvs.tla:1080
+  if (notEquals(asked, emptyTuple, $1080_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9369,30 +9402,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1072
+    // raftkvs.tla:1082
     {
-      const request = lazy(() => head(asked, $1072_25));
-      // raftkvs.tla:1073
+      const request = lazy(() => head(asked, $1082_25));
+      // raftkvs.tla:1083
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1073_15),
+        fieldOf(request(), 'msource', $1083_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1073_48),
+          fieldOf(request(), 'mcmd', $1083_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1073_97)
+          fieldOf(request(), 'msource', $1083_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1075
-    asked = tail(asked, $1075_18);
+    // raftkvs.tla:1085
+    asked = tail(asked, $1085_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -9409,14 +9442,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1161
+  // raftkvs.tla:1171
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1162
+  // raftkvs.tla:1172
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -9436,11 +9469,11 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:793' },
   { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:918' },
   { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:931' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1039' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1057' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1069' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1161' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1162' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1041' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1066' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1079' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1171' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1172' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -10028,7 +10061,8 @@ export const AServer: MPCalArchetype = {
     'AServer.learnerVotes',
     'AServer.isFull',
     'AServer.isHandingOver',
-    'AServer.nomination'
+    'AServer.nomination',
+    'AServer.askTimeout'
   ],
   requiredValParams: ['AServer.srvId'],
   module: mpcalModule,
@@ -10036,7 +10070,6 @@ export const AServer: MPCalArchetype = {
     'NumClients',
     'NumGuests',
     'SendPulses',
-    'Thrifty',
     'LogDrop',
     'PerfectDetector',
     'NumRequests',
@@ -10061,6 +10094,7 @@ export const AServer: MPCalArchetype = {
     'round',
     'confirmed',
     'next',
+    'unasked',
     'successor',
     'incoming'
   ],
@@ -11541,6 +11575,7 @@ export interface AServerBindings<Data$ = Value> {
     | 'MaxAppendEntries'
     | 'MaxApply'
     | 'MaxSessions'
+    | 'Thrifty'
     | 'ExploreFail'
     | 'Debug'
     | 'LeaderTimeoutReset'
@@ -11592,6 +11627,7 @@ export interface AServerBindings<Data$ = Value> {
     readonly isFull: Indexed<never, Readable>;
     readonly isHandingOver: Indexed<never, Readable>;
     readonly nomination: Indexed<never, Writable>;
+    readonly askTimeout: Readable & Writable;
   };
 }
 
@@ -13080,17 +13116,20 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get joinTimeout(): boolean {
         return fromValue(true) as boolean;
       },
+      get askTimeout(): boolean {
+        return fromValue(true) as boolean;
+      },
       get foundingTimeout(): boolean {
         return fromValue(true) as boolean;
       },
       get compaction(): Plain {
         return fromValue(perServer(iface, compactUpTo(iface)));
       },
-      get isFull(): Plain {
-        return fromValue(perServer(iface, requestsMayFail(iface)));
-      },
       get isVouchedFor(): Plain {
         return fromValue(perServer(iface, false));
+      },
+      get isFull(): Plain {
+        return fromValue(perServer(iface, requestsMayFail(iface)));
       },
       get versions(): Plain {
         return fromValue(initialVersions(iface));
@@ -13490,8 +13529,8 @@ const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT 
 const $RaftSnapshots_41_41 = site('RaftSnapshots.tla', 41, 41, 'incoming.term');
 const $RaftSnapshots_41_41b = site('RaftSnapshots.tla', 41, 41, 'incoming.term = request.mterm');
 const $RaftClients_41_30 = site('RaftClients.tla', 41, 30, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
-const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers');
 const $RaftSnapshots_41_57 = site('RaftSnapshots.tla', 41, 57, 'request.mterm');
+const $RaftConstants_41_55 = site('RaftConstants.tla', 41, 55, '2 * NumServers');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
 const $RaftClients_41_61 = site('RaftClients.tla', 41, 61, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
 const $RaftLog_51_43 = site('RaftLog.tla', 51, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
@@ -13500,11 +13539,11 @@ const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessi
 const $RaftSnapshots_42_16 = site('RaftSnapshots.tla', 42, 16, 'request.mindex');
 const $RaftLog_51_68 = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftLog_51_68b = site('RaftLog.tla', 51, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
-const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '(2 * NumServers + 1)..(3 * NumServers)');
 const $RaftTypes_48_3 = site('RaftTypes.tla', 48, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
+const $RaftClients_41_90 = site('RaftClients.tla', 41, 90, 'xsm.data');
+const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '(2 * NumServers + 1)..(3 * NumServers)');
 const $RaftConstants_42_33 = site('RaftConstants.tla', 42, 33, '2 * NumServers');
 const $RaftConstants_42_33b = site('RaftConstants.tla', 42, 33, '2 * NumServers + 1');
-const $RaftClients_41_90 = site('RaftClients.tla', 41, 90, 'xsm.data');
 const $RaftLog_51_81 = site('RaftLog.tla', 51, 81, 'last - xlog.index');
 const $RaftSnapshots_42_32 = site('RaftSnapshots.tla', 42, 32, 'request.mterm');
 const $RaftLog_51_88 = site('RaftLog.tla', 51, 88, 'xlog.index');
@@ -13516,10 +13555,10 @@ const $RaftTypes_49_9c = site('RaftTypes.tla', 49, 9, 'Version1Command \\cup Ver
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(3 * NumServers + 1)..(4 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '3 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '3 * NumServers + 1');
-const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '4 * NumServers');
 const $RaftReplication_45_16 = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
 const $RaftReplication_45_16b = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
 const $RaftReplication_45_16c = site('RaftReplication.tla', 45, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
+const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '4 * NumServers');
 const $RaftReplication_45_28 = site('RaftReplication.tla', 45, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftReplication_45_35 = site('RaftReplication.tla', 45, 35, 'DOMAIN s');
 const $RaftReplication_45_46 = site('RaftReplication.tla', 45, 46, 's[k]');
@@ -13532,8 +13571,8 @@ const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
 const $RaftReplication_45_71 = site('RaftReplication.tla', 45, 71, 'DOMAIN s');
 const $RaftTypes_51_37 = site('RaftTypes.tla', 51, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
-const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '5 * NumServers');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
+const $RaftConstants_44_55 = site('RaftConstants.tla', 44, 55, '5 * NumServers');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
 const $ModelEnvironment_69_11 = site('ModelEnvironment.tla', 69, 11, '{Key1, Key2}');
 const $RaftClients_46_3 = site('RaftClients.tla', 46, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
@@ -13633,15 +13672,15 @@ const $RaftStateMachine_51_47 = site('RaftStateMachine.tla', 51, 47, 'cmd.key');
 const $RaftStateMachine_51_47b = site('RaftStateMachine.tla', 51, 47, 'cmd.key \\in DOMAIN data');
 const $ModelEnvironment_77_26 = site('ModelEnvironment.tla', 77, 26, '[request EXCEPT !.key = NoValue]');
 const $ModelEnvironment_77_26b = site('ModelEnvironment.tla', 77, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
-const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftStateMachine_51_59 = site('RaftStateMachine.tla', 51, 59, 'DOMAIN data');
+const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-3 * NumServers');
 const $RaftConstants_50_34 = site('RaftConstants.tla', 50, 34, '3 * NumServers');
 const $RaftStateMachine_51_78 = site('RaftStateMachine.tla', 51, 78, 'data[cmd.key]');
 const $RaftConstants_50_52 = site('RaftConstants.tla', 50, 52, '-2 * NumServers');
 const $RaftConstants_50_52b = site('RaftConstants.tla', 50, 52, '-2 * NumServers - 1');
-const $RaftConstants_50_53 = site('RaftConstants.tla', 50, 53, '2 * NumServers');
 const $RaftStateMachine_51_83 = site('RaftStateMachine.tla', 51, 83, 'cmd.key');
+const $RaftConstants_50_53 = site('RaftConstants.tla', 50, 53, '2 * NumServers');
 const $RaftLog_64_32 = site('RaftLog.tla', 64, 32, 'index <= LastIndex(xlog)');
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
 const $RaftClients_55_14 = site('RaftClients.tla', 55, 14, 'client \\notin DOMAIN xsm.sessions');
@@ -13695,9 +13734,9 @@ const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data')
 const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
 const $RaftLog_67_30 = site('RaftLog.tla', 67, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftLog_67_31 = site('RaftLog.tla', 67, 31, 'Greater(a.index, b.index) + 1');
-const $RaftConstants_56_13 = site('RaftConstants.tla', 56, 13, 'Founders \\cup AddedServers');
 const $RaftReplication_57_43 = site('RaftReplication.tla', 57, 43, 'DOMAIN matchIndex');
 const $RaftStateMachine_56_67 = site('RaftStateMachine.tla', 56, 67, 'cmd.key');
+const $RaftConstants_56_13 = site('RaftConstants.tla', 56, 13, 'Founders \\cup AddedServers');
 const $RaftLog_67_39 = site('RaftLog.tla', 67, 39, 'a.index');
 const $RaftClients_58_27 = site('RaftClients.tla', 58, 27, 'cmd.type');
 const $RaftClients_58_27b = site('RaftClients.tla', 58, 27, 'cmd.type = ChangeServer');
@@ -13706,8 +13745,8 @@ const $RaftClients_58_56 = site('RaftClients.tla', 58, 56, 'cmd.refusal');
 const $ModelEnvironment_80_39 = site('ModelEnvironment.tla', 80, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
 const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
-const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
 const $RaftStateMachine_57_63 = site('RaftStateMachine.tla', 57, 63, 'DOMAIN xsm.sessions');
+const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
 const $RaftClients_59_32 = site('RaftClients.tla', 59, 32, 'last.nonce');
 const $RaftClients_59_32b = site('RaftClients.tla', 59, 32, 'last.nonce = Nil');
 const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, '{0} \\cup {e \\in ends : e < index}');
@@ -13993,19 +14032,19 @@ const $ModelEnvironment_156_72 = site('ModelEnvironment.tla', 156, 72, '[i \\in 
 const $ModelEnvironment_157_34 = site('ModelEnvironment.tla', 157, 34, '[i \\in ServerSet |-> NoIncarnation]');
 const $RaftTypes_123_8 = site('RaftTypes.tla', 123, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $ModelEnvironment_158_6 = site('ModelEnvironment.tla', 158, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
-const $91_22 = site('raftkvs.tla', 91, 22, 'Debug');
 const $RaftTypes_123_81 = site('RaftTypes.tla', 123, 81, 'Seq(STRING \\X STRING)');
 const $RaftTypes_123_85 = site('RaftTypes.tla', 123, 85, 'STRING \\X STRING');
 const $ModelEnvironment_159_12 = site('ModelEnvironment.tla', 159, 12, 'i = 1');
-const $93_29 = site('raftkvs.tla', 93, 29, 'ExploreFail');
+const $91_22 = site('raftkvs.tla', 91, 22, 'Debug');
 const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
 const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $93_50 = site('raftkvs.tla', 93, 50, 'netEnabled[srvId]');
+const $93_29 = site('raftkvs.tla', 93, 29, 'ExploreFail');
 const $ModelEnvironment_159_76 = site('ModelEnvironment.tla', 159, 76, 'Command(Members) @@ [members |-> grown]');
+const $93_50 = site('raftkvs.tla', 93, 50, 'netEnabled[srvId]');
 const $RaftTypes_126_70 = site('RaftTypes.tla', 126, 70, 'ServerId \\cup {Nil}');
 const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $97_7 = site('raftkvs.tla', 97, 7, 'ExploreFail');
 const $RaftTypes_127_75 = site('RaftTypes.tla', 127, 75, 'ServerId \\cup {Nil}');
+const $97_7 = site('raftkvs.tla', 97, 7, 'ExploreFail');
 const $97_66 = site('raftkvs.tla', 97, 66, 'fd[dest]');
 const $RaftTypes_128_31 = site('RaftTypes.tla', 128, 31, 'Seq(STRING)');
 const $RaftTypes_132_3 = site('RaftTypes.tla', 132, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
@@ -14022,8 +14061,8 @@ const $RaftTypes_133_24 = site('RaftTypes.tla', 133, 24, 'message.mdest');
 const $RaftTypes_133_41 = site('RaftTypes.tla', 133, 41, 'message.mtype');
 const $RaftTypes_133_41b = site('RaftTypes.tla', 133, 41, 'message.mtype = RequestVoteResponse');
 const $103_31 = site('raftkvs.tla', 103, 31, 'plain.mdest');
-const $104_10 = site('raftkvs.tla', 104, 10, 'isLearner[srvId]');
 const $RaftTypes_136_3 = site('RaftTypes.tla', 136, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $104_10 = site('raftkvs.tla', 104, 10, 'isLearner[srvId]');
 const $RaftTypes_136_14 = site('RaftTypes.tla', 136, 14, '{ClientPutResponse, ClientGetResponse}');
 const $RaftTypes_137_19 = site('RaftTypes.tla', 137, 19, '{ClientCommandResponse}');
 const $109_18 = site('raftkvs.tla', 109, 18, 'to \\in known.old');
@@ -14766,26 +14805,33 @@ const $1014_94 = site('raftkvs.tla', 1014, 94, 'm.msource');
 const $1018_7 = site('raftkvs.tla', 1018, 7, 'Len(reply)');
 const $1018_7b = site('raftkvs.tla', 1018, 7, 'Len(reply) > 0');
 const $1018_36 = site('raftkvs.tla', 1018, 36, 'reply[1]');
-const $1044_11 = site('raftkvs.tla', 1044, 11, 'm.mtype');
-const $1044_11b = site('raftkvs.tla', 1044, 11, 'm.mtype \\in ClientRequests');
-const $1052_13 = site('raftkvs.tla', 1052, 13, 'reads # <<>>');
-const $1052_29 = site('raftkvs.tla', 1052, 29, 'asked = <<>>');
-const $1053_46 = site('raftkvs.tla', 1053, 46, 'arrived = 0');
-const $1053_61 = site('raftkvs.tla', 1053, 61, 'Len(reads)');
-const $1053_61b = site('raftkvs.tla', 1053, 61, 'Len(reads) >= MaxAppendEntries');
-const $1054_49 = site('raftkvs.tla', 1054, 49, 'round + 1');
-const $1055_20 = site('raftkvs.tla', 1055, 20, '{srvId}');
-const $1058_14 = site('raftkvs.tla', 1058, 14, 'next <= Len(matchIndex[srvId])');
-const $1058_22 = site('raftkvs.tla', 1058, 22, 'Len(matchIndex[srvId])');
-const $1060_13 = site('raftkvs.tla', 1060, 13, 'next # srvId');
-const $1060_29 = site('raftkvs.tla', 1060, 29, 'next \\in members[srvId].voters');
-const $1060_38 = site('raftkvs.tla', 1060, 38, 'members[srvId].voters');
-const $1063_17 = site('raftkvs.tla', 1063, 17, 'next + 1');
-const $1067_13 = site('raftkvs.tla', 1067, 13, 'asked # <<>>');
-const $1070_14 = site('raftkvs.tla', 1070, 14, 'asked # <<>>');
-const $1072_25 = site('raftkvs.tla', 1072, 25, 'Head(asked)');
-const $1073_15 = site('raftkvs.tla', 1073, 15, 'request.msource');
-const $1073_48 = site('raftkvs.tla', 1073, 48, 'request.mcmd');
-const $1073_97 = site('raftkvs.tla', 1073, 97, 'request.msource');
-const $1075_18 = site('raftkvs.tla', 1075, 18, 'Tail(asked)');
+const $1046_11 = site('raftkvs.tla', 1046, 11, 'm.mtype');
+const $1046_11b = site('raftkvs.tla', 1046, 11, 'm.mtype \\in ClientRequests');
+const $1054_11 = site('raftkvs.tla', 1054, 11, 'asked = <<>>');
+const $1055_15 = site('raftkvs.tla', 1055, 15, 'reads # <<>>');
+const $1056_48 = site('raftkvs.tla', 1056, 48, 'arrived = 0');
+const $1056_63 = site('raftkvs.tla', 1056, 63, 'Len(reads)');
+const $1056_63b = site('raftkvs.tla', 1056, 63, 'Len(reads) >= MaxAppendEntries');
+const $1057_51 = site('raftkvs.tla', 1057, 51, 'round + 1');
+const $1058_22 = site('raftkvs.tla', 1058, 22, '{srvId}');
+const $1059_13 = site('raftkvs.tla', 1059, 13, 'unasked # {}');
+const $1061_15 = site('raftkvs.tla', 1061, 15, 'unasked # {}');
+const $1062_15 = site('raftkvs.tla', 1062, 15, 'askTimeout');
+const $1067_14 = site('raftkvs.tla', 1067, 14, 'next <= Len(matchIndex[srvId])');
+const $1067_22 = site('raftkvs.tla', 1067, 22, 'Len(matchIndex[srvId])');
+const $1069_13 = site('raftkvs.tla', 1069, 13, 'next # srvId');
+const $1069_29 = site('raftkvs.tla', 1069, 29, 'next \\in members[srvId].voters');
+const $1069_38 = site('raftkvs.tla', 1069, 38, 'members[srvId].voters');
+const $1069_63 = site('raftkvs.tla', 1069, 63, 'next \\notin unasked');
+const $1072_17 = site('raftkvs.tla', 1072, 17, 'next + 1');
+const $1076_13 = site('raftkvs.tla', 1076, 13, 'asked # <<>>');
+const $1078_11 = site('raftkvs.tla', 1078, 11, 'Thrifty');
+const $1078_33 = site('raftkvs.tla', 1078, 33, 'members[srvId].voters');
+const $1078_33b = site('raftkvs.tla', 1078, 33, 'members[srvId].voters \\ confirmed');
+const $1080_14 = site('raftkvs.tla', 1080, 14, 'asked # <<>>');
+const $1082_25 = site('raftkvs.tla', 1082, 25, 'Head(asked)');
+const $1083_15 = site('raftkvs.tla', 1083, 15, 'request.msource');
+const $1083_48 = site('raftkvs.tla', 1083, 48, 'request.mcmd');
+const $1083_97 = site('raftkvs.tla', 1083, 97, 'request.msource');
+const $1085_18 = site('raftkvs.tla', 1085, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

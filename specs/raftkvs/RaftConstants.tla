@@ -11,7 +11,7 @@ CONSTANTS
   MaxApply,            \* the most entries applied in one step
   MaxSessions,         \* above this number, idle sessions expire
   SendPulses,          \* TRUE: a small urgent message accompanies every heartbeat
-  Thrifty,             \* TRUE: followers that the last commit did not need get their entries in bulk
+  Thrifty,             \* TRUE: the leader first serves the followers that its last commit or read needed
   ExploreFail,         \* TRUE: servers may crash; only for models
   Debug,               \* TRUE: print elections
 

@@ -82,8 +82,8 @@ variables
   \* The environment (part 10). The archetypes call `elections` leaderTimeout.
   network = [n \in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]];  fd = [n \in NodeSet |-> FALSE];
   elections = 0;  leaseTimeout = TRUE;  quorumTimeout = TRUE;  bulkTimeout = TRUE;  joinTimeout = TRUE;
-  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isFull = PerServer(RequestsMayFail);
-  isVouchedFor = PerServer(FALSE);  versions = InitialVersions;  knownServers = InitialKnownServers;
+  askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isVouchedFor = PerServer(FALSE);
+  isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;
 
 \* ============================================ 2. Messages and terms =============================================
@@ -1025,7 +1025,8 @@ archetype AServer(
   ref votesGranted[_], ref leader[_], ref sm[_], ref smDomain[_], ref leaderTimeout, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref leaseTimeout, ref foundingTimeout, ref changesCh[_], ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref joining[_], ref origins[_], ref heard[_], ref snapshot[_],
-  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_])
+  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_],
+  ref askTimeout)
 variables
   idx = 1,                   \* the entries below idx are committed; 1 once they are applied
   m, reply = <<>>,           \* the message being handled, and <<its reply>> if it has one
@@ -1033,6 +1034,7 @@ variables
   reads = <<>>,              \* reads for the next ReadIndex round
   asked = <<>>, round = 0,   \* the reads of the round in progress, and its number
   confirmed = {}, next,      \* the servers that have confirmed that round, and the next one to ask
+  unasked = {},              \* the voters that the last round did not need
   successor = Nil,           \* the follower to which this server hands over
   incoming = NoParts(0, 0);  \* the snapshot being received
 {
@@ -1049,15 +1051,22 @@ serverLoop:
       Redirect();
     } or {
       \* Thesis 6.4, ReadIndex: the leader asks whether it still leads. One round serves all reads that came before it.
-      await reads # <<>> /\ asked = <<>>;
-      with (arrived = netLen[srvId]) { await arrived = 0 \/ Len(reads) >= MaxAppendEntries; };
-      asked := reads;  reads := <<>>;  round := round + 1;
-      confirmed := {srvId};
+      if (asked = <<>>) {
+        await reads # <<>>;
+        with (arrived = netLen[srvId]) { await arrived = 0 \/ Len(reads) >= MaxAppendEntries; };
+        asked := reads;  reads := <<>>;  round := round + 1;
+        confirmed := {srvId};
+        if (unasked # {}) { askTimeout := LeaderTimeoutReset; };
+      } else {  \* A follower is slow to confirm, so the leader asks them all.
+        await unasked # {};
+        await askTimeout;
+        unasked := {};
+      };
       next := 1;
     askLoop:
       while (next <= Len(matchIndex[srvId])) {
         StopIfCrashed();
-        if (next # srvId /\ next \in members[srvId].voters) {
+        if (next # srvId /\ next \in members[srvId].voters /\ next \notin unasked) {
           Send(next, WithIdentity(ReadIndex(currentTerm[srvId], round, srvId, next), cluster[srvId], Unknown));
         };
         next := next + 1;
@@ -1066,6 +1075,7 @@ serverLoop:
       \* Once a majority has confirmed, the leader answers those reads from its state machine.
       await asked # <<>>;
       await HasQuorum(members[srvId], confirmed);
+      if (Thrifty) { unasked := members[srvId].voters \ confirmed; };
     answerLoop:
       while (asked # <<>>) {
         StopIfCrashed();
@@ -1170,10 +1180,12 @@ fair process (server \in ServerSet) == instance AServer(
   ref votesGranted[_], ref knownLeader[_], ref sm[_], ref smDomain[_], ref elections, ref appendEntriesCh[_],
   ref becomeLeaderCh[_], ref leaseTimeout, ref foundingTimeout, ref changesCh[_], ref cluster[_], ref incarnation[_],
   ref isLearner[_], ref versions, ref members[_], ref joining[_], ref origins[_], ref heard[_], ref snapshot[_],
-  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_])
+  ref transfers[_], ref preVotes[_], ref learnerVotes[_], ref isFull[_], ref isHandingOver[_], ref nomination[_],
+  ref askTimeout)
   mapping @2[_] via ReliableLink  mapping @3[_] via NetBufferLength  mapping @4[_] via NetworkToggle
   mapping fd[_] via UnreliableFD  mapping plog[_] via PersistentLog  mapping isFull[_] via Sometimes
   mapping elections via LeaderTimeout  mapping leaseTimeout via Timer  mapping foundingTimeout via Timer
+  mapping askTimeout via Timer
   mapping appendEntriesCh[_] via Channel  mapping becomeLeaderCh[_] via Channel  mapping changesCh[_] via Channel;
 
 fair process (serverRequestVote \in ServerRequestVoteSet) == instance AServerRequestVote(

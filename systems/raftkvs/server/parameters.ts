@@ -30,8 +30,8 @@ export interface ServerResources {
 /** The capacity of the channels between a server's archetypes. In practice they hold only a few signals. */
 const signalCapacity = 65_536;
 
-/** The maximum extra delay of entries to a follower that the last commit did not need. */
-const bulkMilliseconds = 10;
+/** The maximum extra delay of a message to a follower that the last commit or read did not need. */
+const spareMilliseconds = 10;
 
 /** The minimum interval between a leader's quorum checks. It exceeds the usual pauses on a busy machine. */
 const shortestQuorumMilliseconds = 1_000;
@@ -80,7 +80,8 @@ export function serverParameters(
     // Longer than the gap between heartbeats, and over before the first follower stands for election.
     leaseTimeout: timer(timeout - (timeout - heartbeat) / 4),
     quorumTimeout: timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
-    bulkTimeout: timer(bulkMilliseconds),
+    bulkTimeout: timer(spareMilliseconds),
+    askTimeout: timer(spareMilliseconds),
     joinTimeout: timer(heartbeat),
     foundingTimeout: timer(foundingMilliseconds(timing.leaderElection, circumstances)),
   };
