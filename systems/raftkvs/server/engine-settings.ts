@@ -14,6 +14,8 @@ export function tuneEngine(): void {
   if (!process.versions.v8.startsWith('11.3.')) return;
   setFlagsFromString('--interrupt-budget=15000');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
+  // The kernel's loops see a dozen classes of resources. Beyond this count, each access searches a global cache.
+  setFlagsFromString('--max-valid-polymorphic-map-count=16');
   // Few young objects survive, so waking other threads to collect them costs more than it saves.
   setFlagsFromString('--no-parallel-scavenge');
   setFlagsFromString('--semi-space-growth-factor=16');
