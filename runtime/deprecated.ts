@@ -43,6 +43,9 @@ export {
 } from './tla/index.ts'; // prettier-ignore
 /** @deprecated Only for generated code. Compile the spec again. */
 export { fail, failAssertion, site, lazy, tupleComponents, environmentVariable } from './tla/index.ts';
+// Released programs may pass this entry to the code from `compileExpression`, which now uses these too.
+/** @deprecated Only for generated code, which takes `mpcal-ts/runtime/generated`. */
+export { mergeWithPair, setOnDemand } from './tla/index.ts';
 /** @deprecated Only for generated code. Compile the spec again. */
 export {
   BLOCKED, DONE, Frame, type MPCalJumpTable, type MPCalModule, type MPCalProcTable,
