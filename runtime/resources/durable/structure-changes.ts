@@ -101,11 +101,18 @@ export class StructureChanges {
   }
 }
 
+/** The estimated size of an edit in a record. */
+export function bytesOfEdit(edit: Edit): number {
+  return bytesOf(edit.key) + edit.bytes;
+}
+
 /** The estimated change in the size of the whole value. -Infinity if a function of unknown size was dropped. */
-export function growthBy({ key, value, bytes, before }: Edit): number {
-  if (before === undefined) return bytesOf(key) + bytes;
-  if (storedByElement(before) !== undefined) return -Infinity;
-  return (value === undefined ? -bytesOf(key) : bytes) - bytesOf(before);
+export function growthBy(edit: Edit): number {
+  const { key, value, bytes, before } = edit;
+  if (before === undefined) return bytesOfEdit(edit);
+  const dropped = bytesOf(before);
+  if (dropped > largestWholeBytes && isFunctionLike(before)) return -Infinity;
+  return (value === undefined ? -bytesOf(key) : bytes) - dropped;
 }
 
 /** The function, if its elements are stored one by one. */

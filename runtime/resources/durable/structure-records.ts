@@ -4,7 +4,7 @@ import { isTuple, makeTuple, makeTupleFrom } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { corrupt, openRecord, sealRecord } from './durable-record.ts';
 import type { StoredEntry } from './durable-record.ts';
-import { bytesOf, growthBy, StructureChanges } from './structure-changes.ts';
+import { bytesOfEdit, growthBy, StructureChanges } from './structure-changes.ts';
 import type { Edit, Path } from './structure-changes.ts';
 import { StructureDraft } from './structure-draft.ts';
 import type { DraftFunction } from './structure-draft.ts';
@@ -156,10 +156,6 @@ export class StructureRecords {
     this.copied = [];
     this.pendingBytes = 0;
   }
-}
-
-function bytesOfEdit(edit: Edit): number {
-  return bytesOf(edit.key) + edit.bytes;
 }
 
 function keyOf(prefix: string, number: number): string {

@@ -2,7 +2,6 @@ import { FailureSignal } from '../../kernel/failure-signal.ts';
 import type { Outlet } from '../../kernel/resource.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope, Verdict } from '../../kernel/resource.ts';
-import { LONE_SURROGATE } from '../../tla/codec/format.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';
@@ -111,10 +110,10 @@ export class FileResource extends Resource implements Outlet {
         `the file ${this.path} takes a string, but ${abbreviated(value)} is written to it`,
       );
     }
-    if (LONE_SURROGATE.test(value)) {
+    if (!value.isWellFormed()) {
       throw new ResourceError(
         'RESOURCE_BAD_VALUE',
-        `the file ${this.path} holds UTF-8, which cannot express the lone surrogate at offset ${value.search(LONE_SURROGATE)}; write well-formed text`,
+        `the file ${this.path} holds UTF-8, which cannot express the lone surrogate at offset ${value.search(/\p{Surrogate}/u)}; write well-formed text`,
       );
     }
     this.written = value;

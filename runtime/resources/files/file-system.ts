@@ -1,7 +1,6 @@
 import { resolve, sep } from 'node:path';
 import type { Readable, Writable } from '../../kernel/directions.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
-import { LONE_SURROGATE } from '../../tla/codec/format.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';
@@ -50,7 +49,7 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     }
     const path = resolve(this.root, index);
     const below = this.root.endsWith(sep) ? this.root : this.root + sep;
-    if (!path.startsWith(below) || index.includes('\0') || LONE_SURROGATE.test(index)) {
+    if (!path.startsWith(below) || index.includes('\0') || !index.isWellFormed()) {
       throw new ResourceError(
         'RESOURCE_FILE',
         `${abbreviated(index)} is no path of a file under ${this.root}`,

@@ -2,7 +2,6 @@ import { Buffer } from 'node:buffer';
 import { ByteView } from './byte-view.ts';
 import {
   FORMAT_VERSION,
-  LONE_SURROGATE,
   MAX_DEPTH,
   MAX_ENCODED_BYTES,
   MAX_ENUMERATED_ELEMENTS,
@@ -170,7 +169,7 @@ class Encoder {
 
   #string(s: string): void {
     if (s.length < SHORT_LENGTH ? this.#shortAscii(s) : s.length <= GUESSED_LENGTH && this.#ascii(s)) return;
-    if (LONE_SURROGATE.test(s)) {
+    if (!s.isWellFormed()) {
       this.#byte(Tag.Utf16String);
       this.#varint(s.length * 2);
       this.#reserve(s.length * 2);
@@ -304,7 +303,7 @@ class Encoder {
   }
 
   #modelValue(v: ModelValue): void {
-    if (LONE_SURROGATE.test(v.name)) {
+    if (!v.name.isWellFormed()) {
       throw new TlaCodecError('not-encodable', 'the name of a model value is not well-formed Unicode');
     }
     if (v.name.length > MAX_NAME_LENGTH_FROM_OUTSIDE) {

@@ -32,9 +32,6 @@ export const Tag = {
   NamedSet: 0xcd,
 } as const;
 
-/** Matches strings that UTF-8 cannot express. */
-export const LONE_SURROGATE = /\p{Surrogate}/u;
-
 /** Lengths below this are part of the tag. */
 export const SHORT_LENGTH = 32;
 /** Further shapes repeat their field names every time. */

@@ -1,5 +1,6 @@
 import { SimulationError } from 'mpcal-ts/testing';
 import type { SimulatedNode } from 'mpcal-ts/testing';
+import { pick as pickWith } from '../../../simulation/plan.ts';
 import { RaftkvsError } from '../../../systems/raftkvs/index.ts';
 import { addressesOf } from './simulated-site.ts';
 import type { Site } from './simulated-site.ts';
@@ -8,7 +9,7 @@ import type { Site } from './simulated-site.ts';
 export type Incident = (site: Site) => Promise<void>;
 
 export function pick<T>({ world }: Site, choices: readonly T[]): T {
-  return choices[Math.floor(world.random() * choices.length)] as T;
+  return pickWith(() => world.random(), choices) as T;
 }
 
 async function leaderAndOthers(site: Site): Promise<readonly [SimulatedNode, SimulatedNode[]]> {
