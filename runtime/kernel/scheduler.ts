@@ -37,6 +37,8 @@ export class Scheduler {
   private sliceIsDue = false;
   private readonly atSliceEnd: (() => void)[] = [];
   private sliceEndIsDue = false;
+  /** A closure inside `requestSlice` would make V8 allocate at each call, even one that returns early. */
+  private readonly slice = (): void => this.runSlice();
 
   constructor(environment: Environment, options: SchedulerOptions = {}) {
     this.environment = environment;
@@ -70,7 +72,7 @@ export class Scheduler {
   private requestSlice(): void {
     if (this.sliceIsDue) return;
     this.sliceIsDue = true;
-    this.environment.defer(() => this.runSlice());
+    this.environment.defer(this.slice);
   }
 
   private runSlice(): void {
