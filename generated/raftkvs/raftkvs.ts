@@ -20,7 +20,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'b7495424',
+  digest: 'fbf694dc',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -1542,30 +1542,62 @@ export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
 }
 
 /**
- * VoterMatchIndex, RaftReplication.tla:48
+ * Spare, RaftReplication.tla:49
+ * The voters that lack the entries up to index `agreed`. Those in `before` stay spare if the rest are a majority.
+ * Otherwise a leader that reads two replies at once would need both followers again.
+ */
+export function spare(iface: ArchetypeInterface, before: Value, matched: Value, agreed: Value): Value {
+  const isNeeded = lazy(
+    () => makeFunction(
+      domain(matched, $RaftReplication_50_26),
+      (k) => greaterOrEqual(
+        applyFunction(matched, k, $RaftReplication_50_45),
+        agreed,
+        $RaftReplication_50_45b
+      ) &&
+        notMemberOf(k, before, $RaftReplication_50_69),
+      $RaftReplication_50_19
+    )
+  );
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_50_26, $RaftReplication_50_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_50_45), agreed, $RaftReplication_50_45b) &&
+      notMemberOf(k, before, $RaftReplication_50_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_50_19);
+  const stay = lazy(() => isQuorum(iface, isNeeded()));
+  return setFilter(
+    domain(matched, $RaftReplication_52_13),
+    (k) => stay()
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_52_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_52_61), agreed, $RaftReplication_52_61b),
+    $RaftReplication_52_6
+  );
+}
+
+/**
+ * VoterMatchIndex, RaftReplication.tla:55
  * The matchIndex of each voter, as it counts for commits. A learner counts only for entries that all voters have.
  */
 export function voterMatchIndex(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
   return equals(
-    len(matched, $RaftReplication_49_6),
-    cardinality(voters, $RaftReplication_49_21),
-    $RaftReplication_49_6b
+    len(matched, $RaftReplication_56_6),
+    cardinality(voters, $RaftReplication_56_21),
+    $RaftReplication_56_6b
   ) &&
-    equals(joining, emptyTuple, $RaftReplication_49_44)
+    equals(joining, emptyTuple, $RaftReplication_56_44)
     ? matched
     : makeFunction(
       voters,
-      (k) => inDomain(k, joining, $RaftReplication_50_35, $RaftReplication_50_29)
+      (k) => inDomain(k, joining, $RaftReplication_57_35, $RaftReplication_57_29)
         ? min(
           iface,
-          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_50_60), $RaftReplication_50_59)
+          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_57_60), $RaftReplication_57_59)
         )
-        : applyFunction(matched, k, $RaftReplication_50_93),
-      $RaftReplication_50_8
+        : applyFunction(matched, k, $RaftReplication_57_93),
+      $RaftReplication_57_8
     );
 }
 
-/** FindMaxAgreeIndexRec, RaftReplication.tla:54 */
+/** FindMaxAgreeIndexRec, RaftReplication.tla:61 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -1576,34 +1608,34 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $RaftReplication_55_6)) {
+    if (equals(index, 0, $RaftReplication_62_6)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $RaftReplication_56_27),
+        domain(matchIndex, $RaftReplication_63_27),
         (k) => greaterOrEqual(
-          applyFunction(matchIndex, k, $RaftReplication_56_49),
+          applyFunction(matchIndex, k, $RaftReplication_63_49),
           index,
-          $RaftReplication_56_49b
+          $RaftReplication_63_49b
         ),
-        $RaftReplication_56_20
+        $RaftReplication_63_20
       )
     )) {
       return index;
     }
     const ends = setMap(
-      domain(matchIndex, $RaftReplication_57_43),
-      (k) => applyFunction(matchIndex, k, $RaftReplication_57_21),
-      $RaftReplication_57_20
+      domain(matchIndex, $RaftReplication_64_43),
+      (k) => applyFunction(matchIndex, k, $RaftReplication_64_21),
+      $RaftReplication_64_20
     );
     next_index = max(
       iface,
       union(
         literal$2,
-        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_58_84), $RaftReplication_58_70),
-        $RaftReplication_58_61
+        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_65_84), $RaftReplication_65_70),
+        $RaftReplication_65_61
       )
     );
     continue;
@@ -1611,7 +1643,7 @@ export function findMaxAgreeIndexRec(
 }
 
 /**
- * FindMaxAgreeIndex, RaftReplication.tla:62
+ * FindMaxAgreeIndex, RaftReplication.tla:69
  * The largest index that leader i knows to be on the disks of a majority, or Nil. The leader's own disk counts like
  * any other (thesis 10.2.1).
  */
@@ -4549,6 +4581,34 @@ function winsElection$lazy(
     subsetOf(electorate(iface, members_2), granted(), $RaftMembership_39_45);
 }
 
+/** Spare, with arguments that are evaluated only when needed. */
+function spare$lazy(iface: ArchetypeInterface, before: () => Value, matched: Value, agreed: () => Value): Value {
+  const isNeeded = lazy(
+    () => makeFunction(
+      domain(matched, $RaftReplication_50_26),
+      (k) => greaterOrEqual(
+        applyFunction(matched, k, $RaftReplication_50_45),
+        agreed(),
+        $RaftReplication_50_45b
+      ) &&
+        notMemberOf(k, before(), $RaftReplication_50_69),
+      $RaftReplication_50_19
+    )
+  );
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_50_26, $RaftReplication_50_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_50_45), agreed(), $RaftReplication_50_45b) &&
+      notMemberOf(k, before(), $RaftReplication_50_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_50_19);
+  const stay = lazy(() => isQuorum(iface, isNeeded()));
+  return setFilter(
+    domain(matched, $RaftReplication_52_13),
+    (k) => stay()
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_52_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_52_61), agreed(), $RaftReplication_52_61b),
+    $RaftReplication_52_6
+  );
+}
+
 /** AppliedResponse, with arguments that are evaluated only when needed. */
 function appliedResponse$lazy(
   iface: ArchetypeInterface,
@@ -5733,9 +5793,9 @@ function AServerAppendEntries_appendEntriesLoop(iface: ArchetypeInterface, frame
     if (state === undefined) return BLOCKED;
     if (!(equals(idx, srvId, $416_11) || notEquals(state, leader(iface), $416_26))) {
       // raftkvs.tla:418
-      const spare = iface.readAt(frame.spare, srvId);
-      if (spare === undefined) return BLOCKED;
-      if (memberOf(idx, spare, $418_18) && !asBoolean(heartbeat, $418_43) && !asBoolean(inBulk, $418_57)) {
+      const spare_2 = iface.readAt(frame.spare, srvId);
+      if (spare_2 === undefined) return BLOCKED;
+      if (memberOf(idx, spare_2, $418_18) && !asBoolean(heartbeat, $418_43) && !asBoolean(inBulk, $418_57)) {
         // raftkvs.tla:420
         if (!asBoolean(isOwing, $420_14)) {
           // raftkvs.tla:420
@@ -6071,14 +6131,12 @@ function AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop(
     // raftkvs.tla:531
     if (asBoolean(thrifty(iface), $531_13)) {
       // raftkvs.tla:532
+      const spare_2 = iface.readAt(frame.spare, srvId);
+      if (spare_2 === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.spare,
         srvId,
-        setFilter(
-          domain(matched, $532_34),
-          (k) => lessThan(applyFunction(matched, k, $532_51), agreed, $532_51b),
-          $532_27
-        )
+        spare$lazy(iface, lazy(() => differenceWith(spare_2, srvId, $532_33)), matched, () => agreed)
       ))
         return BLOCKED;
       // raftkvs.tla:533
@@ -11404,7 +11462,7 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
     readonly becomeLeaderCh: Resource;
     readonly members: Indexed<never, Readable>;
     readonly joining: Indexed<never, Readable>;
-    readonly spare: Indexed<never, Writable>;
+    readonly spare: Indexed<never, Readable & Writable>;
     readonly isAnswering: Indexed<never, Writable>;
   };
 }
@@ -12297,6 +12355,13 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           toValue(low, 'low of RejectHint')
         )),
       IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
+      Spare: (before: Plain, matched: Plain, agreed: Plain): Plain =>
+        fromValue(spare(
+          iface,
+          toValue(before, 'before of Spare'),
+          toValue(matched, 'matched of Spare'),
+          toValue(agreed, 'agreed of Spare')
+        )),
       VoterMatchIndex: (voters: Plain, matched: Plain, joining: Plain): Plain =>
         fromValue(voterMatchIndex(
           iface,
@@ -13605,17 +13670,13 @@ const $RaftTypes_55_3b = site('RaftTypes.tla', 55, 3, '[data: FiniteMap(STRING, 
 const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '6 * NumServers');
 const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '6 * NumServers + 1');
-const $RaftReplication_49_6 = site('RaftReplication.tla', 49, 6, 'Len(matched)');
-const $RaftReplication_49_6b = site('RaftReplication.tla', 49, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftStateMachine_47_31 = site('RaftStateMachine.tla', 47, 31, 'cmd.session');
 const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '6 * NumServers');
 const $RaftConstants_46_55b = site('RaftConstants.tla', 46, 55, '6 * NumServers + NumClients');
-const $RaftReplication_49_21 = site('RaftReplication.tla', 49, 21, 'Cardinality(voters)');
 const $RaftStateMachine_47_52 = site('RaftStateMachine.tla', 47, 52, 'cmd.idx');
 const $RaftLog_59_6 = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm');
 const $RaftLog_59_6b = site('RaftLog.tla', 59, 6, 'request.mlastLogTerm > LastTerm(xlog)');
 const $RaftTypes_55_67 = site('RaftTypes.tla', 55, 67, 'Seq(Any)');
-const $RaftReplication_49_44 = site('RaftReplication.tla', 49, 44, 'joining = <<>>');
 const $RaftSnapshots_49_11 = site('RaftSnapshots.tla', 49, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
 const $RaftSnapshots_49_32 = site('RaftSnapshots.tla', 49, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
 const $RaftSnapshots_49_33 = site('RaftSnapshots.tla', 49, 33, 'content.receipts');
@@ -13624,47 +13685,51 @@ const $RaftConstants_47_33 = site('RaftConstants.tla', 47, 33, '6 * NumServers')
 const $RaftConstants_47_33b = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients');
 const $RaftConstants_47_33c = site('RaftConstants.tla', 47, 33, '6 * NumServers + NumClients + 1');
 const $RaftTypes_56_8 = site('RaftTypes.tla', 56, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftReplication_50_8 = site('RaftReplication.tla', 50, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftLog_60_6 = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm');
 const $RaftLog_60_6b = site('RaftLog.tla', 60, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftStateMachine_48_18 = site('RaftStateMachine.tla', 48, 18, '[xsm EXCEPT !.data = data, !.sessions = (client :> session) @@ @]');
-const $RaftReplication_50_29 = site('RaftReplication.tla', 50, 29, 'k \\in DOMAIN joining');
+const $RaftReplication_50_19 = site('RaftReplication.tla', 50, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
+const $RaftReplication_50_26 = site('RaftReplication.tla', 50, 26, 'DOMAIN matched');
 const $RaftSnapshots_49_68 = site('RaftSnapshots.tla', 49, 68, 'old.recent');
 const $RaftSnapshots_49_68b = site('RaftSnapshots.tla', 49, 68, 'old.recent @@ @');
-const $RaftReplication_50_35 = site('RaftReplication.tla', 50, 35, 'DOMAIN joining');
 const $RaftConstants_47_68 = site('RaftConstants.tla', 47, 68, '6 * NumServers');
 const $RaftConstants_47_68b = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients');
 const $RaftConstants_47_68c = site('RaftConstants.tla', 47, 68, '6 * NumServers + NumClients + NumGuests');
+const $RaftReplication_50_45 = site('RaftReplication.tla', 50, 45, 'matched[k]');
+const $RaftReplication_50_45b = site('RaftReplication.tla', 50, 45, 'matched[k] >= agreed');
 const $RaftLog_60_47 = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex');
 const $RaftLog_60_47b = site('RaftLog.tla', 60, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $RaftStateMachine_48_58 = site('RaftStateMachine.tla', 48, 58, '(client :> session) @@ @');
-const $RaftReplication_50_59 = site('RaftReplication.tla', 50, 59, '{matched[j] : j \\in voters}');
-const $RaftReplication_50_60 = site('RaftReplication.tla', 50, 60, 'matched[j]');
 const $RaftClients_50_17 = site('RaftClients.tla', 50, 17, 'entry.cmd');
 const $RaftSnapshots_49_97 = site('RaftSnapshots.tla', 49, 97, 'old.earlier');
 const $RaftSnapshots_49_97b = site('RaftSnapshots.tla', 49, 97, 'old.earlier @@ @');
 const $ModelEnvironment_75_32 = site('ModelEnvironment.tla', 75, 32, 'type \\in {Put, CompareAndSet}');
 const $RaftTypes_56_72 = site('RaftTypes.tla', 56, 72, 'Seq(Any)');
+const $RaftReplication_50_69 = site('RaftReplication.tla', 50, 69, 'k \\notin before');
 const $ModelEnvironment_75_41 = site('ModelEnvironment.tla', 75, 41, '{Put, CompareAndSet}');
 const $RaftClients_51_17 = site('RaftClients.tla', 51, 17, 'entry.client');
 const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
-const $RaftReplication_50_93 = site('RaftReplication.tla', 50, 93, 'matched[k]');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
 const $ModelEnvironment_75_67 = site('ModelEnvironment.tla', 75, 67, 'Value1 \\o ToString(n)');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(-NumServers)..(-1)');
 const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '-NumServers');
 const $RaftTypes_57_19 = site('RaftTypes.tla', 57, 19, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
+const $RaftReplication_52_6 = site('RaftReplication.tla', 52, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
+const $RaftReplication_52_13 = site('RaftReplication.tla', 52, 13, 'DOMAIN matched');
 const $ModelEnvironment_76_11 = site('ModelEnvironment.tla', 76, 11, 'type = CompareAndSet');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(-2 * NumServers)..(-NumServers - 1)');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '-2 * NumServers');
 const $RaftConstants_49_34 = site('RaftConstants.tla', 49, 34, '2 * NumServers');
+const $RaftReplication_52_44 = site('RaftReplication.tla', 52, 44, 'isNeeded[k]');
 const $ModelEnvironment_76_35 = site('ModelEnvironment.tla', 76, 35, 'request @@ [expected |-> <<>>]');
 const $RaftClients_53_9 = site('RaftClients.tla', 53, 9, 'client = Nil');
 const $RaftConstants_49_52 = site('RaftConstants.tla', 49, 52, '-NumServers');
 const $RaftConstants_49_52b = site('RaftConstants.tla', 49, 52, '-NumServers - 1');
+const $RaftReplication_52_61 = site('RaftReplication.tla', 52, 61, 'matched[k]');
+const $RaftReplication_52_61b = site('RaftReplication.tla', 52, 61, 'matched[k] < agreed');
 const $RaftStateMachine_51_28 = site('RaftStateMachine.tla', 51, 28, 'cmd.expected');
 const $RaftStateMachine_51_28b = site('RaftStateMachine.tla', 51, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
 const $ModelEnvironment_77_11 = site('ModelEnvironment.tla', 77, 11, 'type = List');
@@ -13697,7 +13762,6 @@ const $RaftTypes_62_11 = site('RaftTypes.tla', 62, 11, '{RequestVoteRequest, Pre
 const $RaftClients_55_28 = site('RaftClients.tla', 55, 28, 'DOMAIN xsm.sessions');
 const $RaftClients_55_35 = site('RaftClients.tla', 55, 35, 'xsm.sessions');
 const $RaftLog_64_61 = site('RaftLog.tla', 64, 61, 'index < xlog.index');
-const $RaftReplication_55_6 = site('RaftReplication.tla', 55, 6, 'index = 0');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
 const $RaftLog_64_69 = site('RaftLog.tla', 64, 69, 'xlog.index');
 const $ModelEnvironment_78_37 = site('ModelEnvironment.tla', 78, 37, 'n = 1');
@@ -13705,28 +13769,27 @@ const $RaftLog_64_83 = site('RaftLog.tla', 64, 83, 'TermAt(xlog, index) = term')
 const $ModelEnvironment_78_46 = site('ModelEnvironment.tla', 78, 46, 'NumServers \\notin Founders');
 const $RaftStateMachine_55_6 = site('RaftStateMachine.tla', 55, 6, 'cmd.type');
 const $RaftStateMachine_55_6b = site('RaftStateMachine.tla', 55, 6, 'cmd.type = Put');
-const $RaftReplication_56_20 = site('RaftReplication.tla', 56, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftClients_56_24 = site('RaftClients.tla', 56, 24, 'xsm.sessions');
-const $RaftReplication_56_27 = site('RaftReplication.tla', 56, 27, 'DOMAIN matchIndex');
 const $RaftClients_56_24b = site('RaftClients.tla', 56, 24, 'xsm.sessions[client]');
 const $RaftStateMachine_55_24 = site('RaftStateMachine.tla', 55, 24, 'cmd.type');
 const $RaftStateMachine_55_24b = site('RaftStateMachine.tla', 55, 24, 'cmd.type = CompareAndSet');
+const $RaftReplication_56_6 = site('RaftReplication.tla', 56, 6, 'Len(matched)');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
-const $RaftReplication_56_49 = site('RaftReplication.tla', 56, 49, 'matchIndex[k]');
-const $RaftReplication_56_49b = site('RaftReplication.tla', 56, 49, 'matchIndex[k] >= index');
+const $RaftReplication_56_6b = site('RaftReplication.tla', 56, 6, 'Len(matched) = Cardinality(voters)');
+const $RaftReplication_56_21 = site('RaftReplication.tla', 56, 21, 'Cardinality(voters)');
 const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
 const $RaftStateMachine_56_6 = site('RaftStateMachine.tla', 56, 6, 'cmd.key');
 const $RaftStateMachine_56_6b = site('RaftStateMachine.tla', 56, 6, 'cmd.key \\in DOMAIN xsm.data');
 const $ModelEnvironment_79_39 = site('ModelEnvironment.tla', 79, 39, '[value |-> "address", server |-> NumServers] @@ request');
+const $RaftReplication_56_44 = site('RaftReplication.tla', 56, 44, 'joining = <<>>');
 const $RaftStateMachine_56_18 = site('RaftStateMachine.tla', 56, 18, 'DOMAIN xsm.data');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
 const $RaftStateMachine_56_25 = site('RaftStateMachine.tla', 56, 25, 'xsm.data');
 const $RaftStateMachine_56_37 = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value)');
 const $RaftStateMachine_56_37b = site('RaftStateMachine.tla', 56, 37, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
 const $RaftStateMachine_56_41 = site('RaftStateMachine.tla', 56, 41, 'cmd.value');
-const $RaftReplication_57_20 = site('RaftReplication.tla', 57, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $RaftReplication_57_21 = site('RaftReplication.tla', 57, 21, 'matchIndex[k]');
 const $RaftTypes_64_8 = site('RaftTypes.tla', 64, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftReplication_57_8 = site('RaftReplication.tla', 57, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftTypes_64_16 = site('RaftTypes.tla', 64, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftStateMachine_56_54 = site('RaftStateMachine.tla', 56, 54, 'Len(xsm.data[cmd.key])');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
@@ -13734,27 +13797,28 @@ const $RaftStateMachine_56_58 = site('RaftStateMachine.tla', 56, 58, 'xsm.data')
 const $RaftStateMachine_56_58b = site('RaftStateMachine.tla', 56, 58, 'xsm.data[cmd.key]');
 const $RaftLog_67_30 = site('RaftLog.tla', 67, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftLog_67_31 = site('RaftLog.tla', 67, 31, 'Greater(a.index, b.index) + 1');
-const $RaftReplication_57_43 = site('RaftReplication.tla', 57, 43, 'DOMAIN matchIndex');
 const $RaftStateMachine_56_67 = site('RaftStateMachine.tla', 56, 67, 'cmd.key');
 const $RaftConstants_56_13 = site('RaftConstants.tla', 56, 13, 'Founders \\cup AddedServers');
 const $RaftLog_67_39 = site('RaftLog.tla', 67, 39, 'a.index');
+const $RaftReplication_57_29 = site('RaftReplication.tla', 57, 29, 'k \\in DOMAIN joining');
 const $RaftClients_58_27 = site('RaftClients.tla', 58, 27, 'cmd.type');
 const $RaftClients_58_27b = site('RaftClients.tla', 58, 27, 'cmd.type = ChangeServer');
 const $RaftLog_67_48 = site('RaftLog.tla', 67, 48, 'b.index');
+const $RaftReplication_57_35 = site('RaftReplication.tla', 57, 35, 'DOMAIN joining');
 const $RaftClients_58_56 = site('RaftClients.tla', 58, 56, 'cmd.refusal');
+const $RaftReplication_57_59 = site('RaftReplication.tla', 57, 59, '{matched[j] : j \\in voters}');
 const $ModelEnvironment_80_39 = site('ModelEnvironment.tla', 80, 39, '[value |-> Removed, server |-> 1] @@ request');
+const $RaftReplication_57_60 = site('RaftReplication.tla', 57, 60, 'matched[j]');
 const $RaftStateMachine_57_32 = site('RaftStateMachine.tla', 57, 32, 'xsm.sessions');
 const $RaftStateMachine_57_49 = site('RaftStateMachine.tla', 57, 49, 'client \\notin DOMAIN xsm.sessions');
+const $RaftReplication_57_93 = site('RaftReplication.tla', 57, 93, 'matched[k]');
 const $RaftStateMachine_57_63 = site('RaftStateMachine.tla', 57, 63, 'DOMAIN xsm.sessions');
 const $RaftConstants_59_16 = site('RaftConstants.tla', 59, 16, '6 * NumServers');
 const $RaftClients_59_32 = site('RaftClients.tla', 59, 32, 'last.nonce');
 const $RaftClients_59_32b = site('RaftClients.tla', 59, 32, 'last.nonce = Nil');
-const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, '{0} \\cup {e \\in ends : e < index}');
 const $RaftStateMachine_57_70 = site('RaftStateMachine.tla', 57, 70, 'xsm.sessions');
-const $RaftReplication_58_70 = site('RaftReplication.tla', 58, 70, '{e \\in ends : e < index}');
 const $RaftClients_59_52 = site('RaftClients.tla', 59, 52, 'cmd.session');
 const $RaftClients_59_52b = site('RaftClients.tla', 59, 52, 'cmd.session > xsm.opened');
-const $RaftReplication_58_84 = site('RaftReplication.tla', 58, 84, 'e < index');
 const $RaftClients_59_66 = site('RaftClients.tla', 59, 66, 'xsm.opened');
 const $RaftClients_59_82 = site('RaftClients.tla', 59, 82, 'cmd.value');
 const $RaftConstants_62_12 = site('RaftConstants.tla', 62, 12, 'ServerSet \\cup ClientSet');
@@ -13789,27 +13853,38 @@ const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarn
 const $RaftStateMachine_64_16b = site('RaftStateMachine.tla', 64, 16, 'cmd.type = EndSessions');
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
+const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, 'index = 0');
 const $RaftClients_61_58 = site('RaftClients.tla', 61, 58, 'xsm.opened');
 const $RaftClients_61_58b = site('RaftClients.tla', 61, 58, 'xsm.opened > 0');
 const $ModelEnvironment_86_60 = site('ModelEnvironment.tla', 86, 60, 'request.type');
 const $ModelEnvironment_86_60b = site('ModelEnvironment.tla', 86, 60, 'request.type \\o request.key');
+const $RaftReplication_63_20 = site('RaftReplication.tla', 63, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftStateMachine_64_60 = site('RaftStateMachine.tla', 64, 60, 'cmd.unused');
+const $RaftReplication_63_27 = site('RaftReplication.tla', 63, 27, 'DOMAIN matchIndex');
 const $ModelEnvironment_86_76 = site('ModelEnvironment.tla', 86, 76, 'request.key');
+const $RaftReplication_63_49 = site('RaftReplication.tla', 63, 49, 'matchIndex[k]');
+const $RaftReplication_63_49b = site('RaftReplication.tla', 63, 49, 'matchIndex[k] >= index');
 const $RaftClients_62_22 = site('RaftClients.tla', 62, 22, 'last.idx');
 const $RaftClients_62_22b = site('RaftClients.tla', 62, 22, 'last.idx # cmd.idx');
 const $RaftClients_62_33 = site('RaftClients.tla', 62, 33, 'cmd.idx');
 const $RaftStateMachine_65_14 = site('RaftStateMachine.tla', 65, 14, 'cmd.type');
 const $RaftStateMachine_65_14b = site('RaftStateMachine.tla', 65, 14, 'cmd.type = OpenSession');
+const $RaftReplication_64_20 = site('RaftReplication.tla', 64, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $RaftReplication_64_21 = site('RaftReplication.tla', 64, 21, 'matchIndex[k]');
 const $RaftTypes_69_8 = site('RaftTypes.tla', 69, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $ModelEnvironment_89_21 = site('ModelEnvironment.tla', 89, 21, '[request EXCEPT !.session = Nil]');
 const $RaftTypes_69_16 = site('RaftTypes.tla', 69, 16, '{PreVoteResponse}');
+const $RaftReplication_64_43 = site('RaftReplication.tla', 64, 43, 'DOMAIN matchIndex');
 const $RaftStateMachine_66_30 = site('RaftStateMachine.tla', 66, 30, 'xentry.client');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
 const $RaftStateMachine_67_33 = site('RaftStateMachine.tla', 67, 33, 'xentry.client');
+const $RaftReplication_65_61 = site('RaftReplication.tla', 65, 61, '{0} \\cup {e \\in ends : e < index}');
 const $RaftStateMachine_67_48 = site('RaftStateMachine.tla', 67, 48, 'xsm.sessions');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
 const $RaftClients_64_23 = site('RaftClients.tla', 64, 23, 'last.ok');
+const $RaftReplication_65_70 = site('RaftReplication.tla', 65, 70, '{e \\in ends : e < index}');
+const $RaftReplication_65_84 = site('RaftReplication.tla', 65, 84, 'e < index');
 const $RaftTypes_70_8 = site('RaftTypes.tla', 70, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftTypes_70_16 = site('RaftTypes.tla', 70, 16, '{PreVoteResponse}');
 const $ModelEnvironment_94_27 = site('ModelEnvironment.tla', 94, 27, 'link.enabled');
@@ -14362,10 +14437,7 @@ const $525_93 = site('raftkvs.tla', 525, 93, 'DOMAIN matched');
 const $527_15 = site('raftkvs.tla', 527, 15, 'agreed > committed');
 const $529_15 = site('raftkvs.tla', 529, 15, 'TermAt(xlog, agreed) = currentTerm[srvId]');
 const $531_13 = site('raftkvs.tla', 531, 13, 'Thrifty');
-const $532_27 = site('raftkvs.tla', 532, 27, '{k \\in DOMAIN matched : matched[k] < agreed}');
-const $532_34 = site('raftkvs.tla', 532, 34, 'DOMAIN matched');
-const $532_51 = site('raftkvs.tla', 532, 51, 'matched[k]');
-const $532_51b = site('raftkvs.tla', 532, 51, 'matched[k] < agreed');
+const $532_33 = site('raftkvs.tla', 532, 33, 'spare[srvId] \\ {srvId}');
 const $533_33 = site('raftkvs.tla', 533, 33, 'agreed - committed');
 const $533_33b = site('raftkvs.tla', 533, 33, 'agreed - committed <= MaxAppendEntries');
 const $538_12 = site('raftkvs.tla', 538, 12, 'commitIndex[srvId] < newCommitIndex');

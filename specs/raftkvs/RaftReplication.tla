@@ -44,6 +44,13 @@ RejectHint(xlog, prev, low) ==
 \* s maps each server to a Boolean, and a majority are TRUE.
 IsQuorum(s) == Cardinality({k \in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)
 
+\* The voters that lack the entries up to index `agreed`. Those in `before` stay spare if the rest are a majority.
+\* Otherwise a leader that reads two replies at once would need both followers again.
+Spare(before, matched, agreed) ==
+  LET isNeeded == [k \in DOMAIN matched |-> matched[k] >= agreed /\ k \notin before]
+      stay     == IsQuorum(isNeeded)
+  IN {k \in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < agreed}
+
 \* The matchIndex of each voter, as it counts for commits. A learner counts only for entries that all voters have.
 VoterMatchIndex(voters, matched, joining) ==
   IF Len(matched) = Cardinality(voters) /\ joining = <<>> THEN matched

@@ -529,7 +529,7 @@ serverAdvanceCommitIndexLoop:
         await TermAt(xlog, agreed) = currentTerm[srvId];
         newCommitIndex := agreed;
         if (Thrifty) {
-          spare[srvId] := {k \in DOMAIN matched : matched[k] < agreed};
+          spare[srvId] := Spare(spare[srvId] \ {srvId}, matched, agreed);
           isAnswering[srvId] := agreed - committed <= MaxAppendEntries;
         };
       };

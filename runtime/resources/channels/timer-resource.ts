@@ -96,6 +96,12 @@ export class TimerResource extends Resource {
     return this.timeoutMilliseconds + (this.environment.random() * this.offsetMilliseconds || 0);
   }
 
+  /** Restarts the timer from outside any section. An expired timer stays expired, because a section may have seen that. */
+  protected postpone(): void {
+    const now = this.environment.clock.nowMilliseconds();
+    if (now < this.dueMilliseconds) this.reset(now);
+  }
+
   private ring(): void {
     if (this.closed || !this.hasParked) return;
     if (this.isDue()) this.wake();

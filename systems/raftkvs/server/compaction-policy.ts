@@ -66,6 +66,13 @@ export class CompactionPolicy extends Gauge {
     );
   }
 
+  /** The size of the entries after an index. Infinity if some of them are compacted. */
+  bytesAfter(index: number): number {
+    return index < this.start
+      ? Infinity
+      : this.bytesBehind(Math.min(index - this.start, this.sums.length - 1));
+  }
+
   private noteProgress(byServer: Value, before: Value, indexOf: (value: Value) => number): void {
     const [now, earlier] = [asFunction(byServer), asFunction(before)];
     for (let position = 0; position < now.size; position += 1) {

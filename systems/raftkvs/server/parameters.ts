@@ -8,6 +8,7 @@ import {
 import type { Environment, Resource } from 'mpcal-ts/runtime';
 import type { RaftkvsConfig } from '../config/config.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import { spareMilliseconds } from './bulk-timer.ts';
 import { foundingMilliseconds } from './founding.ts';
 import type { Circumstances } from './founding.ts';
 
@@ -18,6 +19,7 @@ export interface ServerResources {
   /** The failure detector, indexed by server id. */
   readonly fd: Resource;
   readonly versions: Resource;
+  readonly bulkTimeout: Resource;
   readonly compaction: Resource;
   readonly isFull: Resource;
   readonly isHandingOver: Resource;
@@ -30,9 +32,6 @@ export interface ServerResources {
 /** The capacity of the channels between a server's archetypes. In practice they hold only a few signals. */
 const signalCapacity = 65_536;
 
-/** The maximum extra delay of a message to a follower that the last commit or read did not need. */
-const spareMilliseconds = 10;
-
 /** The minimum interval between a leader's quorum checks. It exceeds the usual pauses on a busy machine. */
 const shortestQuorumMilliseconds = 1_000;
 
@@ -44,7 +43,7 @@ export function serverParameters(
   timing: Pick<RaftkvsConfig, 'leaderElection' | 'appendEntriesSendInterval'>,
   server: number,
   variables: ServerVariables,
-  { storage, compaction, isFull, isHandingOver, circumstances, ...network }: ServerResources,
+  { storage, compaction, isFull, isHandingOver, circumstances, ...others }: ServerResources,
   environment: Environment,
 ): ReadonlyMap<string, Resource> {
   const { timeout, timeoutOffset } = timing.leaderElection;
@@ -75,12 +74,11 @@ export function serverParameters(
     changesCh: newChannel(signalCapacity),
   };
   const unindexed: Readonly<Record<string, Resource>> = {
-    ...network,
+    ...others,
     leaderTimeout: newTimerResource(timeout, timeoutOffset, environment),
     // Longer than the gap between heartbeats, and over before the first follower stands for election.
     leaseTimeout: timer(timeout - (timeout - heartbeat) / 4),
     quorumTimeout: timer(Math.max(shortestQuorumMilliseconds, 2 * timeout)),
-    bulkTimeout: timer(spareMilliseconds),
     askTimeout: timer(spareMilliseconds),
     joinTimeout: timer(heartbeat),
     foundingTimeout: timer(foundingMilliseconds(timing.leaderElection, circumstances)),

@@ -24,6 +24,7 @@ import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
 import { lastIndexOf, lastTermOf, newServerVariables, nil } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
+import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy } from './compaction-policy.ts';
 import { Contacts } from './contacts.ts';
 import { foundingMilliseconds } from './founding.ts';
@@ -127,7 +128,8 @@ export class Server implements RunningServer {
       budget,
       environment.clock,
     );
-    this.variables = this.newVariables(compaction);
+    const bulkTimeout = new BulkTimer((index) => compaction.bytesAfter(index), environment);
+    this.variables = this.newVariables(compaction, bulkTimeout);
     this.quota = new Quota(config.quota ?? budget.quotaBytes, this.variables);
     this.checkup = new Health(id, this.variables, storage);
     this.backups = new BackupSource(id, { ...parts, link: linkOptions(config), variables: this.variables });
@@ -142,6 +144,7 @@ export class Server implements RunningServer {
     const resources = {
       ...this.network.resources,
       storage,
+      bulkTimeout,
       compaction,
       isFull: this.quota,
       isHandingOver: this.succession,
@@ -225,7 +228,7 @@ export class Server implements RunningServer {
     });
   }
 
-  private newVariables(compaction: CompactionPolicy): ServerVariables {
+  private newVariables(compaction: CompactionPolicy, bulkTimer: BulkTimer): ServerVariables {
     const { recovered, snapshot } = this.parts.storage;
     compaction.observeLog(recovered);
     return newServerVariables(recovered, snapshot.value, {
@@ -255,6 +258,7 @@ export class Server implements RunningServer {
       },
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
+      spare: (spare) => bulkTimer.observeCommit(spare, this.variables.matchIndex.value),
     });
   }
 

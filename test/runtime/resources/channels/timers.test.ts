@@ -2,8 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { newChannel } from '../../../../runtime/resources/channels/channel.ts';
 import { newCustomInChan } from '../../../../runtime/resources/channels/custom-in-chan.ts';
 import { newInputChannel } from '../../../../runtime/resources/channels/input-channel.ts';
-import { newTimerResource } from '../../../../runtime/resources/channels/timer-resource.ts';
-import type { TimerResource } from '../../../../runtime/resources/channels/timer-resource.ts';
+import { newTimerResource, TimerResource } from '../../../../runtime/resources/channels/timer-resource.ts';
 import { setLongTimer } from '../../../../runtime/timers.ts';
 import { codeOf, Harness, resourceSuite } from '../../../../runtime/testing/index.ts';
 import type { ParkedSection } from '../../../../runtime/testing/index.ts';
@@ -49,6 +48,23 @@ function reset(harness: Harness, timer: TimerResource): void {
 }
 
 describe('a timer', () => {
+  it('can be postponed by its host until it has expired', () => {
+    class Postponable extends TimerResource {
+      readonly putOff = (): void => this.postpone();
+    }
+    const harness = new Harness();
+    const timer = new Postponable(10, 0, harness.environment);
+    const readings = [9, 9, 10, 0].map((milliseconds) => {
+      harness.clock.advance(milliseconds);
+      const attempt = harness.attempt();
+      const reading = timer.read(attempt);
+      attempt.abort();
+      timer.putOff();
+      return reading;
+    });
+    expect(readings).toEqual([false, false, true, true]);
+  });
+
   it('expires between timeout and timeout + offset', () => {
     for (let seed = 1; seed <= 50; seed += 1) {
       const harness = new Harness({ seed });
