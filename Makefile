@@ -61,6 +61,7 @@ test-tlc: $(MODULES) ## Test --engine tlc, also distributed, against the TLC in 
 
 test-package: $(DIST) ## Test only the build, the installed package and the prompts: a short check of another Node version
 	npx vitest run test/package test/cli/repl.test.ts test/systems/shared/prompt.test.ts
+	npx vitest run --config vitest.long.config.ts test/package
 
 fuzz: $(MODULES) ## Try a million mutated and combined specs, expressions, configurations and traces (COUNT=n, SEED=n): never an exception, a hang or more than 512 MB
 	npx tsx test/fuzz/run.ts
