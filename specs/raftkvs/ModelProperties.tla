@@ -93,9 +93,9 @@ MessagesOK ==
        /\ (n \in ServerSet /\ ~AllAreNew) => message.mtype \in OfVersion1
 
 \* A leader nominates one successor, which knows the message and has its whole log. That log is committed, so no client
-\* waits for a write.
+\* waits for a write. A leader that has given up serves again, although its TimeoutNow may still be on its way.
 HandOverOK ==
-  \A i \in ServerSet : state[i] = Leader =>
+  \A i \in ServerSet : state[i] = Leader /\ isHandingOver[i] =>
     LET IsNomination(message) == message.mtype = TimeoutNowRequest /\ message.mterm = currentTerm[i]
         nominees == {j \in ServerSet : \E message \in BagToSet(network[j].bag) : IsNomination(message)}
     IN /\ Cardinality(nominees) <= 1
