@@ -20,7 +20,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'fbf694dc',
+  digest: '55eec3c1',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -6288,6 +6288,7 @@ function AClient_preAmble(iface: ArchetypeInterface, frame: AClientFrame): void 
 }
 
 function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): number {
+  let leader_2 = frame.leader;
   let req = frame.req;
   let reqIdx = frame.reqIdx;
   // raftkvs.tla:638
@@ -6296,6 +6297,17 @@ function AClient_clientLoop(iface: ArchetypeInterface, frame: AClientFrame): num
   req = reqCh;
   // raftkvs.tla:639
   reqIdx = add(reqIdx, 1, $639_15);
+  // raftkvs.tla:640
+  const known = iface.read(frame.servers);
+  if (known === undefined) return BLOCKED;
+  {
+    // raftkvs.tla:640
+    if (!inDomain(leader_2, known, $640_48, $640_34)) {
+      // raftkvs.tla:640
+      leader_2 = nil(iface);
+    }
+  }
+  frame.leader = leader_2;
   frame.req = req;
   frame.reqIdx = reqIdx;
   return label$AClient_sendRequest;
@@ -6307,10 +6319,10 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:641
+  // raftkvs.tla:642
   const isAbandoned = iface.read(frame.isAbandoned);
   if (isAbandoned === undefined) return BLOCKED;
-  if (asBoolean(isAbandoned, $641_9)) {
+  if (asBoolean(isAbandoned, $642_9)) {
     // raftkvs.tla:623
     if (!iface.write(frame.respCh, failure(iface, iface.self, reqIdx, abandoned(iface), isInDoubt)))
       return BLOCKED;
@@ -6318,56 +6330,56 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
     req = nil(iface);
     // raftkvs.tla:623
     isInDoubt = false;
-    // raftkvs.tla:643
+    // raftkvs.tla:644
     frame.req = req;
     frame.isInDoubt = isInDoubt;
     return label$AClient_clientLoop;
   } else {
-    // raftkvs.tla:644
+    // raftkvs.tla:645
     const known = iface.read(frame.servers);
     if (known === undefined) return BLOCKED;
-    // raftkvs.tla:645
-    if (equals(leader_2, nil(iface), $645_11)) {
-      // raftkvs.tla:645
+    // raftkvs.tla:646
+    if (equals(leader_2, nil(iface), $646_11)) {
+      // raftkvs.tla:646
       const i_set = iface.choices.recall() ?? iface.choices.keep(
         setFilter(
-          domain(known, $645_44),
-          (j) => fieldOf(applyFunction(known, j, $645_59), 'isMember', $645_59b),
-          $645_37
+          domain(known, $646_44),
+          (j) => fieldOf(applyFunction(known, j, $646_59), 'isMember', $646_59b),
+          $646_37
         )
       );
-      const i_count = elementCount(i_set, $645_37);
+      const i_count = elementCount(i_set, $646_37);
       if (i_count === 0) return BLOCKED;
-      const i = elementAt(i_set, iface.choose(0, i_count), $645_37);
-      // raftkvs.tla:646
+      const i = elementAt(i_set, iface.choose(0, i_count), $646_37);
+      // raftkvs.tla:647
       switch (iface.choose(1, 2)) {
         case 0: {
-          // raftkvs.tla:646
+          // raftkvs.tla:647
           const fd = iface.readAt(frame.fd, i);
           if (fd === undefined) return BLOCKED;
-          if (!!asBoolean(fd, $646_25)) return BLOCKED;
+          if (!!asBoolean(fd, $647_25)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:646
+          // raftkvs.tla:647
           const timeout = iface.read(frame.timeout);
           if (timeout === undefined) return BLOCKED;
-          if (!asBoolean(timeout, $646_45)) return BLOCKED;
+          if (!asBoolean(timeout, $647_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:647
+      // raftkvs.tla:648
       leader_2 = i;
     }
-    // raftkvs.tla:649
-    if (equals(session, nil(iface), $649_11) && inDomain(leader_2, known, $649_39, $649_28) &&
-      asBoolean(fieldOf(applyFunction(known, leader_2, $649_55), 'isOld', $649_55b), $649_55b)) {
-      // raftkvs.tla:649
-      session = fieldOf(req, 'session', $649_89);
-    }
     // raftkvs.tla:650
-    if (inDomain(leader_2, known, $650_22, $650_11) &&
-      (!asBoolean(fieldOf(applyFunction(known, leader_2, $650_39), 'isOld', $650_39b), $650_39b) ||
-        notEquals(session, nil(iface), $650_62) && isVersion1Command(iface, req))) {
+    if (equals(session, nil(iface), $650_11) && inDomain(leader_2, known, $650_39, $650_28) &&
+      asBoolean(fieldOf(applyFunction(known, leader_2, $650_55), 'isOld', $650_55b), $650_55b)) {
+      // raftkvs.tla:650
+      session = fieldOf(req, 'session', $650_89);
+    }
+    // raftkvs.tla:651
+    if (inDomain(leader_2, known, $651_22, $651_11) &&
+      (!asBoolean(fieldOf(applyFunction(known, leader_2, $651_39), 'isOld', $651_39b), $651_39b) ||
+        notEquals(session, nil(iface), $651_62) && isVersion1Command(iface, req))) {
       // raftkvs.tla:97
       if (asBoolean(exploreFail(iface), $97_7)) {
         // raftkvs.tla:97
@@ -6379,10 +6391,10 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
               leader_2,
               clientRequest(
                 iface,
-                equals(session, nil(iface), $651_39) ? openSessionCommand(iface, req) : req,
+                equals(session, nil(iface), $652_39) ? openSessionCommand(iface, req) : req,
                 session,
-                equals(session, nil(iface), $652_39) ? fieldOf(req, 'nonce', $652_58) : reqIdx,
-                fieldOf(applyFunction(known, leader_2, $652_81), 'cluster', $652_81b),
+                equals(session, nil(iface), $653_39) ? fieldOf(req, 'nonce', $653_58) : reqIdx,
+                fieldOf(applyFunction(known, leader_2, $653_81), 'cluster', $653_81b),
                 iface.self,
                 leader_2
               )
@@ -6404,31 +6416,31 @@ function AClient_sendRequest(iface: ArchetypeInterface, frame: AClientFrame): nu
           leader_2,
           clientRequest(
             iface,
-            equals(session, nil(iface), $651_39) ? openSessionCommand(iface, req) : req,
+            equals(session, nil(iface), $652_39) ? openSessionCommand(iface, req) : req,
             session,
-            equals(session, nil(iface), $652_39) ? fieldOf(req, 'nonce', $652_58) : reqIdx,
-            fieldOf(applyFunction(known, leader_2, $652_81), 'cluster', $652_81b),
+            equals(session, nil(iface), $653_39) ? fieldOf(req, 'nonce', $653_58) : reqIdx,
+            fieldOf(applyFunction(known, leader_2, $653_81), 'cluster', $653_81b),
             iface.self,
             leader_2
           )
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:653
+      // raftkvs.tla:654
       if (!iface.write(frame.timeout, true)) return BLOCKED;
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_receiveResponse;
     } else {
-      // raftkvs.tla:655
+      // raftkvs.tla:656
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $655_15)) return BLOCKED;
-      // raftkvs.tla:656
-      if (!iface.write(frame.timeout, true)) return BLOCKED;
-      // raftkvs.tla:656
-      leader_2 = nil(iface);
+      if (!asBoolean(timeout, $656_15)) return BLOCKED;
       // raftkvs.tla:657
+      if (!iface.write(frame.timeout, true)) return BLOCKED;
+      // raftkvs.tla:657
+      leader_2 = nil(iface);
+      // raftkvs.tla:658
       frame.leader = leader_2;
       frame.session = session;
       return label$AClient_sendRequest;
@@ -6443,35 +6455,35 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
   const reqIdx = frame.reqIdx;
   let isInDoubt = frame.isInDoubt;
   let session = frame.session;
-  // raftkvs.tla:661
+  // raftkvs.tla:662
   switch (iface.choose(0, 2)) {
     case 0: {
-      // raftkvs.tla:662
+      // raftkvs.tla:663
       const net = iface.readAt(frame.net, iface.self);
       if (net === undefined) return BLOCKED;
       resp = net;
-      // raftkvs.tla:663
-      const message = resp;
-      const result = fieldOf(message, 'mresponse', $663_38);
       // raftkvs.tla:664
-      resp = nil(iface);
+      const message = resp;
+      const result = fieldOf(message, 'mresponse', $664_38);
       // raftkvs.tla:665
-      if (notEquals(fieldOf(result, 'session', $665_13), session, $665_13b) ||
+      resp = nil(iface);
+      // raftkvs.tla:666
+      if (notEquals(fieldOf(result, 'session', $666_13), session, $666_13b) ||
         notEquals(
-          fieldOf(result, 'idx', $665_41),
-          equals(session, nil(iface), $665_58) ? fieldOf(req, 'nonce', $665_77) : reqIdx,
-          $665_41b
+          fieldOf(result, 'idx', $666_41),
+          equals(session, nil(iface), $666_58) ? fieldOf(req, 'nonce', $666_77) : reqIdx,
+          $666_41b
         )) {
-        // raftkvs.tla:666
+        // raftkvs.tla:667
         frame.resp = resp;
         return label$AClient_receiveResponse;
-      } else if (!asBoolean(fieldOf(message, 'msuccess', $667_21), $667_21) &&
-        memberOf(fieldOf(result, 'value', $667_41), refusals(iface), $667_41b)) {
-        // raftkvs.tla:667
+      } else if (!asBoolean(fieldOf(message, 'msuccess', $668_21), $668_21) &&
+        memberOf(fieldOf(result, 'value', $668_41), refusals(iface), $668_41b)) {
+        // raftkvs.tla:668
         // raftkvs.tla:623
         if (!iface.write(
           frame.respCh,
-          failure(iface, iface.self, reqIdx, fieldOf(result, 'value', $668_40), isInDoubt)
+          failure(iface, iface.self, reqIdx, fieldOf(result, 'value', $669_40), isInDoubt)
         ))
           return BLOCKED;
         // raftkvs.tla:623
@@ -6483,29 +6495,29 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
         frame.isInDoubt = isInDoubt;
         return label$AClient_clientLoop;
       } else {
-        // raftkvs.tla:670
-        leader_2 = fieldOf(message, 'mleaderHint', $670_21);
         // raftkvs.tla:671
-        if (!asBoolean(fieldOf(message, 'msuccess', $671_16), $671_16) &&
-          (notEquals(leader_2, nil(iface), $671_37) || equals(session, nil(iface), $671_53))) {
-          // raftkvs.tla:672
+        leader_2 = fieldOf(message, 'mleaderHint', $671_21);
+        // raftkvs.tla:672
+        if (!asBoolean(fieldOf(message, 'msuccess', $672_16), $672_16) &&
+          (notEquals(leader_2, nil(iface), $672_37) || equals(session, nil(iface), $672_53))) {
+          // raftkvs.tla:673
           frame.leader = leader_2;
           frame.resp = resp;
           return label$AClient_sendRequest;
-        } else if (equals(session, nil(iface), $673_22)) {
-          // raftkvs.tla:673
+        } else if (equals(session, nil(iface), $674_22)) {
           // raftkvs.tla:674
-          session = equals(fieldOf(result, 'opened', $674_27), nil(iface), $674_27b)
-            ? fieldOf(req, 'session', $674_52)
-            : fieldOf(result, 'opened', $674_69);
           // raftkvs.tla:675
+          session = equals(fieldOf(result, 'opened', $675_27), nil(iface), $675_27b)
+            ? fieldOf(req, 'session', $675_52)
+            : fieldOf(result, 'opened', $675_69);
+          // raftkvs.tla:676
           frame.leader = leader_2;
           frame.resp = resp;
           frame.session = session;
           return label$AClient_sendRequest;
         } else {
-          // raftkvs.tla:676
-          if (asBoolean(fieldOf(message, 'msuccess', $676_22), $676_22)) {
+          // raftkvs.tla:677
+          if (asBoolean(fieldOf(message, 'msuccess', $677_22), $677_22)) {
             // raftkvs.tla:623
             if (!iface.write(frame.respCh, answer(iface, iface.self, req, message))) return BLOCKED;
             // raftkvs.tla:623
@@ -6520,7 +6532,7 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
             req = nil(iface);
             // raftkvs.tla:623
             isInDoubt = false;
-            // raftkvs.tla:680
+            // raftkvs.tla:681
             session = nil(iface);
           }
           frame.leader = leader_2;
@@ -6533,26 +6545,26 @@ function AClient_receiveResponse(iface: ArchetypeInterface, frame: AClientFrame)
       }
     }
     default: {
-      // raftkvs.tla:685
+      // raftkvs.tla:686
       const timeout = iface.read(frame.timeout);
       if (timeout === undefined) return BLOCKED;
       const isAbandoned = iface.read(frame.isAbandoned);
       if (isAbandoned === undefined) return BLOCKED;
-      if (!asBoolean(timeout, $685_12) && !asBoolean(isAbandoned, $685_24)) {
-        // raftkvs.tla:685
+      if (!asBoolean(timeout, $686_12) && !asBoolean(isAbandoned, $686_24)) {
+        // raftkvs.tla:686
         const fd = iface.readAt(frame.fd, leader_2);
         if (fd === undefined) return BLOCKED;
-        if (!asBoolean(fd, $685_45)) return BLOCKED;
-        // raftkvs.tla:685
+        if (!asBoolean(fd, $686_45)) return BLOCKED;
+        // raftkvs.tla:686
         const netLen = iface.readAt(frame.netLen, iface.self);
         if (netLen === undefined) return BLOCKED;
-        if (!equals(netLen, 0, $685_64)) return BLOCKED;
+        if (!equals(netLen, 0, $686_64)) return BLOCKED;
       }
-      // raftkvs.tla:686
-      isInDoubt = notEquals(session, nil(iface), $686_20);
       // raftkvs.tla:687
-      leader_2 = nil(iface);
+      isInDoubt = notEquals(session, nil(iface), $687_20);
       // raftkvs.tla:688
+      leader_2 = nil(iface);
+      // raftkvs.tla:689
       frame.leader = leader_2;
       frame.isInDoubt = isInDoubt;
       return label$AClient_sendRequest;
@@ -6590,15 +6602,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:703
+  // raftkvs.tla:704
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:704
-    if (!greaterThan(fieldOf(config, 'index', $704_13), 0, $704_13b)) return BLOCKED;
     // raftkvs.tla:705
+    if (!greaterThan(fieldOf(config, 'index', $705_13), 0, $705_13b)) return BLOCKED;
+    // raftkvs.tla:706
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6606,7 +6618,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $706_26) ? applyFunction(matchIndex, srvId, $706_53) : committed
+      () => equals(state, leader(iface), $707_26) ? applyFunction(matchIndex, srvId, $707_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6615,34 +6627,34 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:709
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $709_23), $709_15) &&
-      greaterOrEqual(written(), committed, $709_37) &&
-      lessOrEqual(fieldOf(config, 'index', $709_61), committed, $709_61b)))
-      return BLOCKED;
     // raftkvs.tla:710
-    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $710_23), $710_15) &&
+      greaterOrEqual(written(), committed, $710_37) &&
+      lessOrEqual(fieldOf(config, 'index', $710_61), committed, $710_61b)))
       return BLOCKED;
     // raftkvs.tla:711
+    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+      return BLOCKED;
+    // raftkvs.tla:712
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$48(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $711_58), $711_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $712_58), $712_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:712
+    // raftkvs.tla:713
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $712_13) &&
+    if (equals(state_2, leader(iface), $713_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $712_57), $712_50), $712_38),
+        cardinality(domain(fieldOf(now, 'sessions', $713_57), $713_50), $713_38),
         maxSessions(iface),
-        $712_38b
+        $713_38b
       )) {
-      // raftkvs.tla:714
+      // raftkvs.tla:715
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6655,16 +6667,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $715_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $716_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:716
+      // raftkvs.tla:717
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:717
+      // raftkvs.tla:718
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6702,50 +6714,50 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:796
+  // raftkvs.tla:797
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $796_20));
-    // raftkvs.tla:797
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $797_20));
+    // raftkvs.tla:798
     const state = iface.readAt(frame.state, srvId);
     if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $797_11)) {
-      // raftkvs.tla:798
+    if (notEquals(state, leader(iface), $798_11)) {
+      // raftkvs.tla:799
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $798_15), nil(iface), $798_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $799_18), 0, $799_18b)) {
-      // raftkvs.tla:799
-      // raftkvs.tla:802
+      if (!notEquals(fieldOf(changesCh, 'msource', $799_15), nil(iface), $799_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $800_18), 0, $800_18b)) {
+      // raftkvs.tla:800
+      // raftkvs.tla:803
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:803
-        if (!equals(fieldOf(known, 'old', $803_17), emptySet, $803_17b)) return BLOCKED;
         // raftkvs.tla:804
-        if (notEquals(fieldOf(known, 'new', $804_15), founders(iface), $804_15b)) {
-          // raftkvs.tla:804
+        if (!equals(fieldOf(known, 'old', $804_17), emptySet, $804_17b)) return BLOCKED;
+        // raftkvs.tla:805
+        if (notEquals(fieldOf(known, 'new', $805_15), founders(iface), $805_15b)) {
+          // raftkvs.tla:805
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $804_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $805_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:778
+      // raftkvs.tla:779
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $806_23),
+          except(config(), 'cluster', incarnation, $807_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $778_63),
-          $778_38
+          () => add(lastIndex(iface, xlog), 1, $779_63),
+          $779_38
         );
-        // raftkvs.tla:779
-        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
         // raftkvs.tla:780
+        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        // raftkvs.tla:781
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -6761,57 +6773,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$46(/* members: */ indexed),
-                  $781_46
+                  $782_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:782
+        // raftkvs.tla:783
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:783
+        // raftkvs.tla:784
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:785
+      // raftkvs.tla:786
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:807
+      // raftkvs.tla:808
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:809
+          // raftkvs.tla:810
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $809_49));
-          // raftkvs.tla:772
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $810_49));
+          // raftkvs.tla:773
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
             return BLOCKED;
-          // raftkvs.tla:773
+          // raftkvs.tla:774
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
-          // raftkvs.tla:811
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
+          // raftkvs.tla:812
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -6823,30 +6835,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $812_53), srvId, $812_53b)
+              unionWith(union(reachable, heard, $813_53), srvId, $813_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $813_43),
-              lazy(() => fieldOf(cmd(), 'value', $813_55)),
+              fieldOf(cmd(), 'server', $814_43),
+              lazy(() => fieldOf(cmd(), 'value', $814_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $814_25) &&
+            () => equals(refusal_2(), noValue(iface), $815_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $814_64),
-                fieldOf(sm, 'sessions', $814_81)
+                fieldOf(request, 'msource', $815_64),
+                fieldOf(sm, 'sessions', $815_81)
               )
           );
-          // raftkvs.tla:778
+          // raftkvs.tla:779
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -6855,17 +6867,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $815_60)),
-                  fieldOf(cmd(), 'value', $815_72)
+                  lazy(() => fieldOf(cmd(), 'server', $816_60)),
+                  fieldOf(cmd(), 'value', $816_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $778_63),
-              $778_38
+              () => add(lastIndex(iface, xlog), 1, $779_63),
+              $779_38
             );
-            // raftkvs.tla:779
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:780
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:781
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6877,105 +6889,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $816_27),
+                    /* client: */ fieldOf(request, 'msource', $817_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $816_44),
+                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $817_44),
                       record$46(/* members: */ indexed),
-                      $781_46
+                      $782_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:782
+            // raftkvs.tla:783
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:785
+          // raftkvs.tla:786
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:821
+          // raftkvs.tla:822
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $821_21));
-          const j_count = elementCount(j_set, $821_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $822_21));
+          const j_count = elementCount(j_set, $822_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $821_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $822_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $821_51), 'name', $821_51b));
-          // raftkvs.tla:822
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $822_51), 'name', $822_51b));
+          // raftkvs.tla:823
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:824
+          // raftkvs.tla:825
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $824_15), j, $824_15b), 'name', $824_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $825_15), j, $825_15b), 'name', $825_15c),
             name(),
-            $824_15d
+            $825_15d
           )) {
-            // raftkvs.tla:825
+            // raftkvs.tla:826
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $825_28), $825_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $826_28), $826_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $825_45), 'since', $825_45b),
+                fieldOf(applyFunction(joining_3, j, $826_45), 'since', $826_45b),
                 lastIndex(iface, log),
-                $825_45c
+                $826_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:772
+          // raftkvs.tla:773
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
             return BLOCKED;
-          // raftkvs.tla:773
+          // raftkvs.tla:774
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
-          // raftkvs.tla:828
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
+          // raftkvs.tla:829
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $828_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $829_54))
           );
-          // raftkvs.tla:778
+          // raftkvs.tla:779
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $829_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $830_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $778_63),
-              $778_38
+              () => add(lastIndex(iface, xlog), 1, $779_63),
+              $779_38
             );
-            // raftkvs.tla:779
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:780
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:781
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6991,102 +7003,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $781_46
+                      $782_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:782
+            // raftkvs.tla:783
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:785
+          // raftkvs.tla:786
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:834
+          // raftkvs.tla:835
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $834_35), $834_28),
-                fieldOf(config(), 'voters', $834_52),
-                $834_28b
+                domain(fieldOf(config(), 'servers', $835_35), $835_28),
+                fieldOf(config(), 'voters', $835_52),
+                $835_28b
               ),
               (k) => isMember(iface, config(), k),
-              $834_21
+              $835_21
             )
           );
-          const j_count = elementCount(j_set, $834_21);
+          const j_count = elementCount(j_set, $835_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $834_21);
-          // raftkvs.tla:772
+          const j = elementAt(j_set, iface.choose(2, j_count), $835_21);
+          // raftkvs.tla:773
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $772_9), 0, $772_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $772_29), commitIndex, $772_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
             return BLOCKED;
-          // raftkvs.tla:773
+          // raftkvs.tla:774
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $773_9)) return BLOCKED;
-          // raftkvs.tla:836
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
+          // raftkvs.tla:837
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $836_26, $836_17)) return BLOCKED;
-          // raftkvs.tla:837
+          if (!!inDomain(j, joining, $837_26, $837_17)) return BLOCKED;
+          // raftkvs.tla:838
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $837_17),
+            applyFunction(matchIndex, j, $838_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $837_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $837_63)
+              fieldOf(config(), 'index', $838_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $838_63)
             ),
-            $837_17b
+            $838_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:838
+          // raftkvs.tla:839
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $838_27))) return BLOCKED;
-          // raftkvs.tla:778
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $839_27))) return BLOCKED;
+          // raftkvs.tla:779
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $839_51), $839_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $840_51), $840_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $778_63),
-              $778_38
+              () => add(lastIndex(iface, xlog), 1, $779_63),
+              $779_38
             );
-            // raftkvs.tla:779
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:780
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:781
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -7102,33 +7114,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $781_46
+                      $782_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:782
+            // raftkvs.tla:783
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $782_56), $782_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $783_54), $783_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:785
+          // raftkvs.tla:786
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -7151,13 +7163,13 @@ class ARestoreFrame extends Frame {
 function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): number {
   const name = frame.name;
   const data = frame.data;
-  // raftkvs.tla:919
-  if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
-  // raftkvs.tla:919
-  if (!iface.write(frame.cluster, name)) return BLOCKED;
   // raftkvs.tla:920
-  if (!iface.write(frame.plog, record$50(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
+  // raftkvs.tla:920
+  if (!iface.write(frame.cluster, name)) return BLOCKED;
   // raftkvs.tla:921
+  if (!iface.write(frame.plog, record$50(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  // raftkvs.tla:922
   if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, data))) return BLOCKED;
   return DONE;
 }
@@ -7190,7 +7202,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:929
+  // raftkvs.tla:930
   frame.greeted = emptySet;
 }
 
@@ -7204,50 +7216,50 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:934
+  // raftkvs.tla:935
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:935
+    // raftkvs.tla:936
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:936
+        // raftkvs.tla:937
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $936_15) &&
-          notEquals(fieldOf(config, 'cluster', $936_43), unknown_(iface), $936_43b)))
+        if (!(equals(cluster, unknown_(iface), $937_15) &&
+          notEquals(fieldOf(config, 'cluster', $937_43), unknown_(iface), $937_43b)))
           return BLOCKED;
-        // raftkvs.tla:937
+        // raftkvs.tla:938
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $937_37), $937_15)) return BLOCKED;
-        // raftkvs.tla:938
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $938_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $938_37), $938_15)) return BLOCKED;
+        // raftkvs.tla:939
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $939_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:940
+        // raftkvs.tla:941
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $940_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $940_52), $940_45, $940_35)))
+        if (!(asBoolean(isLearner, $941_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $941_52), $941_45, $941_35)))
           return BLOCKED;
-        // raftkvs.tla:941
+        // raftkvs.tla:942
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $941_15), srvId, $941_15b), 'name', $941_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $942_15), srvId, $942_15b), 'name', $942_15c),
           incarnation,
-          $941_15d
+          $942_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:942
+        // raftkvs.tla:943
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $942_37), srvId, $942_37b), 'index', $942_37c),
-          $942_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $943_37), srvId, $943_37b), 'index', $943_37c),
+          $943_15
         ))
           return BLOCKED;
         // raftkvs.tla:150
@@ -7257,29 +7269,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:945
+        // raftkvs.tla:946
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $945_15) && asBoolean(isVouchedFor, $945_35))) return BLOCKED;
-        // raftkvs.tla:946
+        if (!(asBoolean(isLearner, $946_15) && asBoolean(isVouchedFor, $946_35))) return BLOCKED;
+        // raftkvs.tla:947
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:947
-        if (equals(fieldOf(config, 'index', $947_15), 0, $947_15b) ||
+        // raftkvs.tla:948
+        if (equals(fieldOf(config, 'index', $948_15), 0, $948_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $947_60),
-                  (j) => notEquals(applyFunction(known, j, $947_75), 'new', $947_75b),
-                  $947_53
+                  domain(known, $948_60),
+                  (j) => notEquals(applyFunction(known, j, $948_75), 'new', $948_75b),
+                  $948_53
                 ),
                 srvId,
-                $947_53b
+                $948_53b
               )
             )
           )) {
@@ -7288,22 +7300,22 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:949
+          // raftkvs.tla:950
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:950
+              // raftkvs.tla:951
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $950_55),
-                  (j) => notEquals(applyFunction(known, j, $950_70), 'data', $950_70b),
-                  $950_46
+                  domain(known, $951_55),
+                  (j) => notEquals(applyFunction(known, j, $951_70), 'data', $951_70b),
+                  $951_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:951
+              // raftkvs.tla:952
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $951_19)) return BLOCKED;
-              // raftkvs.tla:906
+              if (!asBoolean(foundingTimeout, $952_19)) return BLOCKED;
+              // raftkvs.tla:907
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -7319,8 +7331,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $907_34),
-                  fieldOf(last(), 'index', $907_58),
+                  add(commitIndex, 1, $908_34),
+                  fieldOf(last(), 'index', $908_58),
                   sm,
                   smDomain
                 )
@@ -7330,27 +7342,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $908_17),
+                    except(config, 'cluster', incarnation, $909_17),
                     'voters',
-                    () => makeSet([srvId], $908_75),
-                    $908_17
+                    () => makeSet([srvId], $909_75),
+                    $909_17
                   ),
                   'leaving',
                   emptySet,
-                  $908_17
+                  $909_17
                 )
               );
-              // raftkvs.tla:725
+              // raftkvs.tla:726
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $725_49))
+                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $726_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:726
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $726_17)))
-                return BLOCKED;
               // raftkvs.tla:727
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $727_17)))
+                return BLOCKED;
+              // raftkvs.tla:728
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -7359,27 +7371,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$51(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $909_26)
+                    /* sm: */ applyFunction(applied(), 1, $910_26)
                   ),
-                  $727_22
+                  $728_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:728
+              // raftkvs.tla:729
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:729
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $909_26))) return BLOCKED;
-              // raftkvs.tla:729
+              // raftkvs.tla:730
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $910_26))) return BLOCKED;
+              // raftkvs.tla:730
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $909_26), 'data', $729_48), $729_41)
+                domain(fieldOf(applyFunction(applied(), 1, $910_26), 'data', $730_48), $730_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:729
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $729_81))) return BLOCKED;
-              // raftkvs.tla:910
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $910_23))) return BLOCKED;
+              // raftkvs.tla:730
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $730_81))) return BLOCKED;
+              // raftkvs.tla:911
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $911_23))) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:150
@@ -7387,25 +7399,25 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:892
+              // raftkvs.tla:893
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:892
+                  // raftkvs.tla:893
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $953_49), srvId, $953_49b),
-                        $953_27
+                        unionWith(domain(known, $954_49), srvId, $954_49b),
+                        $954_27
                       ),
                       greeted,
-                      $892_22
+                      $893_22
                     )
                   );
-                  const j_count = elementCount(j_set, $892_22);
+                  const j_count = elementCount(j_set, $893_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $892_22);
-                  // raftkvs.tla:893
+                  const j = elementAt(j_set, iface.choose(3, j_count), $893_22);
+                  // raftkvs.tla:894
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -7526,19 +7538,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:895
-                  greeted = unionWith(greeted, j, $895_16);
                   // raftkvs.tla:896
+                  greeted = unionWith(greeted, j, $896_16);
+                  // raftkvs.tla:897
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:898
+                  // raftkvs.tla:899
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $898_11) && asBoolean(joinTimeout, $898_27)))
+                  if (!(notEquals(greeted, emptySet, $899_11) && asBoolean(joinTimeout, $899_27)))
                     return BLOCKED;
-                  // raftkvs.tla:899
+                  // raftkvs.tla:900
                   greeted = emptySet;
                 }
               }
@@ -7548,81 +7560,81 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:956
+        // raftkvs.tla:957
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $956_15) && memberOf(srvId, founders(iface), $956_35))) return BLOCKED;
-        // raftkvs.tla:957
+        if (!(asBoolean(isLearner, $957_15) && memberOf(srvId, founders(iface), $957_35))) return BLOCKED;
+        // raftkvs.tla:958
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $957_15)) return BLOCKED;
-        // raftkvs.tla:958
+        if (!equals(lastIndex(iface, log), 0, $958_15)) return BLOCKED;
+        // raftkvs.tla:959
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeWithPair(srvId, 'new', origins, $958_23);
-        // raftkvs.tla:959
+        const known = mergeWithPair(srvId, 'new', origins, $959_23);
+        // raftkvs.tla:960
         if (!forAll(
-          domain(known, $959_26),
-          (j) => notEquals(applyFunction(known, j, $959_41), 'data', $959_41b),
-          $959_17
+          domain(known, $960_26),
+          (j) => notEquals(applyFunction(known, j, $960_41), 'data', $960_41b),
+          $960_17
         ))
           return BLOCKED;
-        // raftkvs.tla:960
-        if (equals(contacts(iface), makeSet([srvId], $960_26), $960_15)) {
-          // raftkvs.tla:961
+        // raftkvs.tla:961
+        if (equals(contacts(iface), makeSet([srvId], $961_26), $961_15)) {
+          // raftkvs.tla:962
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $961_19)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $962_19)) return BLOCKED;
           // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $963_41), $963_22)) {
-          // raftkvs.tla:963
-          // raftkvs.tla:150
-          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
-          // raftkvs.tla:150
-          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+        } else if (subsetOf(contacts(iface), domain(known, $964_41), $964_22)) {
           // raftkvs.tla:964
+          // raftkvs.tla:150
+          if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
+          // raftkvs.tla:150
+          if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
+          // raftkvs.tla:965
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:965
+          // raftkvs.tla:966
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:966
+              // raftkvs.tla:967
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $966_35),
-                  (j) => equals(applyFunction(known, j, $966_50), 'new', $966_50b),
-                  $966_28
+                  domain(known, $967_35),
+                  (j) => equals(applyFunction(known, j, $967_50), 'new', $967_50b),
+                  $967_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:967
+              // raftkvs.tla:968
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $967_19)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $968_19)) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:968
+              // raftkvs.tla:969
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:892
+              // raftkvs.tla:893
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:892
-                  const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $969_38), $969_27), greeted, $892_22)
-                  );
-                  const j_count = elementCount(j_set, $892_22);
-                  if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $892_22);
                   // raftkvs.tla:893
+                  const j_set = iface.choices.recall() ?? iface.choices.keep(
+                    difference(difference(contacts(iface), domain(known, $970_38), $970_27), greeted, $893_22)
+                  );
+                  const j_count = elementCount(j_set, $893_22);
+                  if (j_count === 0) return BLOCKED;
+                  const j = elementAt(j_set, iface.choose(9, j_count), $893_22);
+                  // raftkvs.tla:894
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -7743,19 +7755,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:895
-                  greeted = unionWith(greeted, j, $895_16);
                   // raftkvs.tla:896
+                  greeted = unionWith(greeted, j, $896_16);
+                  // raftkvs.tla:897
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:898
+                  // raftkvs.tla:899
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $898_11) && asBoolean(joinTimeout, $898_27)))
+                  if (!(notEquals(greeted, emptySet, $899_11) && asBoolean(joinTimeout, $899_27)))
                     return BLOCKED;
-                  // raftkvs.tla:899
+                  // raftkvs.tla:900
                   greeted = emptySet;
                 }
               }
@@ -7827,25 +7839,25 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1031
-  frame.idx = 1;
   // raftkvs.tla:1032
-  frame.reply = emptyTuple;
+  frame.idx = 1;
   // raftkvs.tla:1033
-  frame.waiting = emptySet;
+  frame.reply = emptyTuple;
   // raftkvs.tla:1034
+  frame.waiting = emptySet;
+  // raftkvs.tla:1035
   frame.reads = emptyTuple;
-  // raftkvs.tla:1035
-  frame.asked = emptyTuple;
-  // raftkvs.tla:1035
-  frame.round = 0;
   // raftkvs.tla:1036
-  frame.confirmed = emptySet;
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1036
+  frame.round = 0;
   // raftkvs.tla:1037
-  frame.unasked = emptySet;
+  frame.confirmed = emptySet;
   // raftkvs.tla:1038
-  frame.successor = nil(iface);
+  frame.unasked = emptySet;
   // raftkvs.tla:1039
+  frame.successor = nil(iface);
+  // raftkvs.tla:1040
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -7870,16 +7882,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:1044
+  // raftkvs.tla:1045
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1045
+      // raftkvs.tla:1046
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1046
-      if (memberOf(fieldOf(m, 'mtype', $1046_11), clientRequests(iface), $1046_11b)) {
-        // raftkvs.tla:1046
+      // raftkvs.tla:1047
+      if (memberOf(fieldOf(m, 'mtype', $1047_11), clientRequests(iface), $1047_11b)) {
+        // raftkvs.tla:1047
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:577
@@ -8070,67 +8082,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1047
+        // raftkvs.tla:1048
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:875
+          // raftkvs.tla:876
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $875_29) && notEquals(clusterOf(iface, m), unknown_(iface), $875_49)) {
-            // raftkvs.tla:868
+          if (asBoolean(isLearner, $876_29) && notEquals(clusterOf(iface, m), unknown_(iface), $876_49)) {
+            // raftkvs.tla:869
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
-              (equals('data', 'data', $868_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69), 'data', $868_69b))) {
-              // raftkvs.tla:869
+            if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
+              (equals('data', 'data', $869_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69), 'data', $869_69b))) {
+              // raftkvs.tla:870
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $869_24), 'data', origins_3, $869_23)
+                mergeWithPair(fieldOf(m, 'msource', $870_24), 'data', origins_3, $870_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:870
+              // raftkvs.tla:871
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:875
+          // raftkvs.tla:876
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $875_29) && notEquals(clusterOf(iface, m), unknown_(iface), $875_49)) {
-            // raftkvs.tla:868
+          if (asBoolean(isLearner, $876_29) && notEquals(clusterOf(iface, m), unknown_(iface), $876_49)) {
+            // raftkvs.tla:869
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
-              (equals('data', 'data', $868_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69), 'data', $868_69b))) {
-              // raftkvs.tla:869
+            if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
+              (equals('data', 'data', $869_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69), 'data', $869_69b))) {
+              // raftkvs.tla:870
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $869_24), 'data', origins_3, $869_23)
+                mergeWithPair(fieldOf(m, 'msource', $870_24), 'data', origins_3, $870_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:870
+              // raftkvs.tla:871
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1006
-          if (notEquals(fieldOf(m, 'mtype', $1006_7), preVoteRequest(iface), $1006_7b)) {
+          // raftkvs.tla:1007
+          if (notEquals(fieldOf(m, 'mtype', $1007_7), preVoteRequest(iface), $1007_7b)) {
             // raftkvs.tla:118
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1006_46), currentTerm, $118_7)) {
+            if (greaterThan(fieldOf(m, 'mterm', $1007_46), currentTerm, $118_7)) {
               // raftkvs.tla:119
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -8179,11 +8191,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:91
                 if (asBoolean(debug(iface), $91_22)) {
                   // raftkvs.tla:91
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1006_46)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1007_46)));
                 }
               }
               // raftkvs.tla:130
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1006_46))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1007_46))) return BLOCKED;
               // raftkvs.tla:131
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:132
@@ -8192,83 +8204,83 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1007
-          if (memberOf(fieldOf(m, 'mtype', $1007_7), followerResponses(iface), $1007_7b)) {
-            // raftkvs.tla:993
+          // raftkvs.tla:1008
+          if (memberOf(fieldOf(m, 'mtype', $1008_7), followerResponses(iface), $1008_7b)) {
+            // raftkvs.tla:994
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $993_7), currentTerm, $993_7b) &&
-              equals(state, leader(iface), $993_39) &&
-              inDomain(fieldOf(m, 'msource', $993_64), matchIndex, $993_78, $993_64b)) {
-              // raftkvs.tla:994
-              if (equals(fieldOf(m, 'mtype', $994_9), appendEntriesResponse(iface), $994_9b)) {
-                // raftkvs.tla:995
+            if (equals(fieldOf(m, 'mterm', $994_7), currentTerm, $994_7b) &&
+              equals(state, leader(iface), $994_39) &&
+              inDomain(fieldOf(m, 'msource', $994_64), matchIndex, $994_78, $994_64b)) {
+              // raftkvs.tla:995
+              if (equals(fieldOf(m, 'mtype', $995_9), appendEntriesResponse(iface), $995_9b)) {
+                // raftkvs.tla:996
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $995_11), lastIndex(iface, log), $995_11b)) {
-                  // raftkvs.tla:854
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $996_11), lastIndex(iface, log), $996_11b)) {
+                  // raftkvs.tla:855
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:855
-                    if (notEquals(name(), unknown_(iface), $855_9)) {
-                      // raftkvs.tla:856
-                      if (!inDomain(fieldOf(m, 'msource', $996_22), learners, $856_17, $856_11) ||
+                    // raftkvs.tla:856
+                    if (notEquals(name(), unknown_(iface), $856_9)) {
+                      // raftkvs.tla:857
+                      if (!inDomain(fieldOf(m, 'msource', $997_22), learners, $857_17, $857_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $996_22), $856_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $997_22), $857_36),
                             'name',
-                            $856_36b
+                            $857_36b
                           ),
                           name(),
-                          $856_36c
+                          $857_36c
                         )) {
-                        // raftkvs.tla:857
+                        // raftkvs.tla:858
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.joining,
                           srvId,
                           mergeWithPair(
-                            fieldOf(m, 'msource', $996_22),
+                            fieldOf(m, 'msource', $997_22),
                             record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
-                            $857_27
+                            $858_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:858
+                        // raftkvs.tla:859
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $996_22), 0, $858_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $997_22), 0, $859_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $996_22), learners, $860_22, $860_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $860_41), $860_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $997_22), learners, $861_22, $861_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $861_41), $861_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $860_55),
+                        fieldOf(m, 'mmatchIndex', $861_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $996_22), $860_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $997_22), $861_71),
                           'since',
-                          $860_71b
+                          $861_71b
                         ),
-                        $860_55b
+                        $861_55b
                       )) {
-                      // raftkvs.tla:860
                       // raftkvs.tla:861
+                      // raftkvs.tla:862
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $996_22))
+                        without(iface, learners, fieldOf(m, 'msource', $997_22))
                       ))
                         return BLOCKED;
                     }
@@ -8454,111 +8466,111 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       equals(commitIndex, last(), $179_50) &&
                       memberOf(
                         successor,
-                        makeSet([nil(iface), fieldOf(m, 'msource', $996_72)], $179_93),
+                        makeSet([nil(iface), fieldOf(m, 'msource', $997_72)], $179_93),
                         $179_79
                       ) &&
                       (greaterThan(fieldOf(config, 'index', $180_12), 0, $180_12b) &&
-                        memberOf(fieldOf(m, 'msource', $996_72), fieldOf(config, 'voters', $180_38), $180_32) &&
+                        memberOf(fieldOf(m, 'msource', $997_72), fieldOf(config, 'voters', $180_38), $180_32) &&
                         equals(learnerOf(iface, m), unknown_(iface), $180_55) &&
                         memberOf(
-                          fieldOf(m, 'msource', $996_72),
+                          fieldOf(m, 'msource', $997_72),
                           fieldOf(versions, 'current', $180_87),
                           $180_81
                         ))) {
                       // raftkvs.tla:181
-                      successor = fieldOf(m, 'msource', $996_72);
+                      successor = fieldOf(m, 'msource', $997_72);
                       // raftkvs.tla:182
                       reply = makeTuple(
-                        timeoutNow(iface, fieldOf(m, 'mterm', $182_29), srvId, fieldOf(m, 'msource', $996_72))
+                        timeoutNow(iface, fieldOf(m, 'mterm', $182_29), srvId, fieldOf(m, 'msource', $997_72))
                       );
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $999_14), installSnapshotResponse(iface), $999_14b)) {
-                // raftkvs.tla:999
-                // raftkvs.tla:755
-                const j = lazy(() => fieldOf(m, 'msource', $755_13));
+              } else if (equals(fieldOf(m, 'mtype', $1000_14), installSnapshotResponse(iface), $1000_14b)) {
+                // raftkvs.tla:1000
+                // raftkvs.tla:756
+                const j = lazy(() => fieldOf(m, 'msource', $756_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $756_24, $756_18)
-                    ? applyFunction(active, j(), $756_43)
+                  () => inDomain(j(), active, $757_24, $757_18)
+                    ? applyFunction(active, j(), $757_43)
                     : fresh()
                 );
-                // raftkvs.tla:757
+                // raftkvs.tla:758
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $757_9),
-                  fieldOf(log, 'index', $757_32),
-                  $757_9b
+                  applyFunction(nextIndex, j(), $758_9),
+                  fieldOf(log, 'index', $758_32),
+                  $758_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $757_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $757_63), 'index', $757_63b),
-                    $757_52b
+                    fieldOf(m, 'mindex', $758_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $758_63), 'index', $758_63b),
+                    $758_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $757_85), fieldOf(was(), 'part', $757_96), $757_85b)) {
-                  // raftkvs.tla:758
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $758_39), fresh);
+                  equals(fieldOf(m, 'masked', $758_85), fieldOf(was(), 'part', $758_96), $758_85b)) {
+                  // raftkvs.tla:759
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $759_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $758_79), 'sm', $758_79b),
-                      fieldOf(acked, 'to', $758_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $759_79), 'sm', $759_79b),
+                      fieldOf(acked, 'to', $759_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:760
-                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $760_29)))
-                    return BLOCKED;
                   // raftkvs.tla:761
+                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $761_29)))
+                    return BLOCKED;
+                  // raftkvs.tla:762
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $761_36),
-                      fieldOf(sent_2, 'snapshot', $761_45),
-                      fieldOf(sent_2, 'part', $761_60),
+                      fieldOf(m, 'mterm', $762_36),
+                      fieldOf(sent_2, 'snapshot', $762_45),
+                      fieldOf(sent_2, 'part', $762_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1000_14), 0, $1000_14b)) {
-                // raftkvs.tla:1000
-                // raftkvs.tla:1000
+              } else if (equals(fieldOf(m, 'mround', $1001_14), 0, $1001_14b)) {
+                // raftkvs.tla:1001
+                // raftkvs.tla:1001
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1000_65), $1000_46)
+                  unionWith(heard, fieldOf(m, 'msource', $1001_65), $1001_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1001_14), round, $1001_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1001_34)) {
-                // raftkvs.tla:1001
-                // raftkvs.tla:1001
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1001_89), $1001_73);
+              } else if (equals(fieldOf(m, 'mround', $1002_14), round, $1002_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1002_34)) {
+                // raftkvs.tla:1002
+                // raftkvs.tla:1002
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1002_89), $1002_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1008_12), leaderRequests(iface), $1008_12b)) {
-            // raftkvs.tla:1008
-            // raftkvs.tla:979
+          } else if (memberOf(fieldOf(m, 'mtype', $1009_12), leaderRequests(iface), $1009_12b)) {
+            // raftkvs.tla:1009
+            // raftkvs.tla:980
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $979_7), currentTerm, $979_7b)) {
-              // raftkvs.tla:981
+            if (lessThan(fieldOf(m, 'mterm', $980_7), currentTerm, $980_7b)) {
+              // raftkvs.tla:982
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $981_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $982_75))
               );
             } else {
               // raftkvs.tla:139
@@ -8576,16 +8588,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:141
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $983_18), $141_7)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $984_18), $141_7)) {
                 // raftkvs.tla:141
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $983_18))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $984_18))) return BLOCKED;
               }
               // raftkvs.tla:142
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:143
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:984
-              if (equals(fieldOf(m, 'mtype', $984_9), appendEntriesRequest(iface), $984_9b)) {
+              // raftkvs.tla:985
+              if (equals(fieldOf(m, 'mtype', $985_9), appendEntriesRequest(iface), $985_9b)) {
                 // raftkvs.tla:439
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -8716,104 +8728,104 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $985_14), readIndexRequest(iface), $985_14b)) {
-                // raftkvs.tla:985
-                // raftkvs.tla:985
+              } else if (equals(fieldOf(m, 'mtype', $986_14), readIndexRequest(iface), $986_14b)) {
+                // raftkvs.tla:986
+                // raftkvs.tla:986
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $985_70),
-                    fieldOf(m, 'mround', $985_79),
+                    fieldOf(m, 'mterm', $986_70),
+                    fieldOf(m, 'mround', $986_79),
                     srvId,
-                    fieldOf(m, 'msource', $985_96)
+                    fieldOf(m, 'msource', $986_96)
                   )
                 );
-              } else if (equals(fieldOf(m, 'mtype', $986_14), timeoutNowRequest(iface), $986_14b)) {
-                // raftkvs.tla:986
+              } else if (equals(fieldOf(m, 'mtype', $987_14), timeoutNowRequest(iface), $987_14b)) {
+                // raftkvs.tla:987
                 // raftkvs.tla:187
                 if (!iface.writeAt(frame.nomination, srvId, add(fieldOf(m, 'mterm', $187_45), 1, $187_45b)))
                   return BLOCKED;
               } else {
-                // raftkvs.tla:734
+                // raftkvs.tla:735
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $734_66),
+                    fieldOf(m, 'mterm', $735_66),
                     true,
-                    fieldOf(m, 'mindex', $734_81),
-                    fieldOf(m, 'mindex', $734_91),
+                    fieldOf(m, 'mindex', $735_81),
+                    fieldOf(m, 'mindex', $735_91),
                     srvId,
-                    fieldOf(m, 'msource', $734_108)
+                    fieldOf(m, 'msource', $735_108)
                   )
                 );
-                // raftkvs.tla:735
+                // raftkvs.tla:736
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $735_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $735_40))
+                  fieldOf(m, 'mindex', $736_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $736_40))
                 )) {
-                  // raftkvs.tla:736
-                  reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $737_16), emptyTuple, $737_16b) ||
-                  notEquals(
-                    fieldOf(m, 'mpart', $737_37),
-                    add(fieldOf(had(), 'part', $737_47), 1, $737_47b),
-                    $737_37b
-                  )) {
                   // raftkvs.tla:737
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $738_16), emptyTuple, $738_16b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $738_37),
+                    add(fieldOf(had(), 'part', $738_47), 1, $738_47b),
+                    $738_37b
+                  )) {
                   // raftkvs.tla:738
+                  // raftkvs.tla:739
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $738_39),
+                      fieldOf(m, 'mterm', $739_39),
                       m,
-                      fieldOf(had(), 'part', $738_51)
+                      fieldOf(had(), 'part', $739_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:739
-                  const content = applyFunction(fieldOf(m, 'mcontent', $739_28), 1, $739_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $739_72)));
+                  // raftkvs.tla:740
+                  const content = applyFunction(fieldOf(m, 'mcontent', $740_28), 1, $740_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $740_72)));
                   const last = lazy(
                     () => record$24(
-                      /* index: */ fieldOf(m, 'mindex', $740_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $740_55)
+                      /* index: */ fieldOf(m, 'mindex', $741_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $741_55)
                     )
                   );
-                  // raftkvs.tla:741
-                  if (!asBoolean(fieldOf(content, 'isLast', $741_12), $741_12)) {
-                    // raftkvs.tla:742
+                  // raftkvs.tla:742
+                  if (!asBoolean(fieldOf(content, 'isLast', $742_12), $742_12)) {
+                    // raftkvs.tla:743
                     incoming = mergeFunctions(
                       new_(),
-                      except(had(), 'part', () => fieldOf(m, 'mpart', $742_49), $742_28),
-                      $742_21
+                      except(had(), 'part', () => fieldOf(m, 'mpart', $743_49), $743_28),
+                      $743_21
                     );
-                    // raftkvs.tla:743
+                    // raftkvs.tla:744
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $743_41),
+                        fieldOf(m, 'mterm', $744_41),
                         m,
-                        fieldOf(m, 'mpart', $743_53)
+                        fieldOf(m, 'mpart', $744_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:725
+                    // raftkvs.tla:726
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $725_49))
+                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $726_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:726
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $726_17)))
-                      return BLOCKED;
                     // raftkvs.tla:727
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $727_17)))
+                      return BLOCKED;
+                    // raftkvs.tla:728
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -8821,39 +8833,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         last(),
                         record$51(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $745_23),
+                          /* members: */ fieldOf(m, 'mmembers', $746_23),
                           /* sm: */ new_()
                         ),
-                        $727_22
+                        $728_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:728
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $745_23))) return BLOCKED;
                     // raftkvs.tla:729
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $746_23))) return BLOCKED;
+                    // raftkvs.tla:730
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:729
+                    // raftkvs.tla:730
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $729_48), $729_41)
+                      domain(fieldOf(new_(), 'data', $730_48), $730_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:729
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $729_81)))
+                    // raftkvs.tla:730
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $730_81)))
                       return BLOCKED;
-                    // raftkvs.tla:746
-                    idx = 1;
-                    // raftkvs.tla:746
-                    incoming = noParts(iface, 0, 0);
                     // raftkvs.tla:747
+                    idx = 1;
+                    // raftkvs.tla:747
+                    incoming = noParts(iface, 0, 0);
+                    // raftkvs.tla:748
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1009_12), requestVoteRequest(iface), $1009_12b)) {
-            // raftkvs.tla:1009
+          } else if (equals(fieldOf(m, 'mtype', $1010_12), requestVoteRequest(iface), $1010_12b)) {
+            // raftkvs.tla:1010
             // raftkvs.tla:269
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8879,51 +8891,51 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $276_67))
               );
             }
-            // raftkvs.tla:879
+            // raftkvs.tla:880
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $879_7)) {
-              // raftkvs.tla:880
+            if (asBoolean(isLearner_2, $880_7)) {
+              // raftkvs.tla:881
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $880_9), fieldOf(versions, 'old', $880_23), $880_9b)) {
-                // raftkvs.tla:868
+              if (memberOf(fieldOf(m, 'msource', $881_9), fieldOf(versions, 'old', $881_23), $881_9b)) {
+                // raftkvs.tla:869
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $881_55), 0, $881_55b) ? 'new' : 'data',
                     'data',
-                    $868_50
+                    $869_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69),
                       'data',
-                      $868_69b
+                      $869_69b
                     ))) {
-                  // raftkvs.tla:869
+                  // raftkvs.tla:870
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.origins,
                     srvId,
                     mergeWithPair(
-                      fieldOf(m, 'msource', $869_24),
-                      equals(fieldOf(m, 'mlastLogIndex', $880_55), 0, $880_55b) ? 'new' : 'data',
+                      fieldOf(m, 'msource', $870_24),
+                      equals(fieldOf(m, 'mlastLogIndex', $881_55), 0, $881_55b) ? 'new' : 'data',
                       origins_3,
-                      $869_23
+                      $870_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:870
+                  // raftkvs.tla:871
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1010_12), requestVoteResponse(iface), $1010_12b)) {
-            // raftkvs.tla:1010
+          } else if (equals(fieldOf(m, 'mtype', $1011_12), requestVoteResponse(iface), $1011_12b)) {
+            // raftkvs.tla:1011
             // raftkvs.tla:286
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8971,8 +8983,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1011_12), preVoteRequest(iface), $1011_12b)) {
-            // raftkvs.tla:1011
+          } else if (equals(fieldOf(m, 'mtype', $1012_12), preVoteRequest(iface), $1012_12b)) {
+            // raftkvs.tla:1012
             // raftkvs.tla:300
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -9008,8 +9020,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 fieldOf(m, 'msource', $304_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1012_12), preVoteResponse(iface), $1012_12b)) {
-            // raftkvs.tla:1012
+          } else if (equals(fieldOf(m, 'mtype', $1013_12), preVoteResponse(iface), $1013_12b)) {
+            // raftkvs.tla:1013
             // raftkvs.tla:309
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -9040,9 +9052,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1013_12), joinRequest(iface), $1013_12b)) {
-            // raftkvs.tla:1013
+          } else if (equals(fieldOf(m, 'mtype', $1014_12), joinRequest(iface), $1014_12b)) {
             // raftkvs.tla:1014
+            // raftkvs.tla:1015
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -9052,63 +9064,63 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1014_60),
+                equals(lastIndex(iface, log), 0, $1015_60),
                 srvId,
-                fieldOf(m, 'msource', $1014_94)
+                fieldOf(m, 'msource', $1015_94)
               )
             );
           } else {
-            // raftkvs.tla:885
+            // raftkvs.tla:886
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $885_7) &&
-              equals(fieldOf(m, 'mincarnation', $885_27), incarnation, $885_27b)) {
-              // raftkvs.tla:868
+            if (asBoolean(isLearner_2, $886_7) &&
+              equals(fieldOf(m, 'mincarnation', $886_27), incarnation, $886_27b)) {
+              // raftkvs.tla:869
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $868_7), origins, $868_24, $868_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $887_22), $887_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $887_53) ? 'empty' : 'new',
                   'data',
-                  $868_50
+                  $869_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $868_84), $868_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69),
                     'data',
-                    $868_69b
+                    $869_69b
                   ))) {
-                // raftkvs.tla:869
+                // raftkvs.tla:870
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.origins,
                   srvId,
                   mergeWithPair(
-                    fieldOf(m, 'msource', $869_24),
-                    !asBoolean(fieldOf(m, 'misEmpty', $886_22), $886_22)
+                    fieldOf(m, 'msource', $870_24),
+                    !asBoolean(fieldOf(m, 'misEmpty', $887_22), $887_22)
                       ? 'data'
-                      : equals(learnerOf(iface, m), unknown_(iface), $886_53) ? 'empty' : 'new',
+                      : equals(learnerOf(iface, m), unknown_(iface), $887_53) ? 'empty' : 'new',
                     origins_3,
-                    $869_23
+                    $870_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:870
+                // raftkvs.tla:871
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1018
-          if (greaterThan(len(reply, $1018_7), 0, $1018_7b)) {
+          // raftkvs.tla:1019
+          if (greaterThan(len(reply, $1019_7), 0, $1019_7b)) {
             // raftkvs.tla:103
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1018_36));
+              const plain = lazy(() => applyFunction(reply, 1, $1019_36));
               const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
               // raftkvs.tla:104
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
@@ -9219,12 +9231,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:1018
+            // raftkvs.tla:1019
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1049
+      // raftkvs.tla:1050
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -9280,43 +9292,43 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1054
-      if (equals(asked, emptyTuple, $1054_11)) {
-        // raftkvs.tla:1055
-        if (!notEquals(reads, emptyTuple, $1055_15)) return BLOCKED;
+      // raftkvs.tla:1055
+      if (equals(asked, emptyTuple, $1055_11)) {
         // raftkvs.tla:1056
+        if (!notEquals(reads, emptyTuple, $1056_15)) return BLOCKED;
+        // raftkvs.tla:1057
         const arrived = iface.readAt(frame.netLen, srvId);
         if (arrived === undefined) return BLOCKED;
         {
-          // raftkvs.tla:1056
-          if (!(equals(arrived, 0, $1056_48) ||
-            greaterOrEqual(len(reads, $1056_63), maxAppendEntries(iface), $1056_63b)))
+          // raftkvs.tla:1057
+          if (!(equals(arrived, 0, $1057_48) ||
+            greaterOrEqual(len(reads, $1057_63), maxAppendEntries(iface), $1057_63b)))
             return BLOCKED;
         }
-        // raftkvs.tla:1057
-        asked = reads;
-        // raftkvs.tla:1057
-        reads = emptyTuple;
-        // raftkvs.tla:1057
-        round = add(round, 1, $1057_51);
         // raftkvs.tla:1058
-        confirmed = makeSet([srvId], $1058_22);
+        asked = reads;
+        // raftkvs.tla:1058
+        reads = emptyTuple;
+        // raftkvs.tla:1058
+        round = add(round, 1, $1058_51);
         // raftkvs.tla:1059
-        if (notEquals(unasked, emptySet, $1059_13)) {
-          // raftkvs.tla:1059
+        confirmed = makeSet([srvId], $1059_22);
+        // raftkvs.tla:1060
+        if (notEquals(unasked, emptySet, $1060_13)) {
+          // raftkvs.tla:1060
           if (!iface.write(frame.askTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1061
-        if (!notEquals(unasked, emptySet, $1061_15)) return BLOCKED;
         // raftkvs.tla:1062
+        if (!notEquals(unasked, emptySet, $1062_15)) return BLOCKED;
+        // raftkvs.tla:1063
         const askTimeout = iface.read(frame.askTimeout);
         if (askTimeout === undefined) return BLOCKED;
-        if (!asBoolean(askTimeout, $1062_15)) return BLOCKED;
-        // raftkvs.tla:1063
+        if (!asBoolean(askTimeout, $1063_15)) return BLOCKED;
+        // raftkvs.tla:1064
         unasked = emptySet;
       }
-      // raftkvs.tla:1065
+      // raftkvs.tla:1066
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -9327,18 +9339,18 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1076
-      if (!notEquals(asked, emptyTuple, $1076_13)) return BLOCKED;
       // raftkvs.tla:1077
+      if (!notEquals(asked, emptyTuple, $1077_13)) return BLOCKED;
+      // raftkvs.tla:1078
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
-      // raftkvs.tla:1078
-      if (asBoolean(thrifty(iface), $1078_11)) {
-        // raftkvs.tla:1078
+      // raftkvs.tla:1079
+      if (asBoolean(thrifty(iface), $1079_11)) {
+        // raftkvs.tla:1079
         const members_3 = iface.readAt(frame.members, srvId);
         if (members_3 === undefined) return BLOCKED;
-        unasked = difference(fieldOf(members_3, 'voters', $1078_33), confirmed, $1078_33b);
+        unasked = difference(fieldOf(members_3, 'voters', $1079_33), confirmed, $1079_33b);
       }
       frame.unasked = unasked;
       return label$AServer_answerLoop;
@@ -9385,10 +9397,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const round = frame.round;
   let next = frame.next;
   const unasked = frame.unasked;
-  // raftkvs.tla:1067
+  // raftkvs.tla:1068
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1067_22), $1067_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1068_22), $1068_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9396,11 +9408,11 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1069
+    // raftkvs.tla:1070
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1069_13) && memberOf(next, fieldOf(members_2, 'voters', $1069_38), $1069_29) &&
-      notMemberOf(next, unasked, $1069_63)) {
+    if (notEquals(next, srvId, $1070_13) && memberOf(next, fieldOf(members_2, 'voters', $1070_38), $1070_29) &&
+      notMemberOf(next, unasked, $1070_63)) {
       // raftkvs.tla:97
       if (asBoolean(exploreFail(iface), $97_7)) {
         // raftkvs.tla:97
@@ -9440,8 +9452,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1072
-    next = add(next, 1, $1072_17);
+    // raftkvs.tla:1073
+    next = add(next, 1, $1073_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -9451,8 +9463,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1080
-  if (notEquals(asked, emptyTuple, $1080_14)) {
+  // raftkvs.tla:1081
+  if (notEquals(asked, emptyTuple, $1081_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9460,30 +9472,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1082
+    // raftkvs.tla:1083
     {
-      const request = lazy(() => head(asked, $1082_25));
-      // raftkvs.tla:1083
+      const request = lazy(() => head(asked, $1083_25));
+      // raftkvs.tla:1084
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1083_15),
+        fieldOf(request(), 'msource', $1084_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1083_48),
+          fieldOf(request(), 'mcmd', $1084_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1083_97)
+          fieldOf(request(), 'msource', $1084_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1085
-    asked = tail(asked, $1085_18);
+    // raftkvs.tla:1086
+    asked = tail(asked, $1086_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -9500,14 +9512,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1171
+  // raftkvs.tla:1172
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1172
+  // raftkvs.tla:1173
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -9521,17 +9533,17 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerAdvanceCommitIndex.serverAdvanceCommitIndexLoop', fairness: 'none', body: AServerAdvanceCommitIndex_serverAdvanceCommitIndexLoop, place: 'raftkvs.tla:518' },
   { name: 'AServerAdvanceCommitIndex.applyLoop', fairness: 'none', body: AServerAdvanceCommitIndex_applyLoop, place: 'raftkvs.tla:537' },
   { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:636' },
-  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:640' },
-  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:660' },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:700' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:793' },
-  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:918' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:931' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1041' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1066' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1079' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1171' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1172' },
+  { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:641' },
+  { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:661' },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:701' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:794' },
+  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:919' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:932' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1042' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1067' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1080' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1172' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1173' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -14127,15 +14139,15 @@ const $RaftTypes_132_16 = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup 
 const $RaftTypes_132_16b = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
 const $RaftTypes_132_16c = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
 const $RaftTypes_132_16d = site('RaftTypes.tla', 132, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $ModelProperties_142_36 = site('ModelProperties.tla', 142, 36, 'key \\in xsmDomain');
-const $ModelProperties_142_59 = site('ModelProperties.tla', 142, 59, 'xsm.data');
-const $ModelProperties_142_59b = site('ModelProperties.tla', 142, 59, 'xsm.data[key]');
 const $RaftTypes_133_6 = site('RaftTypes.tla', 133, 6, 'message.msource');
 const $RaftTypes_133_6b = site('RaftTypes.tla', 133, 6, 'message.msource # message.mdest');
 const $RaftTypes_133_24 = site('RaftTypes.tla', 133, 24, 'message.mdest');
 const $RaftTypes_133_41 = site('RaftTypes.tla', 133, 41, 'message.mtype');
 const $RaftTypes_133_41b = site('RaftTypes.tla', 133, 41, 'message.mtype = RequestVoteResponse');
+const $ModelProperties_142_36 = site('ModelProperties.tla', 142, 36, 'key \\in xsmDomain');
 const $103_31 = site('raftkvs.tla', 103, 31, 'plain.mdest');
+const $ModelProperties_142_59 = site('ModelProperties.tla', 142, 59, 'xsm.data');
+const $ModelProperties_142_59b = site('ModelProperties.tla', 142, 59, 'xsm.data[key]');
 const $RaftTypes_136_3 = site('RaftTypes.tla', 136, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
 const $104_10 = site('raftkvs.tla', 104, 10, 'isLearner[srvId]');
 const $RaftTypes_136_14 = site('RaftTypes.tla', 136, 14, '{ClientPutResponse, ClientGetResponse}');
@@ -14531,379 +14543,381 @@ const $616_21 = site('raftkvs.tla', 616, 21, 'CHOOSE r \\in waiting : TRUE');
 const $617_18 = site('raftkvs.tla', 617, 18, 'waiting \\ {request}');
 const $618_11 = site('raftkvs.tla', 618, 11, 'request.msource');
 const $639_15 = site('raftkvs.tla', 639, 15, 'reqIdx + 1');
-const $641_9 = site('raftkvs.tla', 641, 9, 'isAbandoned');
-const $645_11 = site('raftkvs.tla', 645, 11, 'leader = Nil');
-const $645_37 = site('raftkvs.tla', 645, 37, '{j \\in DOMAIN known : known[j].isMember}');
-const $645_44 = site('raftkvs.tla', 645, 44, 'DOMAIN known');
-const $645_59 = site('raftkvs.tla', 645, 59, 'known[j]');
-const $645_59b = site('raftkvs.tla', 645, 59, 'known[j].isMember');
-const $646_25 = site('raftkvs.tla', 646, 25, 'fd[i]');
-const $646_45 = site('raftkvs.tla', 646, 45, 'timeout');
-const $649_11 = site('raftkvs.tla', 649, 11, 'session = Nil');
-const $649_28 = site('raftkvs.tla', 649, 28, 'leader \\in DOMAIN known');
-const $649_39 = site('raftkvs.tla', 649, 39, 'DOMAIN known');
-const $649_55 = site('raftkvs.tla', 649, 55, 'known[leader]');
-const $649_55b = site('raftkvs.tla', 649, 55, 'known[leader].isOld');
-const $649_89 = site('raftkvs.tla', 649, 89, 'req.session');
-const $650_11 = site('raftkvs.tla', 650, 11, 'leader \\in DOMAIN known');
-const $650_22 = site('raftkvs.tla', 650, 22, 'DOMAIN known');
-const $650_39 = site('raftkvs.tla', 650, 39, 'known[leader]');
-const $650_39b = site('raftkvs.tla', 650, 39, 'known[leader].isOld');
-const $650_62 = site('raftkvs.tla', 650, 62, 'session # Nil');
-const $651_39 = site('raftkvs.tla', 651, 39, 'session = Nil');
+const $640_34 = site('raftkvs.tla', 640, 34, 'leader \\notin DOMAIN known');
+const $640_48 = site('raftkvs.tla', 640, 48, 'DOMAIN known');
+const $642_9 = site('raftkvs.tla', 642, 9, 'isAbandoned');
+const $646_11 = site('raftkvs.tla', 646, 11, 'leader = Nil');
+const $646_37 = site('raftkvs.tla', 646, 37, '{j \\in DOMAIN known : known[j].isMember}');
+const $646_44 = site('raftkvs.tla', 646, 44, 'DOMAIN known');
+const $646_59 = site('raftkvs.tla', 646, 59, 'known[j]');
+const $646_59b = site('raftkvs.tla', 646, 59, 'known[j].isMember');
+const $647_25 = site('raftkvs.tla', 647, 25, 'fd[i]');
+const $647_45 = site('raftkvs.tla', 647, 45, 'timeout');
+const $650_11 = site('raftkvs.tla', 650, 11, 'session = Nil');
+const $650_28 = site('raftkvs.tla', 650, 28, 'leader \\in DOMAIN known');
+const $650_39 = site('raftkvs.tla', 650, 39, 'DOMAIN known');
+const $650_55 = site('raftkvs.tla', 650, 55, 'known[leader]');
+const $650_55b = site('raftkvs.tla', 650, 55, 'known[leader].isOld');
+const $650_89 = site('raftkvs.tla', 650, 89, 'req.session');
+const $651_11 = site('raftkvs.tla', 651, 11, 'leader \\in DOMAIN known');
+const $651_22 = site('raftkvs.tla', 651, 22, 'DOMAIN known');
+const $651_39 = site('raftkvs.tla', 651, 39, 'known[leader]');
+const $651_39b = site('raftkvs.tla', 651, 39, 'known[leader].isOld');
+const $651_62 = site('raftkvs.tla', 651, 62, 'session # Nil');
 const $652_39 = site('raftkvs.tla', 652, 39, 'session = Nil');
-const $652_58 = site('raftkvs.tla', 652, 58, 'req.nonce');
-const $652_81 = site('raftkvs.tla', 652, 81, 'known[leader]');
-const $652_81b = site('raftkvs.tla', 652, 81, 'known[leader].cluster');
-const $655_15 = site('raftkvs.tla', 655, 15, 'timeout');
-const $663_38 = site('raftkvs.tla', 663, 38, 'message.mresponse');
-const $665_13 = site('raftkvs.tla', 665, 13, 'result.session');
-const $665_13b = site('raftkvs.tla', 665, 13, 'result.session # session');
-const $665_41 = site('raftkvs.tla', 665, 41, 'result.idx');
-const $665_41b = site('raftkvs.tla', 665, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
-const $665_58 = site('raftkvs.tla', 665, 58, 'session = Nil');
-const $665_77 = site('raftkvs.tla', 665, 77, 'req.nonce');
-const $667_21 = site('raftkvs.tla', 667, 21, 'message.msuccess');
-const $667_41 = site('raftkvs.tla', 667, 41, 'result.value');
-const $667_41b = site('raftkvs.tla', 667, 41, 'result.value \\in Refusals');
-const $668_40 = site('raftkvs.tla', 668, 40, 'result.value');
-const $670_21 = site('raftkvs.tla', 670, 21, 'message.mleaderHint');
-const $671_16 = site('raftkvs.tla', 671, 16, 'message.msuccess');
-const $671_37 = site('raftkvs.tla', 671, 37, 'leader # Nil');
-const $671_53 = site('raftkvs.tla', 671, 53, 'session = Nil');
-const $673_22 = site('raftkvs.tla', 673, 22, 'session = Nil');
-const $674_27 = site('raftkvs.tla', 674, 27, 'result.opened');
-const $674_27b = site('raftkvs.tla', 674, 27, 'result.opened = Nil');
-const $674_52 = site('raftkvs.tla', 674, 52, 'req.session');
-const $674_69 = site('raftkvs.tla', 674, 69, 'result.opened');
-const $676_22 = site('raftkvs.tla', 676, 22, 'message.msuccess');
-const $685_12 = site('raftkvs.tla', 685, 12, 'timeout');
-const $685_24 = site('raftkvs.tla', 685, 24, 'isAbandoned');
-const $685_45 = site('raftkvs.tla', 685, 45, 'fd[leader]');
-const $685_64 = site('raftkvs.tla', 685, 64, 'netLen[self] = 0');
-const $686_20 = site('raftkvs.tla', 686, 20, 'session # Nil');
-const $704_13 = site('raftkvs.tla', 704, 13, 'config.index');
-const $704_13b = site('raftkvs.tla', 704, 13, 'config.index > 0');
-const $706_26 = site('raftkvs.tla', 706, 26, 'state[srvId] = Leader');
-const $706_53 = site('raftkvs.tla', 706, 53, 'matchIndex[srvId][srvId]');
-const $709_15 = site('raftkvs.tla', 709, 15, 'start > xlog.index');
-const $709_23 = site('raftkvs.tla', 709, 23, 'xlog.index');
-const $709_37 = site('raftkvs.tla', 709, 37, 'written >= committed');
-const $709_61 = site('raftkvs.tla', 709, 61, 'config.index');
-const $709_61b = site('raftkvs.tla', 709, 61, 'config.index <= committed');
-const $711_50 = site('raftkvs.tla', 711, 50, 'start - xlog.index');
-const $711_58 = site('raftkvs.tla', 711, 58, 'xlog.index');
-const $712_13 = site('raftkvs.tla', 712, 13, 'state[srvId] = Leader');
-const $712_38 = site('raftkvs.tla', 712, 38, 'Cardinality(DOMAIN now.sessions)');
-const $712_38b = site('raftkvs.tla', 712, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $712_50 = site('raftkvs.tla', 712, 50, 'DOMAIN now.sessions');
-const $712_57 = site('raftkvs.tla', 712, 57, 'now.sessions');
-const $715_90 = site('raftkvs.tla', 715, 90, 'before.sm');
-const $725_49 = site('raftkvs.tla', 725, 49, 'last.index');
-const $726_17 = site('raftkvs.tla', 726, 17, 'last @@ [entries |-> <<>>]');
-const $727_22 = site('raftkvs.tla', 727, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $729_41 = site('raftkvs.tla', 729, 41, 'DOMAIN xsm.data');
-const $729_48 = site('raftkvs.tla', 729, 48, 'xsm.data');
-const $729_81 = site('raftkvs.tla', 729, 81, 'last.index');
-const $734_66 = site('raftkvs.tla', 734, 66, 'm.mterm');
-const $734_81 = site('raftkvs.tla', 734, 81, 'm.mindex');
-const $734_91 = site('raftkvs.tla', 734, 91, 'm.mindex');
-const $734_108 = site('raftkvs.tla', 734, 108, 'm.msource');
-const $735_30 = site('raftkvs.tla', 735, 30, 'm.mindex');
-const $735_40 = site('raftkvs.tla', 735, 40, 'm.mindexTerm');
-const $737_16 = site('raftkvs.tla', 737, 16, 'm.mcontent');
-const $737_16b = site('raftkvs.tla', 737, 16, 'm.mcontent = <<>>');
-const $737_37 = site('raftkvs.tla', 737, 37, 'm.mpart');
-const $737_37b = site('raftkvs.tla', 737, 37, 'm.mpart # had.part + 1');
-const $737_47 = site('raftkvs.tla', 737, 47, 'had.part');
-const $737_47b = site('raftkvs.tla', 737, 47, 'had.part + 1');
-const $738_39 = site('raftkvs.tla', 738, 39, 'm.mterm');
-const $738_51 = site('raftkvs.tla', 738, 51, 'had.part');
-const $739_28 = site('raftkvs.tla', 739, 28, 'm.mcontent');
-const $739_28b = site('raftkvs.tla', 739, 28, 'm.mcontent[1]');
-const $739_72 = site('raftkvs.tla', 739, 72, 'm.mopened');
-const $740_36 = site('raftkvs.tla', 740, 36, 'm.mindex');
-const $740_55 = site('raftkvs.tla', 740, 55, 'm.mindexTerm');
-const $741_12 = site('raftkvs.tla', 741, 12, 'content.isLast');
-const $742_21 = site('raftkvs.tla', 742, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
-const $742_28 = site('raftkvs.tla', 742, 28, '[had EXCEPT !.part = m.mpart]');
-const $742_49 = site('raftkvs.tla', 742, 49, 'm.mpart');
-const $743_41 = site('raftkvs.tla', 743, 41, 'm.mterm');
-const $743_53 = site('raftkvs.tla', 743, 53, 'm.mpart');
-const $745_23 = site('raftkvs.tla', 745, 23, 'm.mmembers');
-const $755_13 = site('raftkvs.tla', 755, 13, 'm.msource');
-const $756_18 = site('raftkvs.tla', 756, 18, 'j \\in DOMAIN active');
-const $756_24 = site('raftkvs.tla', 756, 24, 'DOMAIN active');
-const $756_43 = site('raftkvs.tla', 756, 43, 'active[j]');
-const $757_9 = site('raftkvs.tla', 757, 9, 'nextIndex[srvId][j]');
-const $757_9b = site('raftkvs.tla', 757, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $757_32 = site('raftkvs.tla', 757, 32, 'log[srvId].index');
-const $757_52 = site('raftkvs.tla', 757, 52, 'm.mindex');
-const $757_52b = site('raftkvs.tla', 757, 52, 'm.mindex = was.snapshot.index');
-const $757_63 = site('raftkvs.tla', 757, 63, 'was.snapshot');
-const $757_63b = site('raftkvs.tla', 757, 63, 'was.snapshot.index');
-const $757_85 = site('raftkvs.tla', 757, 85, 'm.masked');
-const $757_85b = site('raftkvs.tla', 757, 85, 'm.masked = was.part');
-const $757_96 = site('raftkvs.tla', 757, 96, 'was.part');
-const $758_39 = site('raftkvs.tla', 758, 39, 'm.mpart');
-const $758_79 = site('raftkvs.tla', 758, 79, 'acked.snapshot');
-const $758_79b = site('raftkvs.tla', 758, 79, 'acked.snapshot.sm');
-const $758_98 = site('raftkvs.tla', 758, 98, 'acked.to');
-const $760_29 = site('raftkvs.tla', 760, 29, '(j :> sent) @@ active');
-const $761_36 = site('raftkvs.tla', 761, 36, 'm.mterm');
-const $761_45 = site('raftkvs.tla', 761, 45, 'sent.snapshot');
-const $761_60 = site('raftkvs.tla', 761, 60, 'sent.part');
-const $772_9 = site('raftkvs.tla', 772, 9, 'config.index');
-const $772_9b = site('raftkvs.tla', 772, 9, 'config.index > 0');
-const $772_29 = site('raftkvs.tla', 772, 29, 'config.index');
-const $772_29b = site('raftkvs.tla', 772, 29, 'config.index <= commitIndex[srvId]');
-const $773_9 = site('raftkvs.tla', 773, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $778_38 = site('raftkvs.tla', 778, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $778_63 = site('raftkvs.tla', 778, 63, 'LastIndex(xlog) + 1');
-const $781_46 = site('raftkvs.tla', 781, 46, 'command @@ [members |-> indexed]');
-const $782_52 = site('raftkvs.tla', 782, 52, 'Len(indexed.servers)');
-const $782_56 = site('raftkvs.tla', 782, 56, 'indexed.servers');
-const $783_50 = site('raftkvs.tla', 783, 50, 'Len(indexed.servers)');
-const $783_54 = site('raftkvs.tla', 783, 54, 'indexed.servers');
-const $796_20 = site('raftkvs.tla', 796, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $797_11 = site('raftkvs.tla', 797, 11, 'state[srvId] # Leader');
-const $798_15 = site('raftkvs.tla', 798, 15, 'changesCh[srvId].msource');
-const $798_15b = site('raftkvs.tla', 798, 15, 'changesCh[srvId].msource # Nil');
-const $799_18 = site('raftkvs.tla', 799, 18, 'config.index');
-const $799_18b = site('raftkvs.tla', 799, 18, 'config.index = 0');
-const $803_17 = site('raftkvs.tla', 803, 17, 'known.old');
-const $803_17b = site('raftkvs.tla', 803, 17, 'known.old = {}');
-const $804_15 = site('raftkvs.tla', 804, 15, 'known.new');
-const $804_15b = site('raftkvs.tla', 804, 15, 'known.new # Founders');
-const $804_45 = site('raftkvs.tla', 804, 45, 'LastIndex(log[srvId]) = 0');
-const $806_23 = site('raftkvs.tla', 806, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $809_49 = site('raftkvs.tla', 809, 49, 'request.mcmd');
-const $812_53 = site('raftkvs.tla', 812, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $812_53b = site('raftkvs.tla', 812, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $813_43 = site('raftkvs.tla', 813, 43, 'cmd.server');
-const $813_55 = site('raftkvs.tla', 813, 55, 'cmd.value');
-const $814_25 = site('raftkvs.tla', 814, 25, 'refusal = NoValue');
-const $814_64 = site('raftkvs.tla', 814, 64, 'request.msource');
-const $814_81 = site('raftkvs.tla', 814, 81, 'sm[srvId].sessions');
-const $815_60 = site('raftkvs.tla', 815, 60, 'cmd.server');
-const $815_72 = site('raftkvs.tla', 815, 72, 'cmd.value');
-const $816_27 = site('raftkvs.tla', 816, 27, 'request.msource');
-const $816_44 = site('raftkvs.tla', 816, 44, 'cmd @@ [refusal |-> refusal]');
-const $821_21 = site('raftkvs.tla', 821, 21, 'DOMAIN joining[srvId]');
-const $821_51 = site('raftkvs.tla', 821, 51, 'joining[srvId][j]');
-const $821_51b = site('raftkvs.tla', 821, 51, 'joining[srvId][j].name');
-const $824_15 = site('raftkvs.tla', 824, 15, 'config.incarnations');
-const $824_15b = site('raftkvs.tla', 824, 15, 'config.incarnations[j]');
-const $824_15c = site('raftkvs.tla', 824, 15, 'config.incarnations[j].name');
-const $824_15d = site('raftkvs.tla', 824, 15, 'config.incarnations[j].name = name');
-const $825_19 = site('raftkvs.tla', 825, 19, 'j \\notin config.voters');
-const $825_28 = site('raftkvs.tla', 825, 28, 'config.voters');
-const $825_45 = site('raftkvs.tla', 825, 45, 'joining[srvId][j]');
-const $825_45b = site('raftkvs.tla', 825, 45, 'joining[srvId][j].since');
-const $825_45c = site('raftkvs.tla', 825, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $828_54 = site('raftkvs.tla', 828, 54, 'LastIndex(log[srvId]) + 1');
-const $829_27 = site('raftkvs.tla', 829, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $834_21 = site('raftkvs.tla', 834, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $834_28 = site('raftkvs.tla', 834, 28, 'DOMAIN config.servers');
-const $834_28b = site('raftkvs.tla', 834, 28, 'DOMAIN config.servers \\ config.voters');
-const $834_35 = site('raftkvs.tla', 834, 35, 'config.servers');
-const $834_52 = site('raftkvs.tla', 834, 52, 'config.voters');
-const $836_17 = site('raftkvs.tla', 836, 17, 'j \\notin DOMAIN joining[srvId]');
-const $836_26 = site('raftkvs.tla', 836, 26, 'DOMAIN joining[srvId]');
-const $837_17 = site('raftkvs.tla', 837, 17, 'matchIndex[srvId][j]');
-const $837_17b = site('raftkvs.tla', 837, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $837_49 = site('raftkvs.tla', 837, 49, 'config.index');
-const $837_63 = site('raftkvs.tla', 837, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $838_27 = site('raftkvs.tla', 838, 27, 'heard[srvId] \\cup {j}');
-const $839_25 = site('raftkvs.tla', 839, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $839_51 = site('raftkvs.tla', 839, 51, '@ \\cup {j}');
-const $855_9 = site('raftkvs.tla', 855, 9, 'name # Unknown');
-const $856_11 = site('raftkvs.tla', 856, 11, 'j \\in DOMAIN learners');
-const $856_17 = site('raftkvs.tla', 856, 17, 'DOMAIN learners');
-const $856_36 = site('raftkvs.tla', 856, 36, 'learners[j]');
-const $856_36b = site('raftkvs.tla', 856, 36, 'learners[j].name');
-const $856_36c = site('raftkvs.tla', 856, 36, 'learners[j].name # name');
-const $857_27 = site('raftkvs.tla', 857, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $858_30 = site('raftkvs.tla', 858, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $860_16 = site('raftkvs.tla', 860, 16, 'j \\in DOMAIN learners');
-const $860_22 = site('raftkvs.tla', 860, 22, 'DOMAIN learners');
-const $860_41 = site('raftkvs.tla', 860, 41, 'm.msuccess');
-const $860_55 = site('raftkvs.tla', 860, 55, 'm.mmatchIndex');
-const $860_55b = site('raftkvs.tla', 860, 55, 'm.mmatchIndex > learners[j].since');
-const $860_71 = site('raftkvs.tla', 860, 71, 'learners[j]');
-const $860_71b = site('raftkvs.tla', 860, 71, 'learners[j].since');
-const $868_7 = site('raftkvs.tla', 868, 7, 'm.msource');
-const $868_7b = site('raftkvs.tla', 868, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $868_24 = site('raftkvs.tla', 868, 24, 'DOMAIN origins[srvId]');
-const $868_50 = site('raftkvs.tla', 868, 50, 'origin = "data"');
-const $868_69 = site('raftkvs.tla', 868, 69, 'origins[srvId][m.msource]');
-const $868_69b = site('raftkvs.tla', 868, 69, 'origins[srvId][m.msource] # "data"');
-const $868_84 = site('raftkvs.tla', 868, 84, 'm.msource');
-const $869_23 = site('raftkvs.tla', 869, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $869_24 = site('raftkvs.tla', 869, 24, 'm.msource');
-const $875_29 = site('raftkvs.tla', 875, 29, 'isLearner[srvId]');
-const $875_49 = site('raftkvs.tla', 875, 49, 'ClusterOf(m) # Unknown');
-const $879_7 = site('raftkvs.tla', 879, 7, 'isLearner[srvId]');
-const $880_9 = site('raftkvs.tla', 880, 9, 'm.msource');
-const $880_9b = site('raftkvs.tla', 880, 9, 'm.msource \\in versions.old');
-const $880_23 = site('raftkvs.tla', 880, 23, 'versions.old');
-const $880_55 = site('raftkvs.tla', 880, 55, 'm.mlastLogIndex');
-const $880_55b = site('raftkvs.tla', 880, 55, 'm.mlastLogIndex = 0');
-const $885_7 = site('raftkvs.tla', 885, 7, 'isLearner[srvId]');
-const $885_27 = site('raftkvs.tla', 885, 27, 'm.mincarnation');
-const $885_27b = site('raftkvs.tla', 885, 27, 'm.mincarnation = incarnation[srvId]');
-const $886_22 = site('raftkvs.tla', 886, 22, 'm.misEmpty');
-const $886_53 = site('raftkvs.tla', 886, 53, 'LearnerOf(m) = Unknown');
-const $892_22 = site('raftkvs.tla', 892, 22, 'silent \\ greeted');
-const $895_16 = site('raftkvs.tla', 895, 16, 'greeted \\cup {j}');
-const $898_11 = site('raftkvs.tla', 898, 11, 'greeted # {}');
-const $898_27 = site('raftkvs.tla', 898, 27, 'joinTimeout');
-const $907_34 = site('raftkvs.tla', 907, 34, 'commitIndex[srvId] + 1');
-const $907_58 = site('raftkvs.tla', 907, 58, 'last.index');
-const $908_17 = site('raftkvs.tla', 908, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $908_75 = site('raftkvs.tla', 908, 75, '{srvId}');
-const $909_26 = site('raftkvs.tla', 909, 26, 'applied[1]');
-const $910_23 = site('raftkvs.tla', 910, 23, 'alone.cluster');
-const $936_15 = site('raftkvs.tla', 936, 15, 'cluster[srvId] = Unknown');
-const $936_43 = site('raftkvs.tla', 936, 43, 'config.cluster');
-const $936_43b = site('raftkvs.tla', 936, 43, 'config.cluster # Unknown');
-const $937_15 = site('raftkvs.tla', 937, 15, 'commitIndex[srvId] >= config.index');
-const $937_37 = site('raftkvs.tla', 937, 37, 'config.index');
-const $938_27 = site('raftkvs.tla', 938, 27, 'config.cluster');
-const $940_15 = site('raftkvs.tla', 940, 15, 'isLearner[srvId]');
-const $940_35 = site('raftkvs.tla', 940, 35, 'srvId \\in DOMAIN config.incarnations');
-const $940_45 = site('raftkvs.tla', 940, 45, 'DOMAIN config.incarnations');
-const $940_52 = site('raftkvs.tla', 940, 52, 'config.incarnations');
-const $941_15 = site('raftkvs.tla', 941, 15, 'config.incarnations');
-const $941_15b = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId]');
-const $941_15c = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId].name');
-const $941_15d = site('raftkvs.tla', 941, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $942_15 = site('raftkvs.tla', 942, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $942_37 = site('raftkvs.tla', 942, 37, 'config.incarnations');
-const $942_37b = site('raftkvs.tla', 942, 37, 'config.incarnations[srvId]');
-const $942_37c = site('raftkvs.tla', 942, 37, 'config.incarnations[srvId].index');
-const $945_15 = site('raftkvs.tla', 945, 15, 'isLearner[srvId]');
-const $945_35 = site('raftkvs.tla', 945, 35, 'isVouchedFor[srvId]');
-const $947_15 = site('raftkvs.tla', 947, 15, 'config.index');
-const $947_15b = site('raftkvs.tla', 947, 15, 'config.index = 0');
-const $947_53 = site('raftkvs.tla', 947, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $947_53b = site('raftkvs.tla', 947, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $947_60 = site('raftkvs.tla', 947, 60, 'DOMAIN known');
-const $947_75 = site('raftkvs.tla', 947, 75, 'known[j]');
-const $947_75b = site('raftkvs.tla', 947, 75, 'known[j] # "new"');
-const $950_46 = site('raftkvs.tla', 950, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $950_55 = site('raftkvs.tla', 950, 55, 'DOMAIN known');
-const $950_70 = site('raftkvs.tla', 950, 70, 'known[j]');
-const $950_70b = site('raftkvs.tla', 950, 70, 'known[j] # "data"');
-const $951_19 = site('raftkvs.tla', 951, 19, 'foundingTimeout');
-const $953_27 = site('raftkvs.tla', 953, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $953_49 = site('raftkvs.tla', 953, 49, 'DOMAIN known');
-const $953_49b = site('raftkvs.tla', 953, 49, 'DOMAIN known \\cup {srvId}');
-const $956_15 = site('raftkvs.tla', 956, 15, 'isLearner[srvId]');
-const $956_35 = site('raftkvs.tla', 956, 35, 'srvId \\in Founders');
-const $957_15 = site('raftkvs.tla', 957, 15, 'LastIndex(log[srvId]) = 0');
-const $958_23 = site('raftkvs.tla', 958, 23, '(srvId :> "new") @@ origins[srvId]');
-const $959_17 = site('raftkvs.tla', 959, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $959_26 = site('raftkvs.tla', 959, 26, 'DOMAIN known');
-const $959_41 = site('raftkvs.tla', 959, 41, 'known[j]');
-const $959_41b = site('raftkvs.tla', 959, 41, 'known[j] # "data"');
-const $960_15 = site('raftkvs.tla', 960, 15, 'Contacts = {srvId}');
-const $960_26 = site('raftkvs.tla', 960, 26, '{srvId}');
-const $961_19 = site('raftkvs.tla', 961, 19, 'foundingTimeout');
-const $963_22 = site('raftkvs.tla', 963, 22, 'Contacts \\subseteq DOMAIN known');
-const $963_41 = site('raftkvs.tla', 963, 41, 'DOMAIN known');
-const $966_28 = site('raftkvs.tla', 966, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $966_35 = site('raftkvs.tla', 966, 35, 'DOMAIN known');
-const $966_50 = site('raftkvs.tla', 966, 50, 'known[j]');
-const $966_50b = site('raftkvs.tla', 966, 50, 'known[j] = "new"');
-const $967_19 = site('raftkvs.tla', 967, 19, 'foundingTimeout');
-const $969_27 = site('raftkvs.tla', 969, 27, 'Contacts \\ DOMAIN known');
-const $969_38 = site('raftkvs.tla', 969, 38, 'DOMAIN known');
-const $979_7 = site('raftkvs.tla', 979, 7, 'm.mterm');
-const $979_7b = site('raftkvs.tla', 979, 7, 'm.mterm < currentTerm[srvId]');
-const $981_75 = site('raftkvs.tla', 981, 75, 'm.msource');
-const $983_18 = site('raftkvs.tla', 983, 18, 'm.msource');
-const $984_9 = site('raftkvs.tla', 984, 9, 'm.mtype');
-const $984_9b = site('raftkvs.tla', 984, 9, 'm.mtype = AppendEntriesRequest');
-const $985_14 = site('raftkvs.tla', 985, 14, 'm.mtype');
-const $985_14b = site('raftkvs.tla', 985, 14, 'm.mtype = ReadIndexRequest');
-const $985_70 = site('raftkvs.tla', 985, 70, 'm.mterm');
-const $985_79 = site('raftkvs.tla', 985, 79, 'm.mround');
-const $985_96 = site('raftkvs.tla', 985, 96, 'm.msource');
+const $653_39 = site('raftkvs.tla', 653, 39, 'session = Nil');
+const $653_58 = site('raftkvs.tla', 653, 58, 'req.nonce');
+const $653_81 = site('raftkvs.tla', 653, 81, 'known[leader]');
+const $653_81b = site('raftkvs.tla', 653, 81, 'known[leader].cluster');
+const $656_15 = site('raftkvs.tla', 656, 15, 'timeout');
+const $664_38 = site('raftkvs.tla', 664, 38, 'message.mresponse');
+const $666_13 = site('raftkvs.tla', 666, 13, 'result.session');
+const $666_13b = site('raftkvs.tla', 666, 13, 'result.session # session');
+const $666_41 = site('raftkvs.tla', 666, 41, 'result.idx');
+const $666_41b = site('raftkvs.tla', 666, 41, 'result.idx # (IF session = Nil THEN req.nonce ELSE reqIdx)');
+const $666_58 = site('raftkvs.tla', 666, 58, 'session = Nil');
+const $666_77 = site('raftkvs.tla', 666, 77, 'req.nonce');
+const $668_21 = site('raftkvs.tla', 668, 21, 'message.msuccess');
+const $668_41 = site('raftkvs.tla', 668, 41, 'result.value');
+const $668_41b = site('raftkvs.tla', 668, 41, 'result.value \\in Refusals');
+const $669_40 = site('raftkvs.tla', 669, 40, 'result.value');
+const $671_21 = site('raftkvs.tla', 671, 21, 'message.mleaderHint');
+const $672_16 = site('raftkvs.tla', 672, 16, 'message.msuccess');
+const $672_37 = site('raftkvs.tla', 672, 37, 'leader # Nil');
+const $672_53 = site('raftkvs.tla', 672, 53, 'session = Nil');
+const $674_22 = site('raftkvs.tla', 674, 22, 'session = Nil');
+const $675_27 = site('raftkvs.tla', 675, 27, 'result.opened');
+const $675_27b = site('raftkvs.tla', 675, 27, 'result.opened = Nil');
+const $675_52 = site('raftkvs.tla', 675, 52, 'req.session');
+const $675_69 = site('raftkvs.tla', 675, 69, 'result.opened');
+const $677_22 = site('raftkvs.tla', 677, 22, 'message.msuccess');
+const $686_12 = site('raftkvs.tla', 686, 12, 'timeout');
+const $686_24 = site('raftkvs.tla', 686, 24, 'isAbandoned');
+const $686_45 = site('raftkvs.tla', 686, 45, 'fd[leader]');
+const $686_64 = site('raftkvs.tla', 686, 64, 'netLen[self] = 0');
+const $687_20 = site('raftkvs.tla', 687, 20, 'session # Nil');
+const $705_13 = site('raftkvs.tla', 705, 13, 'config.index');
+const $705_13b = site('raftkvs.tla', 705, 13, 'config.index > 0');
+const $707_26 = site('raftkvs.tla', 707, 26, 'state[srvId] = Leader');
+const $707_53 = site('raftkvs.tla', 707, 53, 'matchIndex[srvId][srvId]');
+const $710_15 = site('raftkvs.tla', 710, 15, 'start > xlog.index');
+const $710_23 = site('raftkvs.tla', 710, 23, 'xlog.index');
+const $710_37 = site('raftkvs.tla', 710, 37, 'written >= committed');
+const $710_61 = site('raftkvs.tla', 710, 61, 'config.index');
+const $710_61b = site('raftkvs.tla', 710, 61, 'config.index <= committed');
+const $712_50 = site('raftkvs.tla', 712, 50, 'start - xlog.index');
+const $712_58 = site('raftkvs.tla', 712, 58, 'xlog.index');
+const $713_13 = site('raftkvs.tla', 713, 13, 'state[srvId] = Leader');
+const $713_38 = site('raftkvs.tla', 713, 38, 'Cardinality(DOMAIN now.sessions)');
+const $713_38b = site('raftkvs.tla', 713, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $713_50 = site('raftkvs.tla', 713, 50, 'DOMAIN now.sessions');
+const $713_57 = site('raftkvs.tla', 713, 57, 'now.sessions');
+const $716_90 = site('raftkvs.tla', 716, 90, 'before.sm');
+const $726_49 = site('raftkvs.tla', 726, 49, 'last.index');
+const $727_17 = site('raftkvs.tla', 727, 17, 'last @@ [entries |-> <<>>]');
+const $728_22 = site('raftkvs.tla', 728, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $730_41 = site('raftkvs.tla', 730, 41, 'DOMAIN xsm.data');
+const $730_48 = site('raftkvs.tla', 730, 48, 'xsm.data');
+const $730_81 = site('raftkvs.tla', 730, 81, 'last.index');
+const $735_66 = site('raftkvs.tla', 735, 66, 'm.mterm');
+const $735_81 = site('raftkvs.tla', 735, 81, 'm.mindex');
+const $735_91 = site('raftkvs.tla', 735, 91, 'm.mindex');
+const $735_108 = site('raftkvs.tla', 735, 108, 'm.msource');
+const $736_30 = site('raftkvs.tla', 736, 30, 'm.mindex');
+const $736_40 = site('raftkvs.tla', 736, 40, 'm.mindexTerm');
+const $738_16 = site('raftkvs.tla', 738, 16, 'm.mcontent');
+const $738_16b = site('raftkvs.tla', 738, 16, 'm.mcontent = <<>>');
+const $738_37 = site('raftkvs.tla', 738, 37, 'm.mpart');
+const $738_37b = site('raftkvs.tla', 738, 37, 'm.mpart # had.part + 1');
+const $738_47 = site('raftkvs.tla', 738, 47, 'had.part');
+const $738_47b = site('raftkvs.tla', 738, 47, 'had.part + 1');
+const $739_39 = site('raftkvs.tla', 739, 39, 'm.mterm');
+const $739_51 = site('raftkvs.tla', 739, 51, 'had.part');
+const $740_28 = site('raftkvs.tla', 740, 28, 'm.mcontent');
+const $740_28b = site('raftkvs.tla', 740, 28, 'm.mcontent[1]');
+const $740_72 = site('raftkvs.tla', 740, 72, 'm.mopened');
+const $741_36 = site('raftkvs.tla', 741, 36, 'm.mindex');
+const $741_55 = site('raftkvs.tla', 741, 55, 'm.mindexTerm');
+const $742_12 = site('raftkvs.tla', 742, 12, 'content.isLast');
+const $743_21 = site('raftkvs.tla', 743, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
+const $743_28 = site('raftkvs.tla', 743, 28, '[had EXCEPT !.part = m.mpart]');
+const $743_49 = site('raftkvs.tla', 743, 49, 'm.mpart');
+const $744_41 = site('raftkvs.tla', 744, 41, 'm.mterm');
+const $744_53 = site('raftkvs.tla', 744, 53, 'm.mpart');
+const $746_23 = site('raftkvs.tla', 746, 23, 'm.mmembers');
+const $756_13 = site('raftkvs.tla', 756, 13, 'm.msource');
+const $757_18 = site('raftkvs.tla', 757, 18, 'j \\in DOMAIN active');
+const $757_24 = site('raftkvs.tla', 757, 24, 'DOMAIN active');
+const $757_43 = site('raftkvs.tla', 757, 43, 'active[j]');
+const $758_9 = site('raftkvs.tla', 758, 9, 'nextIndex[srvId][j]');
+const $758_9b = site('raftkvs.tla', 758, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $758_32 = site('raftkvs.tla', 758, 32, 'log[srvId].index');
+const $758_52 = site('raftkvs.tla', 758, 52, 'm.mindex');
+const $758_52b = site('raftkvs.tla', 758, 52, 'm.mindex = was.snapshot.index');
+const $758_63 = site('raftkvs.tla', 758, 63, 'was.snapshot');
+const $758_63b = site('raftkvs.tla', 758, 63, 'was.snapshot.index');
+const $758_85 = site('raftkvs.tla', 758, 85, 'm.masked');
+const $758_85b = site('raftkvs.tla', 758, 85, 'm.masked = was.part');
+const $758_96 = site('raftkvs.tla', 758, 96, 'was.part');
+const $759_39 = site('raftkvs.tla', 759, 39, 'm.mpart');
+const $759_79 = site('raftkvs.tla', 759, 79, 'acked.snapshot');
+const $759_79b = site('raftkvs.tla', 759, 79, 'acked.snapshot.sm');
+const $759_98 = site('raftkvs.tla', 759, 98, 'acked.to');
+const $761_29 = site('raftkvs.tla', 761, 29, '(j :> sent) @@ active');
+const $762_36 = site('raftkvs.tla', 762, 36, 'm.mterm');
+const $762_45 = site('raftkvs.tla', 762, 45, 'sent.snapshot');
+const $762_60 = site('raftkvs.tla', 762, 60, 'sent.part');
+const $773_9 = site('raftkvs.tla', 773, 9, 'config.index');
+const $773_9b = site('raftkvs.tla', 773, 9, 'config.index > 0');
+const $773_29 = site('raftkvs.tla', 773, 29, 'config.index');
+const $773_29b = site('raftkvs.tla', 773, 29, 'config.index <= commitIndex[srvId]');
+const $774_9 = site('raftkvs.tla', 774, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $779_38 = site('raftkvs.tla', 779, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $779_63 = site('raftkvs.tla', 779, 63, 'LastIndex(xlog) + 1');
+const $782_46 = site('raftkvs.tla', 782, 46, 'command @@ [members |-> indexed]');
+const $783_52 = site('raftkvs.tla', 783, 52, 'Len(indexed.servers)');
+const $783_56 = site('raftkvs.tla', 783, 56, 'indexed.servers');
+const $784_50 = site('raftkvs.tla', 784, 50, 'Len(indexed.servers)');
+const $784_54 = site('raftkvs.tla', 784, 54, 'indexed.servers');
+const $797_20 = site('raftkvs.tla', 797, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $798_11 = site('raftkvs.tla', 798, 11, 'state[srvId] # Leader');
+const $799_15 = site('raftkvs.tla', 799, 15, 'changesCh[srvId].msource');
+const $799_15b = site('raftkvs.tla', 799, 15, 'changesCh[srvId].msource # Nil');
+const $800_18 = site('raftkvs.tla', 800, 18, 'config.index');
+const $800_18b = site('raftkvs.tla', 800, 18, 'config.index = 0');
+const $804_17 = site('raftkvs.tla', 804, 17, 'known.old');
+const $804_17b = site('raftkvs.tla', 804, 17, 'known.old = {}');
+const $805_15 = site('raftkvs.tla', 805, 15, 'known.new');
+const $805_15b = site('raftkvs.tla', 805, 15, 'known.new # Founders');
+const $805_45 = site('raftkvs.tla', 805, 45, 'LastIndex(log[srvId]) = 0');
+const $807_23 = site('raftkvs.tla', 807, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $810_49 = site('raftkvs.tla', 810, 49, 'request.mcmd');
+const $813_53 = site('raftkvs.tla', 813, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $813_53b = site('raftkvs.tla', 813, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $814_43 = site('raftkvs.tla', 814, 43, 'cmd.server');
+const $814_55 = site('raftkvs.tla', 814, 55, 'cmd.value');
+const $815_25 = site('raftkvs.tla', 815, 25, 'refusal = NoValue');
+const $815_64 = site('raftkvs.tla', 815, 64, 'request.msource');
+const $815_81 = site('raftkvs.tla', 815, 81, 'sm[srvId].sessions');
+const $816_60 = site('raftkvs.tla', 816, 60, 'cmd.server');
+const $816_72 = site('raftkvs.tla', 816, 72, 'cmd.value');
+const $817_27 = site('raftkvs.tla', 817, 27, 'request.msource');
+const $817_44 = site('raftkvs.tla', 817, 44, 'cmd @@ [refusal |-> refusal]');
+const $822_21 = site('raftkvs.tla', 822, 21, 'DOMAIN joining[srvId]');
+const $822_51 = site('raftkvs.tla', 822, 51, 'joining[srvId][j]');
+const $822_51b = site('raftkvs.tla', 822, 51, 'joining[srvId][j].name');
+const $825_15 = site('raftkvs.tla', 825, 15, 'config.incarnations');
+const $825_15b = site('raftkvs.tla', 825, 15, 'config.incarnations[j]');
+const $825_15c = site('raftkvs.tla', 825, 15, 'config.incarnations[j].name');
+const $825_15d = site('raftkvs.tla', 825, 15, 'config.incarnations[j].name = name');
+const $826_19 = site('raftkvs.tla', 826, 19, 'j \\notin config.voters');
+const $826_28 = site('raftkvs.tla', 826, 28, 'config.voters');
+const $826_45 = site('raftkvs.tla', 826, 45, 'joining[srvId][j]');
+const $826_45b = site('raftkvs.tla', 826, 45, 'joining[srvId][j].since');
+const $826_45c = site('raftkvs.tla', 826, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $829_54 = site('raftkvs.tla', 829, 54, 'LastIndex(log[srvId]) + 1');
+const $830_27 = site('raftkvs.tla', 830, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $835_21 = site('raftkvs.tla', 835, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $835_28 = site('raftkvs.tla', 835, 28, 'DOMAIN config.servers');
+const $835_28b = site('raftkvs.tla', 835, 28, 'DOMAIN config.servers \\ config.voters');
+const $835_35 = site('raftkvs.tla', 835, 35, 'config.servers');
+const $835_52 = site('raftkvs.tla', 835, 52, 'config.voters');
+const $837_17 = site('raftkvs.tla', 837, 17, 'j \\notin DOMAIN joining[srvId]');
+const $837_26 = site('raftkvs.tla', 837, 26, 'DOMAIN joining[srvId]');
+const $838_17 = site('raftkvs.tla', 838, 17, 'matchIndex[srvId][j]');
+const $838_17b = site('raftkvs.tla', 838, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $838_49 = site('raftkvs.tla', 838, 49, 'config.index');
+const $838_63 = site('raftkvs.tla', 838, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $839_27 = site('raftkvs.tla', 839, 27, 'heard[srvId] \\cup {j}');
+const $840_25 = site('raftkvs.tla', 840, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $840_51 = site('raftkvs.tla', 840, 51, '@ \\cup {j}');
+const $856_9 = site('raftkvs.tla', 856, 9, 'name # Unknown');
+const $857_11 = site('raftkvs.tla', 857, 11, 'j \\in DOMAIN learners');
+const $857_17 = site('raftkvs.tla', 857, 17, 'DOMAIN learners');
+const $857_36 = site('raftkvs.tla', 857, 36, 'learners[j]');
+const $857_36b = site('raftkvs.tla', 857, 36, 'learners[j].name');
+const $857_36c = site('raftkvs.tla', 857, 36, 'learners[j].name # name');
+const $858_27 = site('raftkvs.tla', 858, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $859_30 = site('raftkvs.tla', 859, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $861_16 = site('raftkvs.tla', 861, 16, 'j \\in DOMAIN learners');
+const $861_22 = site('raftkvs.tla', 861, 22, 'DOMAIN learners');
+const $861_41 = site('raftkvs.tla', 861, 41, 'm.msuccess');
+const $861_55 = site('raftkvs.tla', 861, 55, 'm.mmatchIndex');
+const $861_55b = site('raftkvs.tla', 861, 55, 'm.mmatchIndex > learners[j].since');
+const $861_71 = site('raftkvs.tla', 861, 71, 'learners[j]');
+const $861_71b = site('raftkvs.tla', 861, 71, 'learners[j].since');
+const $869_7 = site('raftkvs.tla', 869, 7, 'm.msource');
+const $869_7b = site('raftkvs.tla', 869, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $869_24 = site('raftkvs.tla', 869, 24, 'DOMAIN origins[srvId]');
+const $869_50 = site('raftkvs.tla', 869, 50, 'origin = "data"');
+const $869_69 = site('raftkvs.tla', 869, 69, 'origins[srvId][m.msource]');
+const $869_69b = site('raftkvs.tla', 869, 69, 'origins[srvId][m.msource] # "data"');
+const $869_84 = site('raftkvs.tla', 869, 84, 'm.msource');
+const $870_23 = site('raftkvs.tla', 870, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $870_24 = site('raftkvs.tla', 870, 24, 'm.msource');
+const $876_29 = site('raftkvs.tla', 876, 29, 'isLearner[srvId]');
+const $876_49 = site('raftkvs.tla', 876, 49, 'ClusterOf(m) # Unknown');
+const $880_7 = site('raftkvs.tla', 880, 7, 'isLearner[srvId]');
+const $881_9 = site('raftkvs.tla', 881, 9, 'm.msource');
+const $881_9b = site('raftkvs.tla', 881, 9, 'm.msource \\in versions.old');
+const $881_23 = site('raftkvs.tla', 881, 23, 'versions.old');
+const $881_55 = site('raftkvs.tla', 881, 55, 'm.mlastLogIndex');
+const $881_55b = site('raftkvs.tla', 881, 55, 'm.mlastLogIndex = 0');
+const $886_7 = site('raftkvs.tla', 886, 7, 'isLearner[srvId]');
+const $886_27 = site('raftkvs.tla', 886, 27, 'm.mincarnation');
+const $886_27b = site('raftkvs.tla', 886, 27, 'm.mincarnation = incarnation[srvId]');
+const $887_22 = site('raftkvs.tla', 887, 22, 'm.misEmpty');
+const $887_53 = site('raftkvs.tla', 887, 53, 'LearnerOf(m) = Unknown');
+const $893_22 = site('raftkvs.tla', 893, 22, 'silent \\ greeted');
+const $896_16 = site('raftkvs.tla', 896, 16, 'greeted \\cup {j}');
+const $899_11 = site('raftkvs.tla', 899, 11, 'greeted # {}');
+const $899_27 = site('raftkvs.tla', 899, 27, 'joinTimeout');
+const $908_34 = site('raftkvs.tla', 908, 34, 'commitIndex[srvId] + 1');
+const $908_58 = site('raftkvs.tla', 908, 58, 'last.index');
+const $909_17 = site('raftkvs.tla', 909, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $909_75 = site('raftkvs.tla', 909, 75, '{srvId}');
+const $910_26 = site('raftkvs.tla', 910, 26, 'applied[1]');
+const $911_23 = site('raftkvs.tla', 911, 23, 'alone.cluster');
+const $937_15 = site('raftkvs.tla', 937, 15, 'cluster[srvId] = Unknown');
+const $937_43 = site('raftkvs.tla', 937, 43, 'config.cluster');
+const $937_43b = site('raftkvs.tla', 937, 43, 'config.cluster # Unknown');
+const $938_15 = site('raftkvs.tla', 938, 15, 'commitIndex[srvId] >= config.index');
+const $938_37 = site('raftkvs.tla', 938, 37, 'config.index');
+const $939_27 = site('raftkvs.tla', 939, 27, 'config.cluster');
+const $941_15 = site('raftkvs.tla', 941, 15, 'isLearner[srvId]');
+const $941_35 = site('raftkvs.tla', 941, 35, 'srvId \\in DOMAIN config.incarnations');
+const $941_45 = site('raftkvs.tla', 941, 45, 'DOMAIN config.incarnations');
+const $941_52 = site('raftkvs.tla', 941, 52, 'config.incarnations');
+const $942_15 = site('raftkvs.tla', 942, 15, 'config.incarnations');
+const $942_15b = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId]');
+const $942_15c = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId].name');
+const $942_15d = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $943_15 = site('raftkvs.tla', 943, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $943_37 = site('raftkvs.tla', 943, 37, 'config.incarnations');
+const $943_37b = site('raftkvs.tla', 943, 37, 'config.incarnations[srvId]');
+const $943_37c = site('raftkvs.tla', 943, 37, 'config.incarnations[srvId].index');
+const $946_15 = site('raftkvs.tla', 946, 15, 'isLearner[srvId]');
+const $946_35 = site('raftkvs.tla', 946, 35, 'isVouchedFor[srvId]');
+const $948_15 = site('raftkvs.tla', 948, 15, 'config.index');
+const $948_15b = site('raftkvs.tla', 948, 15, 'config.index = 0');
+const $948_53 = site('raftkvs.tla', 948, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $948_53b = site('raftkvs.tla', 948, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $948_60 = site('raftkvs.tla', 948, 60, 'DOMAIN known');
+const $948_75 = site('raftkvs.tla', 948, 75, 'known[j]');
+const $948_75b = site('raftkvs.tla', 948, 75, 'known[j] # "new"');
+const $951_46 = site('raftkvs.tla', 951, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $951_55 = site('raftkvs.tla', 951, 55, 'DOMAIN known');
+const $951_70 = site('raftkvs.tla', 951, 70, 'known[j]');
+const $951_70b = site('raftkvs.tla', 951, 70, 'known[j] # "data"');
+const $952_19 = site('raftkvs.tla', 952, 19, 'foundingTimeout');
+const $954_27 = site('raftkvs.tla', 954, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $954_49 = site('raftkvs.tla', 954, 49, 'DOMAIN known');
+const $954_49b = site('raftkvs.tla', 954, 49, 'DOMAIN known \\cup {srvId}');
+const $957_15 = site('raftkvs.tla', 957, 15, 'isLearner[srvId]');
+const $957_35 = site('raftkvs.tla', 957, 35, 'srvId \\in Founders');
+const $958_15 = site('raftkvs.tla', 958, 15, 'LastIndex(log[srvId]) = 0');
+const $959_23 = site('raftkvs.tla', 959, 23, '(srvId :> "new") @@ origins[srvId]');
+const $960_17 = site('raftkvs.tla', 960, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $960_26 = site('raftkvs.tla', 960, 26, 'DOMAIN known');
+const $960_41 = site('raftkvs.tla', 960, 41, 'known[j]');
+const $960_41b = site('raftkvs.tla', 960, 41, 'known[j] # "data"');
+const $961_15 = site('raftkvs.tla', 961, 15, 'Contacts = {srvId}');
+const $961_26 = site('raftkvs.tla', 961, 26, '{srvId}');
+const $962_19 = site('raftkvs.tla', 962, 19, 'foundingTimeout');
+const $964_22 = site('raftkvs.tla', 964, 22, 'Contacts \\subseteq DOMAIN known');
+const $964_41 = site('raftkvs.tla', 964, 41, 'DOMAIN known');
+const $967_28 = site('raftkvs.tla', 967, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $967_35 = site('raftkvs.tla', 967, 35, 'DOMAIN known');
+const $967_50 = site('raftkvs.tla', 967, 50, 'known[j]');
+const $967_50b = site('raftkvs.tla', 967, 50, 'known[j] = "new"');
+const $968_19 = site('raftkvs.tla', 968, 19, 'foundingTimeout');
+const $970_27 = site('raftkvs.tla', 970, 27, 'Contacts \\ DOMAIN known');
+const $970_38 = site('raftkvs.tla', 970, 38, 'DOMAIN known');
+const $980_7 = site('raftkvs.tla', 980, 7, 'm.mterm');
+const $980_7b = site('raftkvs.tla', 980, 7, 'm.mterm < currentTerm[srvId]');
+const $982_75 = site('raftkvs.tla', 982, 75, 'm.msource');
+const $984_18 = site('raftkvs.tla', 984, 18, 'm.msource');
+const $985_9 = site('raftkvs.tla', 985, 9, 'm.mtype');
+const $985_9b = site('raftkvs.tla', 985, 9, 'm.mtype = AppendEntriesRequest');
 const $986_14 = site('raftkvs.tla', 986, 14, 'm.mtype');
-const $986_14b = site('raftkvs.tla', 986, 14, 'm.mtype = TimeoutNowRequest');
-const $993_7 = site('raftkvs.tla', 993, 7, 'm.mterm');
-const $993_7b = site('raftkvs.tla', 993, 7, 'm.mterm = currentTerm[srvId]');
-const $993_39 = site('raftkvs.tla', 993, 39, 'state[srvId] = Leader');
-const $993_64 = site('raftkvs.tla', 993, 64, 'm.msource');
-const $993_64b = site('raftkvs.tla', 993, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $993_78 = site('raftkvs.tla', 993, 78, 'DOMAIN matchIndex[srvId]');
-const $994_9 = site('raftkvs.tla', 994, 9, 'm.mtype');
-const $994_9b = site('raftkvs.tla', 994, 9, 'm.mtype = AppendEntriesResponse');
-const $995_11 = site('raftkvs.tla', 995, 11, 'm.mmatchIndex');
-const $995_11b = site('raftkvs.tla', 995, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $996_22 = site('raftkvs.tla', 996, 22, 'm.msource');
-const $996_72 = site('raftkvs.tla', 996, 72, 'm.msource');
-const $999_14 = site('raftkvs.tla', 999, 14, 'm.mtype');
-const $999_14b = site('raftkvs.tla', 999, 14, 'm.mtype = InstallSnapshotResponse');
-const $1000_14 = site('raftkvs.tla', 1000, 14, 'm.mround');
-const $1000_14b = site('raftkvs.tla', 1000, 14, 'm.mround = 0');
-const $1000_46 = site('raftkvs.tla', 1000, 46, 'heard[srvId] \\cup {m.msource}');
-const $1000_65 = site('raftkvs.tla', 1000, 65, 'm.msource');
+const $986_14b = site('raftkvs.tla', 986, 14, 'm.mtype = ReadIndexRequest');
+const $986_70 = site('raftkvs.tla', 986, 70, 'm.mterm');
+const $986_79 = site('raftkvs.tla', 986, 79, 'm.mround');
+const $986_96 = site('raftkvs.tla', 986, 96, 'm.msource');
+const $987_14 = site('raftkvs.tla', 987, 14, 'm.mtype');
+const $987_14b = site('raftkvs.tla', 987, 14, 'm.mtype = TimeoutNowRequest');
+const $994_7 = site('raftkvs.tla', 994, 7, 'm.mterm');
+const $994_7b = site('raftkvs.tla', 994, 7, 'm.mterm = currentTerm[srvId]');
+const $994_39 = site('raftkvs.tla', 994, 39, 'state[srvId] = Leader');
+const $994_64 = site('raftkvs.tla', 994, 64, 'm.msource');
+const $994_64b = site('raftkvs.tla', 994, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $994_78 = site('raftkvs.tla', 994, 78, 'DOMAIN matchIndex[srvId]');
+const $995_9 = site('raftkvs.tla', 995, 9, 'm.mtype');
+const $995_9b = site('raftkvs.tla', 995, 9, 'm.mtype = AppendEntriesResponse');
+const $996_11 = site('raftkvs.tla', 996, 11, 'm.mmatchIndex');
+const $996_11b = site('raftkvs.tla', 996, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $997_22 = site('raftkvs.tla', 997, 22, 'm.msource');
+const $997_72 = site('raftkvs.tla', 997, 72, 'm.msource');
+const $1000_14 = site('raftkvs.tla', 1000, 14, 'm.mtype');
+const $1000_14b = site('raftkvs.tla', 1000, 14, 'm.mtype = InstallSnapshotResponse');
 const $1001_14 = site('raftkvs.tla', 1001, 14, 'm.mround');
-const $1001_14b = site('raftkvs.tla', 1001, 14, 'm.mround = round');
-const $1001_34 = site('raftkvs.tla', 1001, 34, 'LearnerOf(m) = Unknown');
-const $1001_73 = site('raftkvs.tla', 1001, 73, 'confirmed \\cup {m.msource}');
-const $1001_89 = site('raftkvs.tla', 1001, 89, 'm.msource');
-const $1006_7 = site('raftkvs.tla', 1006, 7, 'm.mtype');
-const $1006_7b = site('raftkvs.tla', 1006, 7, 'm.mtype # PreVoteRequest');
-const $1006_46 = site('raftkvs.tla', 1006, 46, 'm.mterm');
+const $1001_14b = site('raftkvs.tla', 1001, 14, 'm.mround = 0');
+const $1001_46 = site('raftkvs.tla', 1001, 46, 'heard[srvId] \\cup {m.msource}');
+const $1001_65 = site('raftkvs.tla', 1001, 65, 'm.msource');
+const $1002_14 = site('raftkvs.tla', 1002, 14, 'm.mround');
+const $1002_14b = site('raftkvs.tla', 1002, 14, 'm.mround = round');
+const $1002_34 = site('raftkvs.tla', 1002, 34, 'LearnerOf(m) = Unknown');
+const $1002_73 = site('raftkvs.tla', 1002, 73, 'confirmed \\cup {m.msource}');
+const $1002_89 = site('raftkvs.tla', 1002, 89, 'm.msource');
 const $1007_7 = site('raftkvs.tla', 1007, 7, 'm.mtype');
-const $1007_7b = site('raftkvs.tla', 1007, 7, 'm.mtype \\in FollowerResponses');
-const $1008_12 = site('raftkvs.tla', 1008, 12, 'm.mtype');
-const $1008_12b = site('raftkvs.tla', 1008, 12, 'm.mtype \\in LeaderRequests');
+const $1007_7b = site('raftkvs.tla', 1007, 7, 'm.mtype # PreVoteRequest');
+const $1007_46 = site('raftkvs.tla', 1007, 46, 'm.mterm');
+const $1008_7 = site('raftkvs.tla', 1008, 7, 'm.mtype');
+const $1008_7b = site('raftkvs.tla', 1008, 7, 'm.mtype \\in FollowerResponses');
 const $1009_12 = site('raftkvs.tla', 1009, 12, 'm.mtype');
-const $1009_12b = site('raftkvs.tla', 1009, 12, 'm.mtype = RequestVoteRequest');
+const $1009_12b = site('raftkvs.tla', 1009, 12, 'm.mtype \\in LeaderRequests');
 const $1010_12 = site('raftkvs.tla', 1010, 12, 'm.mtype');
-const $1010_12b = site('raftkvs.tla', 1010, 12, 'm.mtype = RequestVoteResponse');
+const $1010_12b = site('raftkvs.tla', 1010, 12, 'm.mtype = RequestVoteRequest');
 const $1011_12 = site('raftkvs.tla', 1011, 12, 'm.mtype');
-const $1011_12b = site('raftkvs.tla', 1011, 12, 'm.mtype = PreVoteRequest');
+const $1011_12b = site('raftkvs.tla', 1011, 12, 'm.mtype = RequestVoteResponse');
 const $1012_12 = site('raftkvs.tla', 1012, 12, 'm.mtype');
-const $1012_12b = site('raftkvs.tla', 1012, 12, 'm.mtype = PreVoteResponse');
+const $1012_12b = site('raftkvs.tla', 1012, 12, 'm.mtype = PreVoteRequest');
 const $1013_12 = site('raftkvs.tla', 1013, 12, 'm.mtype');
-const $1013_12b = site('raftkvs.tla', 1013, 12, 'm.mtype = JoinRequest');
-const $1014_60 = site('raftkvs.tla', 1014, 60, 'LastIndex(log[srvId]) = 0');
-const $1014_94 = site('raftkvs.tla', 1014, 94, 'm.msource');
-const $1018_7 = site('raftkvs.tla', 1018, 7, 'Len(reply)');
-const $1018_7b = site('raftkvs.tla', 1018, 7, 'Len(reply) > 0');
-const $1018_36 = site('raftkvs.tla', 1018, 36, 'reply[1]');
-const $1046_11 = site('raftkvs.tla', 1046, 11, 'm.mtype');
-const $1046_11b = site('raftkvs.tla', 1046, 11, 'm.mtype \\in ClientRequests');
-const $1054_11 = site('raftkvs.tla', 1054, 11, 'asked = <<>>');
-const $1055_15 = site('raftkvs.tla', 1055, 15, 'reads # <<>>');
-const $1056_48 = site('raftkvs.tla', 1056, 48, 'arrived = 0');
-const $1056_63 = site('raftkvs.tla', 1056, 63, 'Len(reads)');
-const $1056_63b = site('raftkvs.tla', 1056, 63, 'Len(reads) >= MaxAppendEntries');
-const $1057_51 = site('raftkvs.tla', 1057, 51, 'round + 1');
-const $1058_22 = site('raftkvs.tla', 1058, 22, '{srvId}');
-const $1059_13 = site('raftkvs.tla', 1059, 13, 'unasked # {}');
-const $1061_15 = site('raftkvs.tla', 1061, 15, 'unasked # {}');
-const $1062_15 = site('raftkvs.tla', 1062, 15, 'askTimeout');
-const $1067_14 = site('raftkvs.tla', 1067, 14, 'next <= Len(matchIndex[srvId])');
-const $1067_22 = site('raftkvs.tla', 1067, 22, 'Len(matchIndex[srvId])');
-const $1069_13 = site('raftkvs.tla', 1069, 13, 'next # srvId');
-const $1069_29 = site('raftkvs.tla', 1069, 29, 'next \\in members[srvId].voters');
-const $1069_38 = site('raftkvs.tla', 1069, 38, 'members[srvId].voters');
-const $1069_63 = site('raftkvs.tla', 1069, 63, 'next \\notin unasked');
-const $1072_17 = site('raftkvs.tla', 1072, 17, 'next + 1');
-const $1076_13 = site('raftkvs.tla', 1076, 13, 'asked # <<>>');
-const $1078_11 = site('raftkvs.tla', 1078, 11, 'Thrifty');
-const $1078_33 = site('raftkvs.tla', 1078, 33, 'members[srvId].voters');
-const $1078_33b = site('raftkvs.tla', 1078, 33, 'members[srvId].voters \\ confirmed');
-const $1080_14 = site('raftkvs.tla', 1080, 14, 'asked # <<>>');
-const $1082_25 = site('raftkvs.tla', 1082, 25, 'Head(asked)');
-const $1083_15 = site('raftkvs.tla', 1083, 15, 'request.msource');
-const $1083_48 = site('raftkvs.tla', 1083, 48, 'request.mcmd');
-const $1083_97 = site('raftkvs.tla', 1083, 97, 'request.msource');
-const $1085_18 = site('raftkvs.tla', 1085, 18, 'Tail(asked)');
+const $1013_12b = site('raftkvs.tla', 1013, 12, 'm.mtype = PreVoteResponse');
+const $1014_12 = site('raftkvs.tla', 1014, 12, 'm.mtype');
+const $1014_12b = site('raftkvs.tla', 1014, 12, 'm.mtype = JoinRequest');
+const $1015_60 = site('raftkvs.tla', 1015, 60, 'LastIndex(log[srvId]) = 0');
+const $1015_94 = site('raftkvs.tla', 1015, 94, 'm.msource');
+const $1019_7 = site('raftkvs.tla', 1019, 7, 'Len(reply)');
+const $1019_7b = site('raftkvs.tla', 1019, 7, 'Len(reply) > 0');
+const $1019_36 = site('raftkvs.tla', 1019, 36, 'reply[1]');
+const $1047_11 = site('raftkvs.tla', 1047, 11, 'm.mtype');
+const $1047_11b = site('raftkvs.tla', 1047, 11, 'm.mtype \\in ClientRequests');
+const $1055_11 = site('raftkvs.tla', 1055, 11, 'asked = <<>>');
+const $1056_15 = site('raftkvs.tla', 1056, 15, 'reads # <<>>');
+const $1057_48 = site('raftkvs.tla', 1057, 48, 'arrived = 0');
+const $1057_63 = site('raftkvs.tla', 1057, 63, 'Len(reads)');
+const $1057_63b = site('raftkvs.tla', 1057, 63, 'Len(reads) >= MaxAppendEntries');
+const $1058_51 = site('raftkvs.tla', 1058, 51, 'round + 1');
+const $1059_22 = site('raftkvs.tla', 1059, 22, '{srvId}');
+const $1060_13 = site('raftkvs.tla', 1060, 13, 'unasked # {}');
+const $1062_15 = site('raftkvs.tla', 1062, 15, 'unasked # {}');
+const $1063_15 = site('raftkvs.tla', 1063, 15, 'askTimeout');
+const $1068_14 = site('raftkvs.tla', 1068, 14, 'next <= Len(matchIndex[srvId])');
+const $1068_22 = site('raftkvs.tla', 1068, 22, 'Len(matchIndex[srvId])');
+const $1070_13 = site('raftkvs.tla', 1070, 13, 'next # srvId');
+const $1070_29 = site('raftkvs.tla', 1070, 29, 'next \\in members[srvId].voters');
+const $1070_38 = site('raftkvs.tla', 1070, 38, 'members[srvId].voters');
+const $1070_63 = site('raftkvs.tla', 1070, 63, 'next \\notin unasked');
+const $1073_17 = site('raftkvs.tla', 1073, 17, 'next + 1');
+const $1077_13 = site('raftkvs.tla', 1077, 13, 'asked # <<>>');
+const $1079_11 = site('raftkvs.tla', 1079, 11, 'Thrifty');
+const $1079_33 = site('raftkvs.tla', 1079, 33, 'members[srvId].voters');
+const $1079_33b = site('raftkvs.tla', 1079, 33, 'members[srvId].voters \\ confirmed');
+const $1081_14 = site('raftkvs.tla', 1081, 14, 'asked # <<>>');
+const $1083_25 = site('raftkvs.tla', 1083, 25, 'Head(asked)');
+const $1084_15 = site('raftkvs.tla', 1084, 15, 'request.msource');
+const $1084_48 = site('raftkvs.tla', 1084, 48, 'request.mcmd');
+const $1084_97 = site('raftkvs.tla', 1084, 97, 'request.msource');
+const $1086_18 = site('raftkvs.tla', 1086, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

@@ -637,6 +637,7 @@ clientLoop:
   while (TRUE) {
     req := reqCh;
     reqIdx := reqIdx + 1;
+    with (known = servers) { if (leader \notin DOMAIN known) { leader := Nil; }; };  \* The last leader may be gone.
   sendRequest:
     if (isAbandoned) {
       Finish(Failure(self, reqIdx, Abandoned, isInDoubt));

@@ -1,8 +1,10 @@
+import { simulate } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import type { RaftkvsClient, RunningServer } from '../../../systems/raftkvs/index.ts';
 import { silentLogger, TestCluster } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
+import { Site } from './simulated-site.ts';
 
 /** Server 3 runs the second version, and is too slow ever to stand for election. */
 async function mixedCluster({ onTestFinished }: TestContext): Promise<readonly [TestCluster, RaftkvsClient]> {
@@ -43,3 +45,17 @@ describe('a leader that hands over', () => {
     expect(leader.status().role).toBe('leader');
   });
 });
+
+it('a client that has given up on its silent leader while idle asks another server at once', () =>
+  simulate({ spec: false, faults: [], seeds: [1] }, async (world) => {
+    const site = new Site(world, [1, 2, 3], { settings: { clientRequestTimeout: '10s' } });
+    const client = site.startClient('client1', 1);
+    await site.allVote();
+    await site.work(client, 1);
+    const leader = site.server((await site.leader()).id);
+    await leader.call((server) => server.handOver().then(() => server.stop()));
+    await world.sleep(5_000);
+    site.longestMilliseconds = 0;
+    await site.work(client, 1);
+    expect(site.longestMilliseconds).toBeLessThan(50);
+  }));
