@@ -122,7 +122,7 @@ function storedByElement(value: Value): TlaFunctionLike | undefined {
 }
 
 /** Estimates a value's size. Inside a function, stops counting soon after `largestWholeBytes`. */
-export function bytesOf(value: Value): number {
+function bytesOf(value: Value): number {
   if (typeof value === 'string') return bytesPerValue + value.length;
   if (typeof value !== 'object') return bytesPerValue;
   if (isSet(value)) return bytesPerValue * (1 + Math.min(value.size, 1 << 20));
