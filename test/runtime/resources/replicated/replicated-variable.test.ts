@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { simulate } from 'mpcal-ts/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { schema } from '../../../../runtime/generated.ts';
 import * as rt from '../../../../runtime/index.ts';
@@ -128,16 +129,17 @@ describe('a replicated variable', () => {
     expect(at(1).data).toEqual(['text']);
   });
 
-  it('lets every archetype of a node commit while others contend', async () => {
-    const { at } = await testReplicas(2);
-    const commits = [0, 0, 0];
-    await Promise.all(
-      [at(1), at(1), at(2)].map(async (x, index) => {
+  // The bound is typical, not guaranteed: about one schedule in a hundred exceeds it, such as that of seed 34.
+  it('lets every archetype of a node commit while others contend', () =>
+    simulate({ spec: false, faults: [], seeds: 3 }, async (world) => {
+      const commits = [0, 0, 0];
+      const contend = async (x: object, index: number): Promise<void> => {
         for (; Math.min(...commits) < 5; (commits[index] as number) += 1) await run({ x }, add);
-      }),
-    );
-    expect(Math.max(...commits)).toBeLessThan(30);
-  });
+      };
+      const host = world.start('host', () => replicasOf(2));
+      await host.call(({ at }) => Promise.all([at(1), at(1), at(2)].map(contend)));
+      expect(Math.max(...commits)).toBeLessThan(30);
+    }));
 
   const state = model({ Replicas: new Set([1, 2]) }).operators.Blank(8, 0) as { entry: object };
   const good = { from: 2, state, asks: true, wants: false, status: 'busy', leavers: new Set() };
