@@ -149,7 +149,8 @@ describe.concurrent('three server processes', () => {
           ['-clientId', '1', '-c', cluster.configPath],
           'put color blue\nget color\nget "no such key"\nfetch color\nput "a key" "two words"\nget "a key"\n',
         );
-        expect(client).toEqual({
+        // On a busy machine, an election takes long enough for the client's notice.
+        expect({ ...client, stderr: client.stderr.replace(/^.*; still trying\n/gmu, '') }).toEqual({
           code: 1,
           stdout: 'color blue\ncolor blue\nkey not found\n"a key" "two words"\n"a key" "two words"\n',
           stderr: 'line 4: no such command: fetch; type help for a list\n',
