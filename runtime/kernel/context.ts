@@ -436,6 +436,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   private async decideAfter(verdicts: readonly Promise<boolean>[], decider: Decider): Promise<boolean> {
     if (!(await Promise.all(verdicts)).every(Boolean)) return false;
     await this.pending.released();
+    // A decider paces its vetoes, and keeps the turn for the next attempt. A pause would give that turn to others.
+    this.vetoes = 0;
     return !this.stopRequested && this.decide(decider);
   }
 

@@ -220,7 +220,8 @@ export class ReplicatedVariable<T = Plain> extends Decider {
       const value = fieldOf(notice, 'value');
       if (sameValue(value, this.learned)) return;
       this.learned = value;
-      this.wake();
+      // Unlocking wakes the waiters too. If they woke now, they would take the turn of a vetoed section.
+      if (this.owner === undefined) this.wake();
     } else if (type === 'foreign') {
       const from = toTlaString(fieldOf(notice, 'from'));
       if (this.strangers.has(from)) return;

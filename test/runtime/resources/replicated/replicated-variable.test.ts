@@ -129,16 +129,16 @@ describe('a replicated variable', () => {
     expect(at(1).data).toEqual(['text']);
   });
 
-  // The bound is typical, not guaranteed: about one schedule in a hundred exceeds it, such as that of seed 34.
+  // Strict turns give 11 commits. The simulation delays sections at random, which can cost an archetype a turn.
   it('lets every archetype of a node commit while others contend', () =>
-    simulate({ spec: false, faults: [], seeds: 3 }, async (world) => {
+    simulate({ spec: false, faults: [], seeds: 20 }, async (world) => {
       const commits = [0, 0, 0];
       const contend = async (x: object, index: number): Promise<void> => {
         for (; Math.min(...commits) < 5; (commits[index] as number) += 1) await run({ x }, add);
       };
       const host = world.start('host', () => replicasOf(2));
       await host.call(({ at }) => Promise.all([at(1), at(1), at(2)].map(contend)));
-      expect(Math.max(...commits)).toBeLessThan(30);
+      expect(Math.max(...commits)).toBeLessThan(20);
     }));
 
   const state = model({ Replicas: new Set([1, 2]) }).operators.Blank(8, 0) as { entry: object };
