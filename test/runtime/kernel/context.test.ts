@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Decider } from '../../../runtime/kernel/decider.ts';
 import {
   ArchetypeError,
   ContextConfigError,
@@ -355,6 +356,20 @@ describe('atomic commit', () => {
     await environment.advance(1000);
     await run;
     expect(x.value).toBe(1);
+  });
+
+  it('does not back off after the vetoes of a decider', async () => {
+    const { environment, scheduler } = makeWorld();
+    let decisions = 0;
+    class Contended extends Decider {
+      override decide = (): Promise<boolean> => Promise.resolve((decisions += 1) === 10);
+      protected override load = (): Value => 0;
+      protected override store(): void {}
+    }
+    const x = new Shared(0);
+    void newMPCalContext(1, writeBoth, refs({ x, y: new Contended() }), withScheduler(scheduler)).run();
+    await environment.runUntilIdle();
+    expect([decisions, x.value]).toEqual([10, 1]);
   });
 
   it('locks touched resources during an asynchronous vote, parking other sections', async () => {

@@ -1,10 +1,9 @@
-import { simulate } from 'mpcal-ts/testing';
 import { describe, expect, it } from 'vitest';
 import type { TestContext } from 'vitest';
 import type { RaftkvsClient, RunningServer } from '../../../systems/raftkvs/index.ts';
 import { silentLogger, TestCluster } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
-import { Site } from './simulated-site.ts';
+import { withSite } from './simulated-site.ts';
 
 /** Server 3 runs the second version, and is too slow ever to stand for election. */
 async function mixedCluster({ onTestFinished }: TestContext): Promise<readonly [TestCluster, RaftkvsClient]> {
@@ -47,14 +46,10 @@ describe('a leader that hands over', () => {
 });
 
 it('a client that has given up on its silent leader while idle asks another server at once', () =>
-  simulate({ spec: false, faults: [], seeds: [1] }, async (world) => {
-    const site = new Site(world, [1, 2, 3], { settings: { clientRequestTimeout: '10s' } });
-    const client = site.startClient('client1', 1);
-    await site.allVote();
-    await site.work(client, 1);
+  withSite({ clientRequestTimeout: '10s' }, async (site, client) => {
     const leader = site.server((await site.leader()).id);
     await leader.call((server) => server.handOver().then(() => server.stop()));
-    await world.sleep(5_000);
+    await site.world.sleep(5_000);
     site.longestMilliseconds = 0;
     await site.work(client, 1);
     expect(site.longestMilliseconds).toBeLessThan(50);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { pino } from 'pino';
-import { SimulationError } from 'mpcal-ts/testing';
+import { simulate, SimulationError } from 'mpcal-ts/testing';
 import type { SimulatedNode, World } from 'mpcal-ts/testing';
 import { connect, parseConfig, RaftkvsError, startServer } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
@@ -239,4 +239,18 @@ export class Site {
     };
     return parseConfig(JSON.stringify(settings), 'simulated.yaml');
   }
+}
+
+/** Runs a scene without random faults, on three servers that all vote and a client that has had an answer. */
+export async function withSite(
+  settings: object,
+  scene: (site: Site, client: SimulatedNode<RaftkvsClient>) => Promise<void>,
+): Promise<void> {
+  await simulate({ spec: false, faults: [], seeds: [1] }, async (world) => {
+    const site = new Site(world, [1, 2, 3], { settings });
+    const client = site.startClient('client1', 1);
+    await site.allVote();
+    await site.work(client, 1);
+    await scene(site, client);
+  });
 }

@@ -1,21 +1,8 @@
-import { simulate } from 'mpcal-ts/testing';
-import type { SimulatedNode } from 'mpcal-ts/testing';
 import { expect, it } from 'vitest';
 import type { RaftkvsClient } from '../../../systems/raftkvs/index.ts';
-import { Site } from './simulated-site.ts';
+import { withSite } from './simulated-site.ts';
 
-type Scene = (site: Site, client: SimulatedNode<RaftkvsClient>) => Promise<void>;
-
-/** Runs a scene on three servers that all vote. */
-async function withCluster(scene: Scene): Promise<void> {
-  await simulate({ spec: false, faults: [], seeds: [1] }, async (world) => {
-    const site = new Site(world, [1, 2, 3], { settings: { snapshotEntries: 10_000 } });
-    const client = site.startClient('client1', 1);
-    await site.allVote();
-    await site.work(client, 1);
-    await scene(site, client);
-  });
-}
+const settings = { snapshotEntries: 10_000 };
 
 it.each([
   ['read', (store: RaftkvsClient): Promise<unknown> => store.get('key')],
@@ -24,7 +11,7 @@ it.each([
   'a leader needs one follower for a %s, and turns to the other soon after that one stalls',
   async (_, ask) => {
     const waits: number[] = [];
-    await withCluster(async (site, client) => {
+    await withSite(settings, async (site, client) => {
       const { world } = site;
       const { id: leader } = await site.leader();
       const followers = [1, 2, 3].filter((id) => id !== leader);
@@ -50,7 +37,7 @@ it.each([
 /** Writes without a pause. Returns the largest lag of a follower after each write, and then after 25 ms of rest. */
 async function lagsOfWrites(value: string): Promise<readonly number[]> {
   const lags: number[] = [];
-  await withCluster(async (site, client) => {
+  await withSite(settings, async (site, client) => {
     const note = async (): Promise<void> => {
       const { followers } = await site.leader();
       lags.push(Math.max(...followers.map(({ lagEntries }) => lagEntries)));
