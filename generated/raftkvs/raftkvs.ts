@@ -20,7 +20,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '55eec3c1',
+  digest: '0a042675',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -4377,12 +4377,12 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
 }
 
 /**
- * ValueOf, ModelProperties.tla:142
+ * ValueOf, ModelProperties.tla:143
  * The value that a read of the key returns.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $ModelProperties_142_36)
-    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_142_59), key, $ModelProperties_142_59b)
+  return memberOf(key, xsmDomain, $ModelProperties_143_36)
+    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_143_59), key, $ModelProperties_143_59b)
     : noValue(iface);
 }
 
@@ -6588,6 +6588,7 @@ class AServerTakeSnapshotFrame extends Frame {
   members!: Resource;
   snapshot!: Resource;
   compaction!: Resource;
+  isHandingOver!: Resource;
 }
 
 function AServerTakeSnapshot_serverTakeSnapshotLoop(
@@ -6602,15 +6603,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:704
+  // raftkvs.tla:705
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:705
-    if (!greaterThan(fieldOf(config, 'index', $705_13), 0, $705_13b)) return BLOCKED;
     // raftkvs.tla:706
+    if (!greaterThan(fieldOf(config, 'index', $706_13), 0, $706_13b)) return BLOCKED;
+    // raftkvs.tla:707
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -6618,7 +6619,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $707_26) ? applyFunction(matchIndex, srvId, $707_53) : committed
+      () => equals(state, leader(iface), $708_26) ? applyFunction(matchIndex, srvId, $708_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -6627,34 +6628,37 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:710
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $710_23), $710_15) &&
-      greaterOrEqual(written(), committed, $710_37) &&
-      lessOrEqual(fieldOf(config, 'index', $710_61), committed, $710_61b)))
-      return BLOCKED;
     // raftkvs.tla:711
-    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $711_23), $711_15) &&
+      greaterOrEqual(written(), committed, $711_37) &&
+      lessOrEqual(fieldOf(config, 'index', $711_61), committed, $711_61b)))
       return BLOCKED;
     // raftkvs.tla:712
+    if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
+      return BLOCKED;
+    // raftkvs.tla:713
     if (!iface.writeAt(
       frame.plog,
       srvId,
       record$48(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $712_58), $712_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $713_58), $713_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:713
+    // raftkvs.tla:714
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $713_13) &&
+    const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+    if (isHandingOver === undefined) return BLOCKED;
+    if (equals(state_2, leader(iface), $714_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $713_57), $713_50), $713_38),
+        cardinality(domain(fieldOf(now, 'sessions', $714_57), $714_50), $714_38),
         maxSessions(iface),
-        $713_38b
-      )) {
-      // raftkvs.tla:715
+        $714_38b
+      ) &&
+      !asBoolean(isHandingOver, $714_89)) {
+      // raftkvs.tla:716
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -6667,16 +6671,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $716_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $717_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:717
+      // raftkvs.tla:718
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:718
+      // raftkvs.tla:719
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -6703,6 +6707,7 @@ class AServerReconfigureFrame extends Frame {
   sm!: Resource;
   incarnation!: Resource;
   versions!: Resource;
+  isHandingOver!: Resource;
 }
 
 function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, frame: AServerReconfigureFrame): number {
@@ -6714,50 +6719,56 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:797
+  // raftkvs.tla:798
+  const state = iface.readAt(frame.state, srvId);
+  if (state === undefined) return BLOCKED;
+  const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+  if (isHandingOver === undefined) return BLOCKED;
+  if (!(!equals(state, leader(iface), $798_11) || !asBoolean(isHandingOver, $798_37))) return BLOCKED;
+  // raftkvs.tla:799
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $797_20));
-    // raftkvs.tla:798
-    const state = iface.readAt(frame.state, srvId);
-    if (state === undefined) return BLOCKED;
-    if (notEquals(state, leader(iface), $798_11)) {
-      // raftkvs.tla:799
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $799_20));
+    // raftkvs.tla:800
+    const state_2 = iface.readAt(frame.state, srvId);
+    if (state_2 === undefined) return BLOCKED;
+    if (notEquals(state_2, leader(iface), $800_11)) {
+      // raftkvs.tla:801
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $799_15), nil(iface), $799_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $800_18), 0, $800_18b)) {
-      // raftkvs.tla:800
-      // raftkvs.tla:803
+      if (!notEquals(fieldOf(changesCh, 'msource', $801_15), nil(iface), $801_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $802_18), 0, $802_18b)) {
+      // raftkvs.tla:802
+      // raftkvs.tla:805
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
       {
-        // raftkvs.tla:804
-        if (!equals(fieldOf(known, 'old', $804_17), emptySet, $804_17b)) return BLOCKED;
-        // raftkvs.tla:805
-        if (notEquals(fieldOf(known, 'new', $805_15), founders(iface), $805_15b)) {
-          // raftkvs.tla:805
+        // raftkvs.tla:806
+        if (!equals(fieldOf(known, 'old', $806_17), emptySet, $806_17b)) return BLOCKED;
+        // raftkvs.tla:807
+        if (notEquals(fieldOf(known, 'new', $807_15), founders(iface), $807_15b)) {
+          // raftkvs.tla:807
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
-          if (!equals(lastIndex(iface, log), 0, $805_45)) return BLOCKED;
+          if (!equals(lastIndex(iface, log), 0, $807_45)) return BLOCKED;
         }
       }
-      // raftkvs.tla:779
+      // raftkvs.tla:780
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $807_23),
+          except(config(), 'cluster', incarnation, $809_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $779_63),
-          $779_38
+          () => add(lastIndex(iface, xlog), 1, $780_63),
+          $780_38
         );
-        // raftkvs.tla:780
-        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
         // raftkvs.tla:781
+        if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+        // raftkvs.tla:782
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -6773,57 +6784,57 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 /* cmd: */ mergeFunctions(
                   command(iface, members(iface)),
                   record$46(/* members: */ indexed),
-                  $782_46
+                  $783_46
                 )
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:783
+        // raftkvs.tla:784
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $784_56), $784_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:784
+        // raftkvs.tla:785
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $785_54), $785_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:786
+      // raftkvs.tla:787
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:808
+      // raftkvs.tla:810
       switch (iface.choose(0, 3)) {
         case 0: {
-          // raftkvs.tla:810
+          // raftkvs.tla:812
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $810_49));
-          // raftkvs.tla:773
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $812_49));
+          // raftkvs.tla:774
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $774_9), 0, $774_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $774_29), commitIndex, $774_29b)))
             return BLOCKED;
-          // raftkvs.tla:774
+          // raftkvs.tla:775
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
-          // raftkvs.tla:812
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $775_9)) return BLOCKED;
+          // raftkvs.tla:814
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -6835,30 +6846,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $813_53), srvId, $813_53b)
+              unionWith(union(reachable, heard, $815_53), srvId, $815_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $814_43),
-              lazy(() => fieldOf(cmd(), 'value', $814_55)),
+              fieldOf(cmd(), 'server', $816_43),
+              lazy(() => fieldOf(cmd(), 'value', $816_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $815_25) &&
+            () => equals(refusal_2(), noValue(iface), $817_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $815_64),
-                fieldOf(sm, 'sessions', $815_81)
+                fieldOf(request, 'msource', $817_64),
+                fieldOf(sm, 'sessions', $817_81)
               )
           );
-          // raftkvs.tla:779
+          // raftkvs.tla:780
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -6867,17 +6878,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $816_60)),
-                  fieldOf(cmd(), 'value', $816_72)
+                  lazy(() => fieldOf(cmd(), 'server', $818_60)),
+                  fieldOf(cmd(), 'value', $818_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $779_63),
-              $779_38
+              () => add(lastIndex(iface, xlog), 1, $780_63),
+              $780_38
             );
-            // raftkvs.tla:780
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:781
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:782
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -6889,105 +6900,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $817_27),
+                    /* client: */ fieldOf(request, 'msource', $819_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $817_44),
+                      mergeFunctions(cmd(), record$49(/* refusal: */ refusal_2()), $819_44),
                       record$46(/* members: */ indexed),
-                      $782_46
+                      $783_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $784_56), $784_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:784
+            // raftkvs.tla:785
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $785_54), $785_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:786
+          // raftkvs.tla:787
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:822
+          // raftkvs.tla:824
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $822_21));
-          const j_count = elementCount(j_set, $822_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $824_21));
+          const j_count = elementCount(j_set, $824_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $822_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $824_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $822_51), 'name', $822_51b));
-          // raftkvs.tla:823
-          if (!isMember(iface, config(), j)) return BLOCKED;
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $824_51), 'name', $824_51b));
           // raftkvs.tla:825
+          if (!isMember(iface, config(), j)) return BLOCKED;
+          // raftkvs.tla:827
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $825_15), j, $825_15b), 'name', $825_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $827_15), j, $827_15b), 'name', $827_15c),
             name(),
-            $825_15d
+            $827_15d
           )) {
-            // raftkvs.tla:826
+            // raftkvs.tla:828
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $826_28), $826_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $828_28), $828_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $826_45), 'since', $826_45b),
+                fieldOf(applyFunction(joining_3, j, $828_45), 'since', $828_45b),
                 lastIndex(iface, log),
-                $826_45c
+                $828_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:773
+          // raftkvs.tla:774
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $774_9), 0, $774_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $774_29), commitIndex, $774_29b)))
             return BLOCKED;
-          // raftkvs.tla:774
+          // raftkvs.tla:775
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
-          // raftkvs.tla:829
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $775_9)) return BLOCKED;
+          // raftkvs.tla:831
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $829_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $831_54))
           );
-          // raftkvs.tla:779
+          // raftkvs.tla:780
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $830_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $832_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $779_63),
-              $779_38
+              () => add(lastIndex(iface, xlog), 1, $780_63),
+              $780_38
             );
-            // raftkvs.tla:780
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:781
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:782
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -7003,102 +7014,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $782_46
+                      $783_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $784_56), $784_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:784
+            // raftkvs.tla:785
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $785_54), $785_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:786
+          // raftkvs.tla:787
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:835
+          // raftkvs.tla:837
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $835_35), $835_28),
-                fieldOf(config(), 'voters', $835_52),
-                $835_28b
+                domain(fieldOf(config(), 'servers', $837_35), $837_28),
+                fieldOf(config(), 'voters', $837_52),
+                $837_28b
               ),
               (k) => isMember(iface, config(), k),
-              $835_21
+              $837_21
             )
           );
-          const j_count = elementCount(j_set, $835_21);
+          const j_count = elementCount(j_set, $837_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $835_21);
-          // raftkvs.tla:773
+          const j = elementAt(j_set, iface.choose(2, j_count), $837_21);
+          // raftkvs.tla:774
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $773_9), 0, $773_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $773_29), commitIndex, $773_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $774_9), 0, $774_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $774_29), commitIndex, $774_29b)))
             return BLOCKED;
-          // raftkvs.tla:774
+          // raftkvs.tla:775
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $774_9)) return BLOCKED;
-          // raftkvs.tla:837
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $775_9)) return BLOCKED;
+          // raftkvs.tla:839
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $837_26, $837_17)) return BLOCKED;
-          // raftkvs.tla:838
+          if (!!inDomain(j, joining, $839_26, $839_17)) return BLOCKED;
+          // raftkvs.tla:840
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $838_17),
+            applyFunction(matchIndex, j, $840_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $838_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $838_63)
+              fieldOf(config(), 'index', $840_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $840_63)
             ),
-            $838_17b
+            $840_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:839
+          // raftkvs.tla:841
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $839_27))) return BLOCKED;
-          // raftkvs.tla:779
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $841_27))) return BLOCKED;
+          // raftkvs.tla:780
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $840_51), $840_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $842_51), $842_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $779_63),
-              $779_38
+              () => add(lastIndex(iface, xlog), 1, $780_63),
+              $780_38
             );
-            // raftkvs.tla:780
-            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
             // raftkvs.tla:781
+            if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
+            // raftkvs.tla:782
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -7114,33 +7125,33 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$46(/* members: */ indexed),
-                      $782_46
+                      $783_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:783
+            // raftkvs.tla:784
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $783_56), $783_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $784_56), $784_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:784
+            // raftkvs.tla:785
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $784_54), $784_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $785_54), $785_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:786
+          // raftkvs.tla:787
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
       }
@@ -7163,13 +7174,13 @@ class ARestoreFrame extends Frame {
 function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): number {
   const name = frame.name;
   const data = frame.data;
-  // raftkvs.tla:920
-  if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
-  // raftkvs.tla:920
-  if (!iface.write(frame.cluster, name)) return BLOCKED;
-  // raftkvs.tla:921
-  if (!iface.write(frame.plog, record$50(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
   // raftkvs.tla:922
+  if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
+  // raftkvs.tla:922
+  if (!iface.write(frame.cluster, name)) return BLOCKED;
+  // raftkvs.tla:923
+  if (!iface.write(frame.plog, record$50(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  // raftkvs.tla:924
   if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, data))) return BLOCKED;
   return DONE;
 }
@@ -7202,7 +7213,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:930
+  // raftkvs.tla:932
   frame.greeted = emptySet;
 }
 
@@ -7216,50 +7227,50 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:935
+  // raftkvs.tla:937
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:936
+    // raftkvs.tla:938
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:937
+        // raftkvs.tla:939
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $937_15) &&
-          notEquals(fieldOf(config, 'cluster', $937_43), unknown_(iface), $937_43b)))
+        if (!(equals(cluster, unknown_(iface), $939_15) &&
+          notEquals(fieldOf(config, 'cluster', $939_43), unknown_(iface), $939_43b)))
           return BLOCKED;
-        // raftkvs.tla:938
+        // raftkvs.tla:940
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $938_37), $938_15)) return BLOCKED;
-        // raftkvs.tla:939
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $939_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $940_37), $940_15)) return BLOCKED;
+        // raftkvs.tla:941
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $941_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:941
+        // raftkvs.tla:943
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $941_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $941_52), $941_45, $941_35)))
+        if (!(asBoolean(isLearner, $943_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $943_52), $943_45, $943_35)))
           return BLOCKED;
-        // raftkvs.tla:942
+        // raftkvs.tla:944
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $942_15), srvId, $942_15b), 'name', $942_15c),
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $944_15), srvId, $944_15b), 'name', $944_15c),
           incarnation,
-          $942_15d
+          $944_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:943
+        // raftkvs.tla:945
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
-          fieldOf(applyFunction(fieldOf(config, 'incarnations', $943_37), srvId, $943_37b), 'index', $943_37c),
-          $943_15
+          fieldOf(applyFunction(fieldOf(config, 'incarnations', $945_37), srvId, $945_37b), 'index', $945_37c),
+          $945_15
         ))
           return BLOCKED;
         // raftkvs.tla:150
@@ -7269,29 +7280,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:946
+        // raftkvs.tla:948
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $946_15) && asBoolean(isVouchedFor, $946_35))) return BLOCKED;
-        // raftkvs.tla:947
+        if (!(asBoolean(isLearner, $948_15) && asBoolean(isVouchedFor, $948_35))) return BLOCKED;
+        // raftkvs.tla:949
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:948
-        if (equals(fieldOf(config, 'index', $948_15), 0, $948_15b) ||
+        // raftkvs.tla:950
+        if (equals(fieldOf(config, 'index', $950_15), 0, $950_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $948_60),
-                  (j) => notEquals(applyFunction(known, j, $948_75), 'new', $948_75b),
-                  $948_53
+                  domain(known, $950_60),
+                  (j) => notEquals(applyFunction(known, j, $950_75), 'new', $950_75b),
+                  $950_53
                 ),
                 srvId,
-                $948_53b
+                $950_53b
               )
             )
           )) {
@@ -7300,22 +7311,22 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:950
+          // raftkvs.tla:952
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:951
+              // raftkvs.tla:953
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $951_55),
-                  (j) => notEquals(applyFunction(known, j, $951_70), 'data', $951_70b),
-                  $951_46
+                  domain(known, $953_55),
+                  (j) => notEquals(applyFunction(known, j, $953_70), 'data', $953_70b),
+                  $953_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:952
+              // raftkvs.tla:954
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $952_19)) return BLOCKED;
-              // raftkvs.tla:907
+              if (!asBoolean(foundingTimeout, $954_19)) return BLOCKED;
+              // raftkvs.tla:909
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -7331,8 +7342,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $908_34),
-                  fieldOf(last(), 'index', $908_58),
+                  add(commitIndex, 1, $910_34),
+                  fieldOf(last(), 'index', $910_58),
                   sm,
                   smDomain
                 )
@@ -7342,27 +7353,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $909_17),
+                    except(config, 'cluster', incarnation, $911_17),
                     'voters',
-                    () => makeSet([srvId], $909_75),
-                    $909_17
+                    () => makeSet([srvId], $911_75),
+                    $911_17
                   ),
                   'leaving',
                   emptySet,
-                  $909_17
+                  $911_17
                 )
               );
-              // raftkvs.tla:726
+              // raftkvs.tla:727
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $726_49))
+                record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $727_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:727
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $727_17)))
-                return BLOCKED;
               // raftkvs.tla:728
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $728_17)))
+                return BLOCKED;
+              // raftkvs.tla:729
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
@@ -7371,27 +7382,27 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                   record$51(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $910_26)
+                    /* sm: */ applyFunction(applied(), 1, $912_26)
                   ),
-                  $728_22
+                  $729_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:729
+              // raftkvs.tla:730
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:730
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $910_26))) return BLOCKED;
-              // raftkvs.tla:730
+              // raftkvs.tla:731
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $912_26))) return BLOCKED;
+              // raftkvs.tla:731
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $910_26), 'data', $730_48), $730_41)
+                domain(fieldOf(applyFunction(applied(), 1, $912_26), 'data', $731_48), $731_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:730
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $730_81))) return BLOCKED;
-              // raftkvs.tla:911
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $911_23))) return BLOCKED;
+              // raftkvs.tla:731
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $731_81))) return BLOCKED;
+              // raftkvs.tla:913
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $913_23))) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:150
@@ -7399,25 +7410,25 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:893
+              // raftkvs.tla:895
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:893
+                  // raftkvs.tla:895
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $954_49), srvId, $954_49b),
-                        $954_27
+                        unionWith(domain(known, $956_49), srvId, $956_49b),
+                        $956_27
                       ),
                       greeted,
-                      $893_22
+                      $895_22
                     )
                   );
-                  const j_count = elementCount(j_set, $893_22);
+                  const j_count = elementCount(j_set, $895_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $893_22);
-                  // raftkvs.tla:894
+                  const j = elementAt(j_set, iface.choose(3, j_count), $895_22);
+                  // raftkvs.tla:896
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -7538,19 +7549,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:896
-                  greeted = unionWith(greeted, j, $896_16);
-                  // raftkvs.tla:897
+                  // raftkvs.tla:898
+                  greeted = unionWith(greeted, j, $898_16);
+                  // raftkvs.tla:899
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:899
+                  // raftkvs.tla:901
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $899_11) && asBoolean(joinTimeout, $899_27)))
+                  if (!(notEquals(greeted, emptySet, $901_11) && asBoolean(joinTimeout, $901_27)))
                     return BLOCKED;
-                  // raftkvs.tla:900
+                  // raftkvs.tla:902
                   greeted = emptySet;
                 }
               }
@@ -7560,81 +7571,81 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:957
+        // raftkvs.tla:959
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $957_15) && memberOf(srvId, founders(iface), $957_35))) return BLOCKED;
-        // raftkvs.tla:958
+        if (!(asBoolean(isLearner, $959_15) && memberOf(srvId, founders(iface), $959_35))) return BLOCKED;
+        // raftkvs.tla:960
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $958_15)) return BLOCKED;
-        // raftkvs.tla:959
+        if (!equals(lastIndex(iface, log), 0, $960_15)) return BLOCKED;
+        // raftkvs.tla:961
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeWithPair(srvId, 'new', origins, $959_23);
-        // raftkvs.tla:960
+        const known = mergeWithPair(srvId, 'new', origins, $961_23);
+        // raftkvs.tla:962
         if (!forAll(
-          domain(known, $960_26),
-          (j) => notEquals(applyFunction(known, j, $960_41), 'data', $960_41b),
-          $960_17
+          domain(known, $962_26),
+          (j) => notEquals(applyFunction(known, j, $962_41), 'data', $962_41b),
+          $962_17
         ))
           return BLOCKED;
-        // raftkvs.tla:961
-        if (equals(contacts(iface), makeSet([srvId], $961_26), $961_15)) {
-          // raftkvs.tla:962
+        // raftkvs.tla:963
+        if (equals(contacts(iface), makeSet([srvId], $963_26), $963_15)) {
+          // raftkvs.tla:964
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $962_19)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $964_19)) return BLOCKED;
           // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $964_41), $964_22)) {
-          // raftkvs.tla:964
+        } else if (subsetOf(contacts(iface), domain(known, $966_41), $966_22)) {
+          // raftkvs.tla:966
           // raftkvs.tla:150
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:150
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:965
+          // raftkvs.tla:967
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:966
+          // raftkvs.tla:968
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:967
+              // raftkvs.tla:969
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $967_35),
-                  (j) => equals(applyFunction(known, j, $967_50), 'new', $967_50b),
-                  $967_28
+                  domain(known, $969_35),
+                  (j) => equals(applyFunction(known, j, $969_50), 'new', $969_50b),
+                  $969_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:968
+              // raftkvs.tla:970
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $968_19)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $970_19)) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:150
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:969
+              // raftkvs.tla:971
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:893
+              // raftkvs.tla:895
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:893
+                  // raftkvs.tla:895
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
-                    difference(difference(contacts(iface), domain(known, $970_38), $970_27), greeted, $893_22)
+                    difference(difference(contacts(iface), domain(known, $972_38), $972_27), greeted, $895_22)
                   );
-                  const j_count = elementCount(j_set, $893_22);
+                  const j_count = elementCount(j_set, $895_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $893_22);
-                  // raftkvs.tla:894
+                  const j = elementAt(j_set, iface.choose(9, j_count), $895_22);
+                  // raftkvs.tla:896
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -7755,19 +7766,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:896
-                  greeted = unionWith(greeted, j, $896_16);
-                  // raftkvs.tla:897
+                  // raftkvs.tla:898
+                  greeted = unionWith(greeted, j, $898_16);
+                  // raftkvs.tla:899
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:899
+                  // raftkvs.tla:901
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $899_11) && asBoolean(joinTimeout, $899_27)))
+                  if (!(notEquals(greeted, emptySet, $901_11) && asBoolean(joinTimeout, $901_27)))
                     return BLOCKED;
-                  // raftkvs.tla:900
+                  // raftkvs.tla:902
                   greeted = emptySet;
                 }
               }
@@ -7839,25 +7850,25 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1032
-  frame.idx = 1;
-  // raftkvs.tla:1033
-  frame.reply = emptyTuple;
   // raftkvs.tla:1034
-  frame.waiting = emptySet;
+  frame.idx = 1;
   // raftkvs.tla:1035
-  frame.reads = emptyTuple;
+  frame.reply = emptyTuple;
   // raftkvs.tla:1036
-  frame.asked = emptyTuple;
-  // raftkvs.tla:1036
-  frame.round = 0;
+  frame.waiting = emptySet;
   // raftkvs.tla:1037
-  frame.confirmed = emptySet;
+  frame.reads = emptyTuple;
   // raftkvs.tla:1038
-  frame.unasked = emptySet;
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1038
+  frame.round = 0;
   // raftkvs.tla:1039
-  frame.successor = nil(iface);
+  frame.confirmed = emptySet;
   // raftkvs.tla:1040
+  frame.unasked = emptySet;
+  // raftkvs.tla:1041
+  frame.successor = nil(iface);
+  // raftkvs.tla:1042
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -7882,16 +7893,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
   }
-  // raftkvs.tla:1045
+  // raftkvs.tla:1047
   switch (iface.choose(0, 5)) {
     case 0: {
-      // raftkvs.tla:1046
+      // raftkvs.tla:1048
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1047
-      if (memberOf(fieldOf(m, 'mtype', $1047_11), clientRequests(iface), $1047_11b)) {
-        // raftkvs.tla:1047
+      // raftkvs.tla:1049
+      if (memberOf(fieldOf(m, 'mtype', $1049_11), clientRequests(iface), $1049_11b)) {
+        // raftkvs.tla:1049
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:577
@@ -8082,67 +8093,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1048
+        // raftkvs.tla:1050
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:876
+          // raftkvs.tla:878
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $876_29) && notEquals(clusterOf(iface, m), unknown_(iface), $876_49)) {
-            // raftkvs.tla:869
+          if (asBoolean(isLearner, $878_29) && notEquals(clusterOf(iface, m), unknown_(iface), $878_49)) {
+            // raftkvs.tla:871
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
-              (equals('data', 'data', $869_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69), 'data', $869_69b))) {
-              // raftkvs.tla:870
+            if (!inDomain(fieldOf(m, 'msource', $871_7), origins, $871_24, $871_7b) ||
+              (equals('data', 'data', $871_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $871_84), $871_69), 'data', $871_69b))) {
+              // raftkvs.tla:872
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $870_24), 'data', origins_3, $870_23)
+                mergeWithPair(fieldOf(m, 'msource', $872_24), 'data', origins_3, $872_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:871
+              // raftkvs.tla:873
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:876
+          // raftkvs.tla:878
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $876_29) && notEquals(clusterOf(iface, m), unknown_(iface), $876_49)) {
-            // raftkvs.tla:869
+          if (asBoolean(isLearner, $878_29) && notEquals(clusterOf(iface, m), unknown_(iface), $878_49)) {
+            // raftkvs.tla:871
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
-              (equals('data', 'data', $869_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69), 'data', $869_69b))) {
-              // raftkvs.tla:870
+            if (!inDomain(fieldOf(m, 'msource', $871_7), origins, $871_24, $871_7b) ||
+              (equals('data', 'data', $871_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $871_84), $871_69), 'data', $871_69b))) {
+              // raftkvs.tla:872
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $870_24), 'data', origins_3, $870_23)
+                mergeWithPair(fieldOf(m, 'msource', $872_24), 'data', origins_3, $872_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:871
+              // raftkvs.tla:873
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1007
-          if (notEquals(fieldOf(m, 'mtype', $1007_7), preVoteRequest(iface), $1007_7b)) {
+          // raftkvs.tla:1009
+          if (notEquals(fieldOf(m, 'mtype', $1009_7), preVoteRequest(iface), $1009_7b)) {
             // raftkvs.tla:118
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1007_46), currentTerm, $118_7)) {
+            if (greaterThan(fieldOf(m, 'mterm', $1009_46), currentTerm, $118_7)) {
               // raftkvs.tla:119
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -8191,11 +8202,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:91
                 if (asBoolean(debug(iface), $91_22)) {
                   // raftkvs.tla:91
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1007_46)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1009_46)));
                 }
               }
               // raftkvs.tla:130
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1007_46))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1009_46))) return BLOCKED;
               // raftkvs.tla:131
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:132
@@ -8204,83 +8215,83 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1008
-          if (memberOf(fieldOf(m, 'mtype', $1008_7), followerResponses(iface), $1008_7b)) {
-            // raftkvs.tla:994
+          // raftkvs.tla:1010
+          if (memberOf(fieldOf(m, 'mtype', $1010_7), followerResponses(iface), $1010_7b)) {
+            // raftkvs.tla:996
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $994_7), currentTerm, $994_7b) &&
-              equals(state, leader(iface), $994_39) &&
-              inDomain(fieldOf(m, 'msource', $994_64), matchIndex, $994_78, $994_64b)) {
-              // raftkvs.tla:995
-              if (equals(fieldOf(m, 'mtype', $995_9), appendEntriesResponse(iface), $995_9b)) {
-                // raftkvs.tla:996
+            if (equals(fieldOf(m, 'mterm', $996_7), currentTerm, $996_7b) &&
+              equals(state, leader(iface), $996_39) &&
+              inDomain(fieldOf(m, 'msource', $996_64), matchIndex, $996_78, $996_64b)) {
+              // raftkvs.tla:997
+              if (equals(fieldOf(m, 'mtype', $997_9), appendEntriesResponse(iface), $997_9b)) {
+                // raftkvs.tla:998
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $996_11), lastIndex(iface, log), $996_11b)) {
-                  // raftkvs.tla:855
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $998_11), lastIndex(iface, log), $998_11b)) {
+                  // raftkvs.tla:857
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:856
-                    if (notEquals(name(), unknown_(iface), $856_9)) {
-                      // raftkvs.tla:857
-                      if (!inDomain(fieldOf(m, 'msource', $997_22), learners, $857_17, $857_11) ||
+                    // raftkvs.tla:858
+                    if (notEquals(name(), unknown_(iface), $858_9)) {
+                      // raftkvs.tla:859
+                      if (!inDomain(fieldOf(m, 'msource', $999_22), learners, $859_17, $859_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $997_22), $857_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $999_22), $859_36),
                             'name',
-                            $857_36b
+                            $859_36b
                           ),
                           name(),
-                          $857_36c
+                          $859_36c
                         )) {
-                        // raftkvs.tla:858
+                        // raftkvs.tla:860
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.joining,
                           srvId,
                           mergeWithPair(
-                            fieldOf(m, 'msource', $997_22),
+                            fieldOf(m, 'msource', $999_22),
                             record$52(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
-                            $858_27
+                            $860_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:859
+                        // raftkvs.tla:861
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $997_22), 0, $859_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $999_22), 0, $861_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $997_22), learners, $861_22, $861_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $861_41), $861_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $999_22), learners, $863_22, $863_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $863_41), $863_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $861_55),
+                        fieldOf(m, 'mmatchIndex', $863_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $997_22), $861_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $999_22), $863_71),
                           'since',
-                          $861_71b
+                          $863_71b
                         ),
-                        $861_55b
+                        $863_55b
                       )) {
-                      // raftkvs.tla:861
-                      // raftkvs.tla:862
+                      // raftkvs.tla:863
+                      // raftkvs.tla:864
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $997_22))
+                        without(iface, learners, fieldOf(m, 'msource', $999_22))
                       ))
                         return BLOCKED;
                     }
@@ -8466,111 +8477,111 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       equals(commitIndex, last(), $179_50) &&
                       memberOf(
                         successor,
-                        makeSet([nil(iface), fieldOf(m, 'msource', $997_72)], $179_93),
+                        makeSet([nil(iface), fieldOf(m, 'msource', $999_72)], $179_93),
                         $179_79
                       ) &&
                       (greaterThan(fieldOf(config, 'index', $180_12), 0, $180_12b) &&
-                        memberOf(fieldOf(m, 'msource', $997_72), fieldOf(config, 'voters', $180_38), $180_32) &&
+                        memberOf(fieldOf(m, 'msource', $999_72), fieldOf(config, 'voters', $180_38), $180_32) &&
                         equals(learnerOf(iface, m), unknown_(iface), $180_55) &&
                         memberOf(
-                          fieldOf(m, 'msource', $997_72),
+                          fieldOf(m, 'msource', $999_72),
                           fieldOf(versions, 'current', $180_87),
                           $180_81
                         ))) {
                       // raftkvs.tla:181
-                      successor = fieldOf(m, 'msource', $997_72);
+                      successor = fieldOf(m, 'msource', $999_72);
                       // raftkvs.tla:182
                       reply = makeTuple(
-                        timeoutNow(iface, fieldOf(m, 'mterm', $182_29), srvId, fieldOf(m, 'msource', $997_72))
+                        timeoutNow(iface, fieldOf(m, 'mterm', $182_29), srvId, fieldOf(m, 'msource', $999_72))
                       );
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1000_14), installSnapshotResponse(iface), $1000_14b)) {
-                // raftkvs.tla:1000
-                // raftkvs.tla:756
-                const j = lazy(() => fieldOf(m, 'msource', $756_13));
+              } else if (equals(fieldOf(m, 'mtype', $1002_14), installSnapshotResponse(iface), $1002_14b)) {
+                // raftkvs.tla:1002
+                // raftkvs.tla:757
+                const j = lazy(() => fieldOf(m, 'msource', $757_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $757_24, $757_18)
-                    ? applyFunction(active, j(), $757_43)
+                  () => inDomain(j(), active, $758_24, $758_18)
+                    ? applyFunction(active, j(), $758_43)
                     : fresh()
                 );
-                // raftkvs.tla:758
+                // raftkvs.tla:759
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $758_9),
-                  fieldOf(log, 'index', $758_32),
-                  $758_9b
+                  applyFunction(nextIndex, j(), $759_9),
+                  fieldOf(log, 'index', $759_32),
+                  $759_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $758_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $758_63), 'index', $758_63b),
-                    $758_52b
+                    fieldOf(m, 'mindex', $759_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $759_63), 'index', $759_63b),
+                    $759_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $758_85), fieldOf(was(), 'part', $758_96), $758_85b)) {
-                  // raftkvs.tla:759
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $759_39), fresh);
+                  equals(fieldOf(m, 'masked', $759_85), fieldOf(was(), 'part', $759_96), $759_85b)) {
+                  // raftkvs.tla:760
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $760_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $759_79), 'sm', $759_79b),
-                      fieldOf(acked, 'to', $759_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $760_79), 'sm', $760_79b),
+                      fieldOf(acked, 'to', $760_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:761
-                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $761_29)))
-                    return BLOCKED;
                   // raftkvs.tla:762
+                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $762_29)))
+                    return BLOCKED;
+                  // raftkvs.tla:763
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $762_36),
-                      fieldOf(sent_2, 'snapshot', $762_45),
-                      fieldOf(sent_2, 'part', $762_60),
+                      fieldOf(m, 'mterm', $763_36),
+                      fieldOf(sent_2, 'snapshot', $763_45),
+                      fieldOf(sent_2, 'part', $763_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1001_14), 0, $1001_14b)) {
-                // raftkvs.tla:1001
-                // raftkvs.tla:1001
+              } else if (equals(fieldOf(m, 'mround', $1003_14), 0, $1003_14b)) {
+                // raftkvs.tla:1003
+                // raftkvs.tla:1003
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1001_65), $1001_46)
+                  unionWith(heard, fieldOf(m, 'msource', $1003_65), $1003_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1002_14), round, $1002_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1002_34)) {
-                // raftkvs.tla:1002
-                // raftkvs.tla:1002
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1002_89), $1002_73);
+              } else if (equals(fieldOf(m, 'mround', $1004_14), round, $1004_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1004_34)) {
+                // raftkvs.tla:1004
+                // raftkvs.tla:1004
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1004_89), $1004_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1009_12), leaderRequests(iface), $1009_12b)) {
-            // raftkvs.tla:1009
-            // raftkvs.tla:980
+          } else if (memberOf(fieldOf(m, 'mtype', $1011_12), leaderRequests(iface), $1011_12b)) {
+            // raftkvs.tla:1011
+            // raftkvs.tla:982
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $980_7), currentTerm, $980_7b)) {
-              // raftkvs.tla:982
+            if (lessThan(fieldOf(m, 'mterm', $982_7), currentTerm, $982_7b)) {
+              // raftkvs.tla:984
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $982_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $984_75))
               );
             } else {
               // raftkvs.tla:139
@@ -8588,16 +8599,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:141
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $984_18), $141_7)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $986_18), $141_7)) {
                 // raftkvs.tla:141
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $984_18))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $986_18))) return BLOCKED;
               }
               // raftkvs.tla:142
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:143
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:985
-              if (equals(fieldOf(m, 'mtype', $985_9), appendEntriesRequest(iface), $985_9b)) {
+              // raftkvs.tla:987
+              if (equals(fieldOf(m, 'mtype', $987_9), appendEntriesRequest(iface), $987_9b)) {
                 // raftkvs.tla:439
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -8728,104 +8739,104 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $986_14), readIndexRequest(iface), $986_14b)) {
-                // raftkvs.tla:986
-                // raftkvs.tla:986
+              } else if (equals(fieldOf(m, 'mtype', $988_14), readIndexRequest(iface), $988_14b)) {
+                // raftkvs.tla:988
+                // raftkvs.tla:988
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $986_70),
-                    fieldOf(m, 'mround', $986_79),
+                    fieldOf(m, 'mterm', $988_70),
+                    fieldOf(m, 'mround', $988_79),
                     srvId,
-                    fieldOf(m, 'msource', $986_96)
+                    fieldOf(m, 'msource', $988_96)
                   )
                 );
-              } else if (equals(fieldOf(m, 'mtype', $987_14), timeoutNowRequest(iface), $987_14b)) {
-                // raftkvs.tla:987
+              } else if (equals(fieldOf(m, 'mtype', $989_14), timeoutNowRequest(iface), $989_14b)) {
+                // raftkvs.tla:989
                 // raftkvs.tla:187
                 if (!iface.writeAt(frame.nomination, srvId, add(fieldOf(m, 'mterm', $187_45), 1, $187_45b)))
                   return BLOCKED;
               } else {
-                // raftkvs.tla:735
+                // raftkvs.tla:736
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $735_66),
+                    fieldOf(m, 'mterm', $736_66),
                     true,
-                    fieldOf(m, 'mindex', $735_81),
-                    fieldOf(m, 'mindex', $735_91),
+                    fieldOf(m, 'mindex', $736_81),
+                    fieldOf(m, 'mindex', $736_91),
                     srvId,
-                    fieldOf(m, 'msource', $735_108)
+                    fieldOf(m, 'msource', $736_108)
                   )
                 );
-                // raftkvs.tla:736
+                // raftkvs.tla:737
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $736_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $736_40))
+                  fieldOf(m, 'mindex', $737_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $737_40))
                 )) {
-                  // raftkvs.tla:737
-                  reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $738_16), emptyTuple, $738_16b) ||
-                  notEquals(
-                    fieldOf(m, 'mpart', $738_37),
-                    add(fieldOf(had(), 'part', $738_47), 1, $738_47b),
-                    $738_37b
-                  )) {
                   // raftkvs.tla:738
+                  reply = makeTuple(done());
+                } else if (equals(fieldOf(m, 'mcontent', $739_16), emptyTuple, $739_16b) ||
+                  notEquals(
+                    fieldOf(m, 'mpart', $739_37),
+                    add(fieldOf(had(), 'part', $739_47), 1, $739_47b),
+                    $739_37b
+                  )) {
                   // raftkvs.tla:739
+                  // raftkvs.tla:740
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $739_39),
+                      fieldOf(m, 'mterm', $740_39),
                       m,
-                      fieldOf(had(), 'part', $739_51)
+                      fieldOf(had(), 'part', $740_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:740
-                  const content = applyFunction(fieldOf(m, 'mcontent', $740_28), 1, $740_28b);
-                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $740_72)));
+                  // raftkvs.tla:741
+                  const content = applyFunction(fieldOf(m, 'mcontent', $741_28), 1, $741_28b);
+                  const new_ = lazy(() => withPart(iface, had(), content, fieldOf(m, 'mopened', $741_72)));
                   const last = lazy(
                     () => record$24(
-                      /* index: */ fieldOf(m, 'mindex', $741_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $741_55)
+                      /* index: */ fieldOf(m, 'mindex', $742_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $742_55)
                     )
                   );
-                  // raftkvs.tla:742
-                  if (!asBoolean(fieldOf(content, 'isLast', $742_12), $742_12)) {
-                    // raftkvs.tla:743
+                  // raftkvs.tla:743
+                  if (!asBoolean(fieldOf(content, 'isLast', $743_12), $743_12)) {
+                    // raftkvs.tla:744
                     incoming = mergeFunctions(
                       new_(),
-                      except(had(), 'part', () => fieldOf(m, 'mpart', $743_49), $743_28),
-                      $743_21
+                      except(had(), 'part', () => fieldOf(m, 'mpart', $744_49), $744_28),
+                      $744_21
                     );
-                    // raftkvs.tla:744
+                    // raftkvs.tla:745
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $744_41),
+                        fieldOf(m, 'mterm', $745_41),
                         m,
-                        fieldOf(m, 'mpart', $744_53)
+                        fieldOf(m, 'mpart', $745_53)
                       )
                     );
                   } else {
-                    // raftkvs.tla:726
+                    // raftkvs.tla:727
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $726_49))
+                      record$50(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $727_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:727
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $727_17)))
-                      return BLOCKED;
                     // raftkvs.tla:728
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$13, $728_17)))
+                      return BLOCKED;
+                    // raftkvs.tla:729
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
@@ -8833,39 +8844,39 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                         last(),
                         record$51(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $746_23),
+                          /* members: */ fieldOf(m, 'mmembers', $747_23),
                           /* sm: */ new_()
                         ),
-                        $728_22
+                        $729_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:729
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $746_23))) return BLOCKED;
                     // raftkvs.tla:730
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $747_23))) return BLOCKED;
+                    // raftkvs.tla:731
                     if (!iface.writeAt(frame.sm, srvId, new_())) return BLOCKED;
-                    // raftkvs.tla:730
+                    // raftkvs.tla:731
                     if (!iface.writeAt(
                       frame.smDomain,
                       srvId,
-                      domain(fieldOf(new_(), 'data', $730_48), $730_41)
+                      domain(fieldOf(new_(), 'data', $731_48), $731_41)
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:730
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $730_81)))
+                    // raftkvs.tla:731
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $731_81)))
                       return BLOCKED;
-                    // raftkvs.tla:747
-                    idx = 1;
-                    // raftkvs.tla:747
-                    incoming = noParts(iface, 0, 0);
                     // raftkvs.tla:748
+                    idx = 1;
+                    // raftkvs.tla:748
+                    incoming = noParts(iface, 0, 0);
+                    // raftkvs.tla:749
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1010_12), requestVoteRequest(iface), $1010_12b)) {
-            // raftkvs.tla:1010
+          } else if (equals(fieldOf(m, 'mtype', $1012_12), requestVoteRequest(iface), $1012_12b)) {
+            // raftkvs.tla:1012
             // raftkvs.tla:269
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8891,51 +8902,51 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $276_67))
               );
             }
-            // raftkvs.tla:880
+            // raftkvs.tla:882
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $880_7)) {
-              // raftkvs.tla:881
+            if (asBoolean(isLearner_2, $882_7)) {
+              // raftkvs.tla:883
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $881_9), fieldOf(versions, 'old', $881_23), $881_9b)) {
-                // raftkvs.tla:869
+              if (memberOf(fieldOf(m, 'msource', $883_9), fieldOf(versions, 'old', $883_23), $883_9b)) {
+                // raftkvs.tla:871
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $871_7), origins, $871_24, $871_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $881_55), 0, $881_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $883_55), 0, $883_55b) ? 'new' : 'data',
                     'data',
-                    $869_50
+                    $871_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $871_84), $871_69),
                       'data',
-                      $869_69b
+                      $871_69b
                     ))) {
-                  // raftkvs.tla:870
+                  // raftkvs.tla:872
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.origins,
                     srvId,
                     mergeWithPair(
-                      fieldOf(m, 'msource', $870_24),
-                      equals(fieldOf(m, 'mlastLogIndex', $881_55), 0, $881_55b) ? 'new' : 'data',
+                      fieldOf(m, 'msource', $872_24),
+                      equals(fieldOf(m, 'mlastLogIndex', $883_55), 0, $883_55b) ? 'new' : 'data',
                       origins_3,
-                      $870_23
+                      $872_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:871
+                  // raftkvs.tla:873
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1011_12), requestVoteResponse(iface), $1011_12b)) {
-            // raftkvs.tla:1011
+          } else if (equals(fieldOf(m, 'mtype', $1013_12), requestVoteResponse(iface), $1013_12b)) {
+            // raftkvs.tla:1013
             // raftkvs.tla:286
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -8983,8 +8994,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1012_12), preVoteRequest(iface), $1012_12b)) {
-            // raftkvs.tla:1012
+          } else if (equals(fieldOf(m, 'mtype', $1014_12), preVoteRequest(iface), $1014_12b)) {
+            // raftkvs.tla:1014
             // raftkvs.tla:300
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -9020,8 +9031,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 fieldOf(m, 'msource', $304_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1013_12), preVoteResponse(iface), $1013_12b)) {
-            // raftkvs.tla:1013
+          } else if (equals(fieldOf(m, 'mtype', $1015_12), preVoteResponse(iface), $1015_12b)) {
+            // raftkvs.tla:1015
             // raftkvs.tla:309
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -9052,9 +9063,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1014_12), joinRequest(iface), $1014_12b)) {
-            // raftkvs.tla:1014
-            // raftkvs.tla:1015
+          } else if (equals(fieldOf(m, 'mtype', $1016_12), joinRequest(iface), $1016_12b)) {
+            // raftkvs.tla:1016
+            // raftkvs.tla:1017
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -9064,63 +9075,63 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1015_60),
+                equals(lastIndex(iface, log), 0, $1017_60),
                 srvId,
-                fieldOf(m, 'msource', $1015_94)
+                fieldOf(m, 'msource', $1017_94)
               )
             );
           } else {
-            // raftkvs.tla:886
+            // raftkvs.tla:888
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $886_7) &&
-              equals(fieldOf(m, 'mincarnation', $886_27), incarnation, $886_27b)) {
-              // raftkvs.tla:869
+            if (asBoolean(isLearner_2, $888_7) &&
+              equals(fieldOf(m, 'mincarnation', $888_27), incarnation, $888_27b)) {
+              // raftkvs.tla:871
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $869_7), origins, $869_24, $869_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $871_7), origins, $871_24, $871_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $887_22), $887_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $889_22), $889_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $887_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $889_53) ? 'empty' : 'new',
                   'data',
-                  $869_50
+                  $871_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $869_84), $869_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $871_84), $871_69),
                     'data',
-                    $869_69b
+                    $871_69b
                   ))) {
-                // raftkvs.tla:870
+                // raftkvs.tla:872
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.origins,
                   srvId,
                   mergeWithPair(
-                    fieldOf(m, 'msource', $870_24),
-                    !asBoolean(fieldOf(m, 'misEmpty', $887_22), $887_22)
+                    fieldOf(m, 'msource', $872_24),
+                    !asBoolean(fieldOf(m, 'misEmpty', $889_22), $889_22)
                       ? 'data'
-                      : equals(learnerOf(iface, m), unknown_(iface), $887_53) ? 'empty' : 'new',
+                      : equals(learnerOf(iface, m), unknown_(iface), $889_53) ? 'empty' : 'new',
                     origins_3,
-                    $870_23
+                    $872_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:871
+                // raftkvs.tla:873
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1019
-          if (greaterThan(len(reply, $1019_7), 0, $1019_7b)) {
+          // raftkvs.tla:1021
+          if (greaterThan(len(reply, $1021_7), 0, $1021_7b)) {
             // raftkvs.tla:103
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1019_36));
+              const plain = lazy(() => applyFunction(reply, 1, $1021_36));
               const to = lazy(() => fieldOf(plain(), 'mdest', $103_31));
               // raftkvs.tla:104
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
@@ -9231,12 +9242,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:1019
+            // raftkvs.tla:1021
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1050
+      // raftkvs.tla:1052
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -9292,43 +9303,43 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1055
-      if (equals(asked, emptyTuple, $1055_11)) {
-        // raftkvs.tla:1056
-        if (!notEquals(reads, emptyTuple, $1056_15)) return BLOCKED;
-        // raftkvs.tla:1057
+      // raftkvs.tla:1057
+      if (equals(asked, emptyTuple, $1057_11)) {
+        // raftkvs.tla:1058
+        if (!notEquals(reads, emptyTuple, $1058_15)) return BLOCKED;
+        // raftkvs.tla:1059
         const arrived = iface.readAt(frame.netLen, srvId);
         if (arrived === undefined) return BLOCKED;
         {
-          // raftkvs.tla:1057
-          if (!(equals(arrived, 0, $1057_48) ||
-            greaterOrEqual(len(reads, $1057_63), maxAppendEntries(iface), $1057_63b)))
+          // raftkvs.tla:1059
+          if (!(equals(arrived, 0, $1059_48) ||
+            greaterOrEqual(len(reads, $1059_63), maxAppendEntries(iface), $1059_63b)))
             return BLOCKED;
         }
-        // raftkvs.tla:1058
-        asked = reads;
-        // raftkvs.tla:1058
-        reads = emptyTuple;
-        // raftkvs.tla:1058
-        round = add(round, 1, $1058_51);
-        // raftkvs.tla:1059
-        confirmed = makeSet([srvId], $1059_22);
         // raftkvs.tla:1060
-        if (notEquals(unasked, emptySet, $1060_13)) {
-          // raftkvs.tla:1060
+        asked = reads;
+        // raftkvs.tla:1060
+        reads = emptyTuple;
+        // raftkvs.tla:1060
+        round = add(round, 1, $1060_51);
+        // raftkvs.tla:1061
+        confirmed = makeSet([srvId], $1061_22);
+        // raftkvs.tla:1062
+        if (notEquals(unasked, emptySet, $1062_13)) {
+          // raftkvs.tla:1062
           if (!iface.write(frame.askTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1062
-        if (!notEquals(unasked, emptySet, $1062_15)) return BLOCKED;
-        // raftkvs.tla:1063
+        // raftkvs.tla:1064
+        if (!notEquals(unasked, emptySet, $1064_15)) return BLOCKED;
+        // raftkvs.tla:1065
         const askTimeout = iface.read(frame.askTimeout);
         if (askTimeout === undefined) return BLOCKED;
-        if (!asBoolean(askTimeout, $1063_15)) return BLOCKED;
-        // raftkvs.tla:1064
+        if (!asBoolean(askTimeout, $1065_15)) return BLOCKED;
+        // raftkvs.tla:1066
         unasked = emptySet;
       }
-      // raftkvs.tla:1066
+      // raftkvs.tla:1068
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -9339,18 +9350,18 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1077
-      if (!notEquals(asked, emptyTuple, $1077_13)) return BLOCKED;
-      // raftkvs.tla:1078
+      // raftkvs.tla:1079
+      if (!notEquals(asked, emptyTuple, $1079_13)) return BLOCKED;
+      // raftkvs.tla:1080
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
-      // raftkvs.tla:1079
-      if (asBoolean(thrifty(iface), $1079_11)) {
-        // raftkvs.tla:1079
+      // raftkvs.tla:1081
+      if (asBoolean(thrifty(iface), $1081_11)) {
+        // raftkvs.tla:1081
         const members_3 = iface.readAt(frame.members, srvId);
         if (members_3 === undefined) return BLOCKED;
-        unasked = difference(fieldOf(members_3, 'voters', $1079_33), confirmed, $1079_33b);
+        unasked = difference(fieldOf(members_3, 'voters', $1081_33), confirmed, $1081_33b);
       }
       frame.unasked = unasked;
       return label$AServer_answerLoop;
@@ -9397,10 +9408,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const round = frame.round;
   let next = frame.next;
   const unasked = frame.unasked;
-  // raftkvs.tla:1068
+  // raftkvs.tla:1070
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1068_22), $1068_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1070_22), $1070_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9408,11 +9419,11 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1070
+    // raftkvs.tla:1072
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1070_13) && memberOf(next, fieldOf(members_2, 'voters', $1070_38), $1070_29) &&
-      notMemberOf(next, unasked, $1070_63)) {
+    if (notEquals(next, srvId, $1072_13) && memberOf(next, fieldOf(members_2, 'voters', $1072_38), $1072_29) &&
+      notMemberOf(next, unasked, $1072_63)) {
       // raftkvs.tla:97
       if (asBoolean(exploreFail(iface), $97_7)) {
         // raftkvs.tla:97
@@ -9452,8 +9463,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1073
-    next = add(next, 1, $1073_17);
+    // raftkvs.tla:1075
+    next = add(next, 1, $1075_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -9463,8 +9474,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1081
-  if (notEquals(asked, emptyTuple, $1081_14)) {
+  // raftkvs.tla:1083
+  if (notEquals(asked, emptyTuple, $1083_14)) {
     // raftkvs.tla:93
     if (asBoolean(exploreFail(iface), $93_29)) {
       // raftkvs.tla:93
@@ -9472,30 +9483,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $93_50)) return BLOCKED;
     }
-    // raftkvs.tla:1083
+    // raftkvs.tla:1085
     {
-      const request = lazy(() => head(asked, $1083_25));
-      // raftkvs.tla:1084
+      const request = lazy(() => head(asked, $1085_25));
+      // raftkvs.tla:1086
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1084_15),
+        fieldOf(request(), 'msource', $1086_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1084_48),
+          fieldOf(request(), 'mcmd', $1086_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1084_97)
+          fieldOf(request(), 'msource', $1086_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1086
-    asked = tail(asked, $1086_18);
+    // raftkvs.tla:1088
+    asked = tail(asked, $1088_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -9512,14 +9523,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1172
+  // raftkvs.tla:1174
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1173
+  // raftkvs.tla:1175
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -9535,15 +9546,15 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:636' },
   { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:641' },
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:661' },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:701' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:794' },
-  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:919' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:932' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1042' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1067' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1080' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1172' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1173' },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:702' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:795' },
+  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:921' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:934' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1044' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1069' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1082' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1174' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1175' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -9888,7 +9899,8 @@ export const AServerTakeSnapshot: MPCalArchetype = {
     'AServerTakeSnapshot.appendEntriesCh',
     'AServerTakeSnapshot.members',
     'AServerTakeSnapshot.snapshot',
-    'AServerTakeSnapshot.compaction'
+    'AServerTakeSnapshot.compaction',
+    'AServerTakeSnapshot.isHandingOver'
   ],
   requiredValParams: ['AServerTakeSnapshot.srvId'],
   module: mpcalModule,
@@ -9947,7 +9959,8 @@ export const AServerReconfigure: MPCalArchetype = {
     'AServerReconfigure.reachable',
     'AServerReconfigure.sm',
     'AServerReconfigure.incarnation',
-    'AServerReconfigure.versions'
+    'AServerReconfigure.versions',
+    'AServerReconfigure.isHandingOver'
   ],
   requiredValParams: ['AServerReconfigure.srvId'],
   module: mpcalModule,
@@ -11530,6 +11543,7 @@ export interface AServerTakeSnapshotBindings<Data$ = Value> {
     readonly members: Indexed<never, Readable>;
     readonly snapshot: Indexed<never, Readable & Writable>;
     readonly compaction: Indexed<never, Readable>;
+    readonly isHandingOver: Indexed<never, Readable>;
   };
 }
 
@@ -11565,6 +11579,7 @@ export interface AServerReconfigureBindings<Data$ = Value> {
     readonly sm: Indexed<never, Readable>;
     readonly incarnation: Indexed<never, Readable>;
     readonly versions: Readable;
+    readonly isHandingOver: Indexed<never, Readable>;
   };
 }
 
@@ -14144,14 +14159,14 @@ const $RaftTypes_133_6b = site('RaftTypes.tla', 133, 6, 'message.msource # messa
 const $RaftTypes_133_24 = site('RaftTypes.tla', 133, 24, 'message.mdest');
 const $RaftTypes_133_41 = site('RaftTypes.tla', 133, 41, 'message.mtype');
 const $RaftTypes_133_41b = site('RaftTypes.tla', 133, 41, 'message.mtype = RequestVoteResponse');
-const $ModelProperties_142_36 = site('ModelProperties.tla', 142, 36, 'key \\in xsmDomain');
 const $103_31 = site('raftkvs.tla', 103, 31, 'plain.mdest');
-const $ModelProperties_142_59 = site('ModelProperties.tla', 142, 59, 'xsm.data');
-const $ModelProperties_142_59b = site('ModelProperties.tla', 142, 59, 'xsm.data[key]');
 const $RaftTypes_136_3 = site('RaftTypes.tla', 136, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
 const $104_10 = site('raftkvs.tla', 104, 10, 'isLearner[srvId]');
 const $RaftTypes_136_14 = site('RaftTypes.tla', 136, 14, '{ClientPutResponse, ClientGetResponse}');
+const $ModelProperties_143_36 = site('ModelProperties.tla', 143, 36, 'key \\in xsmDomain');
 const $RaftTypes_137_19 = site('RaftTypes.tla', 137, 19, '{ClientCommandResponse}');
+const $ModelProperties_143_59 = site('ModelProperties.tla', 143, 59, 'xsm.data');
+const $ModelProperties_143_59b = site('ModelProperties.tla', 143, 59, 'xsm.data[key]');
 const $109_18 = site('raftkvs.tla', 109, 18, 'to \\in known.old');
 const $109_25 = site('raftkvs.tla', 109, 25, 'known.old');
 const $109_38 = site('raftkvs.tla', 109, 38, 'members[srvId].index');
@@ -14596,328 +14611,331 @@ const $686_24 = site('raftkvs.tla', 686, 24, 'isAbandoned');
 const $686_45 = site('raftkvs.tla', 686, 45, 'fd[leader]');
 const $686_64 = site('raftkvs.tla', 686, 64, 'netLen[self] = 0');
 const $687_20 = site('raftkvs.tla', 687, 20, 'session # Nil');
-const $705_13 = site('raftkvs.tla', 705, 13, 'config.index');
-const $705_13b = site('raftkvs.tla', 705, 13, 'config.index > 0');
-const $707_26 = site('raftkvs.tla', 707, 26, 'state[srvId] = Leader');
-const $707_53 = site('raftkvs.tla', 707, 53, 'matchIndex[srvId][srvId]');
-const $710_15 = site('raftkvs.tla', 710, 15, 'start > xlog.index');
-const $710_23 = site('raftkvs.tla', 710, 23, 'xlog.index');
-const $710_37 = site('raftkvs.tla', 710, 37, 'written >= committed');
-const $710_61 = site('raftkvs.tla', 710, 61, 'config.index');
-const $710_61b = site('raftkvs.tla', 710, 61, 'config.index <= committed');
-const $712_50 = site('raftkvs.tla', 712, 50, 'start - xlog.index');
-const $712_58 = site('raftkvs.tla', 712, 58, 'xlog.index');
-const $713_13 = site('raftkvs.tla', 713, 13, 'state[srvId] = Leader');
-const $713_38 = site('raftkvs.tla', 713, 38, 'Cardinality(DOMAIN now.sessions)');
-const $713_38b = site('raftkvs.tla', 713, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $713_50 = site('raftkvs.tla', 713, 50, 'DOMAIN now.sessions');
-const $713_57 = site('raftkvs.tla', 713, 57, 'now.sessions');
-const $716_90 = site('raftkvs.tla', 716, 90, 'before.sm');
-const $726_49 = site('raftkvs.tla', 726, 49, 'last.index');
-const $727_17 = site('raftkvs.tla', 727, 17, 'last @@ [entries |-> <<>>]');
-const $728_22 = site('raftkvs.tla', 728, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $730_41 = site('raftkvs.tla', 730, 41, 'DOMAIN xsm.data');
-const $730_48 = site('raftkvs.tla', 730, 48, 'xsm.data');
-const $730_81 = site('raftkvs.tla', 730, 81, 'last.index');
-const $735_66 = site('raftkvs.tla', 735, 66, 'm.mterm');
-const $735_81 = site('raftkvs.tla', 735, 81, 'm.mindex');
-const $735_91 = site('raftkvs.tla', 735, 91, 'm.mindex');
-const $735_108 = site('raftkvs.tla', 735, 108, 'm.msource');
-const $736_30 = site('raftkvs.tla', 736, 30, 'm.mindex');
-const $736_40 = site('raftkvs.tla', 736, 40, 'm.mindexTerm');
-const $738_16 = site('raftkvs.tla', 738, 16, 'm.mcontent');
-const $738_16b = site('raftkvs.tla', 738, 16, 'm.mcontent = <<>>');
-const $738_37 = site('raftkvs.tla', 738, 37, 'm.mpart');
-const $738_37b = site('raftkvs.tla', 738, 37, 'm.mpart # had.part + 1');
-const $738_47 = site('raftkvs.tla', 738, 47, 'had.part');
-const $738_47b = site('raftkvs.tla', 738, 47, 'had.part + 1');
-const $739_39 = site('raftkvs.tla', 739, 39, 'm.mterm');
-const $739_51 = site('raftkvs.tla', 739, 51, 'had.part');
-const $740_28 = site('raftkvs.tla', 740, 28, 'm.mcontent');
-const $740_28b = site('raftkvs.tla', 740, 28, 'm.mcontent[1]');
-const $740_72 = site('raftkvs.tla', 740, 72, 'm.mopened');
-const $741_36 = site('raftkvs.tla', 741, 36, 'm.mindex');
-const $741_55 = site('raftkvs.tla', 741, 55, 'm.mindexTerm');
-const $742_12 = site('raftkvs.tla', 742, 12, 'content.isLast');
-const $743_21 = site('raftkvs.tla', 743, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
-const $743_28 = site('raftkvs.tla', 743, 28, '[had EXCEPT !.part = m.mpart]');
-const $743_49 = site('raftkvs.tla', 743, 49, 'm.mpart');
-const $744_41 = site('raftkvs.tla', 744, 41, 'm.mterm');
-const $744_53 = site('raftkvs.tla', 744, 53, 'm.mpart');
-const $746_23 = site('raftkvs.tla', 746, 23, 'm.mmembers');
-const $756_13 = site('raftkvs.tla', 756, 13, 'm.msource');
-const $757_18 = site('raftkvs.tla', 757, 18, 'j \\in DOMAIN active');
-const $757_24 = site('raftkvs.tla', 757, 24, 'DOMAIN active');
-const $757_43 = site('raftkvs.tla', 757, 43, 'active[j]');
-const $758_9 = site('raftkvs.tla', 758, 9, 'nextIndex[srvId][j]');
-const $758_9b = site('raftkvs.tla', 758, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $758_32 = site('raftkvs.tla', 758, 32, 'log[srvId].index');
-const $758_52 = site('raftkvs.tla', 758, 52, 'm.mindex');
-const $758_52b = site('raftkvs.tla', 758, 52, 'm.mindex = was.snapshot.index');
-const $758_63 = site('raftkvs.tla', 758, 63, 'was.snapshot');
-const $758_63b = site('raftkvs.tla', 758, 63, 'was.snapshot.index');
-const $758_85 = site('raftkvs.tla', 758, 85, 'm.masked');
-const $758_85b = site('raftkvs.tla', 758, 85, 'm.masked = was.part');
-const $758_96 = site('raftkvs.tla', 758, 96, 'was.part');
-const $759_39 = site('raftkvs.tla', 759, 39, 'm.mpart');
-const $759_79 = site('raftkvs.tla', 759, 79, 'acked.snapshot');
-const $759_79b = site('raftkvs.tla', 759, 79, 'acked.snapshot.sm');
-const $759_98 = site('raftkvs.tla', 759, 98, 'acked.to');
-const $761_29 = site('raftkvs.tla', 761, 29, '(j :> sent) @@ active');
-const $762_36 = site('raftkvs.tla', 762, 36, 'm.mterm');
-const $762_45 = site('raftkvs.tla', 762, 45, 'sent.snapshot');
-const $762_60 = site('raftkvs.tla', 762, 60, 'sent.part');
-const $773_9 = site('raftkvs.tla', 773, 9, 'config.index');
-const $773_9b = site('raftkvs.tla', 773, 9, 'config.index > 0');
-const $773_29 = site('raftkvs.tla', 773, 29, 'config.index');
-const $773_29b = site('raftkvs.tla', 773, 29, 'config.index <= commitIndex[srvId]');
-const $774_9 = site('raftkvs.tla', 774, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $779_38 = site('raftkvs.tla', 779, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $779_63 = site('raftkvs.tla', 779, 63, 'LastIndex(xlog) + 1');
-const $782_46 = site('raftkvs.tla', 782, 46, 'command @@ [members |-> indexed]');
-const $783_52 = site('raftkvs.tla', 783, 52, 'Len(indexed.servers)');
-const $783_56 = site('raftkvs.tla', 783, 56, 'indexed.servers');
-const $784_50 = site('raftkvs.tla', 784, 50, 'Len(indexed.servers)');
-const $784_54 = site('raftkvs.tla', 784, 54, 'indexed.servers');
-const $797_20 = site('raftkvs.tla', 797, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $798_11 = site('raftkvs.tla', 798, 11, 'state[srvId] # Leader');
-const $799_15 = site('raftkvs.tla', 799, 15, 'changesCh[srvId].msource');
-const $799_15b = site('raftkvs.tla', 799, 15, 'changesCh[srvId].msource # Nil');
-const $800_18 = site('raftkvs.tla', 800, 18, 'config.index');
-const $800_18b = site('raftkvs.tla', 800, 18, 'config.index = 0');
-const $804_17 = site('raftkvs.tla', 804, 17, 'known.old');
-const $804_17b = site('raftkvs.tla', 804, 17, 'known.old = {}');
-const $805_15 = site('raftkvs.tla', 805, 15, 'known.new');
-const $805_15b = site('raftkvs.tla', 805, 15, 'known.new # Founders');
-const $805_45 = site('raftkvs.tla', 805, 45, 'LastIndex(log[srvId]) = 0');
-const $807_23 = site('raftkvs.tla', 807, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $810_49 = site('raftkvs.tla', 810, 49, 'request.mcmd');
-const $813_53 = site('raftkvs.tla', 813, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $813_53b = site('raftkvs.tla', 813, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $814_43 = site('raftkvs.tla', 814, 43, 'cmd.server');
-const $814_55 = site('raftkvs.tla', 814, 55, 'cmd.value');
-const $815_25 = site('raftkvs.tla', 815, 25, 'refusal = NoValue');
-const $815_64 = site('raftkvs.tla', 815, 64, 'request.msource');
-const $815_81 = site('raftkvs.tla', 815, 81, 'sm[srvId].sessions');
-const $816_60 = site('raftkvs.tla', 816, 60, 'cmd.server');
-const $816_72 = site('raftkvs.tla', 816, 72, 'cmd.value');
-const $817_27 = site('raftkvs.tla', 817, 27, 'request.msource');
-const $817_44 = site('raftkvs.tla', 817, 44, 'cmd @@ [refusal |-> refusal]');
-const $822_21 = site('raftkvs.tla', 822, 21, 'DOMAIN joining[srvId]');
-const $822_51 = site('raftkvs.tla', 822, 51, 'joining[srvId][j]');
-const $822_51b = site('raftkvs.tla', 822, 51, 'joining[srvId][j].name');
-const $825_15 = site('raftkvs.tla', 825, 15, 'config.incarnations');
-const $825_15b = site('raftkvs.tla', 825, 15, 'config.incarnations[j]');
-const $825_15c = site('raftkvs.tla', 825, 15, 'config.incarnations[j].name');
-const $825_15d = site('raftkvs.tla', 825, 15, 'config.incarnations[j].name = name');
-const $826_19 = site('raftkvs.tla', 826, 19, 'j \\notin config.voters');
-const $826_28 = site('raftkvs.tla', 826, 28, 'config.voters');
-const $826_45 = site('raftkvs.tla', 826, 45, 'joining[srvId][j]');
-const $826_45b = site('raftkvs.tla', 826, 45, 'joining[srvId][j].since');
-const $826_45c = site('raftkvs.tla', 826, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $829_54 = site('raftkvs.tla', 829, 54, 'LastIndex(log[srvId]) + 1');
-const $830_27 = site('raftkvs.tla', 830, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $835_21 = site('raftkvs.tla', 835, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $835_28 = site('raftkvs.tla', 835, 28, 'DOMAIN config.servers');
-const $835_28b = site('raftkvs.tla', 835, 28, 'DOMAIN config.servers \\ config.voters');
-const $835_35 = site('raftkvs.tla', 835, 35, 'config.servers');
-const $835_52 = site('raftkvs.tla', 835, 52, 'config.voters');
-const $837_17 = site('raftkvs.tla', 837, 17, 'j \\notin DOMAIN joining[srvId]');
-const $837_26 = site('raftkvs.tla', 837, 26, 'DOMAIN joining[srvId]');
-const $838_17 = site('raftkvs.tla', 838, 17, 'matchIndex[srvId][j]');
-const $838_17b = site('raftkvs.tla', 838, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $838_49 = site('raftkvs.tla', 838, 49, 'config.index');
-const $838_63 = site('raftkvs.tla', 838, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $839_27 = site('raftkvs.tla', 839, 27, 'heard[srvId] \\cup {j}');
-const $840_25 = site('raftkvs.tla', 840, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $840_51 = site('raftkvs.tla', 840, 51, '@ \\cup {j}');
-const $856_9 = site('raftkvs.tla', 856, 9, 'name # Unknown');
-const $857_11 = site('raftkvs.tla', 857, 11, 'j \\in DOMAIN learners');
-const $857_17 = site('raftkvs.tla', 857, 17, 'DOMAIN learners');
-const $857_36 = site('raftkvs.tla', 857, 36, 'learners[j]');
-const $857_36b = site('raftkvs.tla', 857, 36, 'learners[j].name');
-const $857_36c = site('raftkvs.tla', 857, 36, 'learners[j].name # name');
-const $858_27 = site('raftkvs.tla', 858, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $859_30 = site('raftkvs.tla', 859, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $861_16 = site('raftkvs.tla', 861, 16, 'j \\in DOMAIN learners');
-const $861_22 = site('raftkvs.tla', 861, 22, 'DOMAIN learners');
-const $861_41 = site('raftkvs.tla', 861, 41, 'm.msuccess');
-const $861_55 = site('raftkvs.tla', 861, 55, 'm.mmatchIndex');
-const $861_55b = site('raftkvs.tla', 861, 55, 'm.mmatchIndex > learners[j].since');
-const $861_71 = site('raftkvs.tla', 861, 71, 'learners[j]');
-const $861_71b = site('raftkvs.tla', 861, 71, 'learners[j].since');
-const $869_7 = site('raftkvs.tla', 869, 7, 'm.msource');
-const $869_7b = site('raftkvs.tla', 869, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $869_24 = site('raftkvs.tla', 869, 24, 'DOMAIN origins[srvId]');
-const $869_50 = site('raftkvs.tla', 869, 50, 'origin = "data"');
-const $869_69 = site('raftkvs.tla', 869, 69, 'origins[srvId][m.msource]');
-const $869_69b = site('raftkvs.tla', 869, 69, 'origins[srvId][m.msource] # "data"');
-const $869_84 = site('raftkvs.tla', 869, 84, 'm.msource');
-const $870_23 = site('raftkvs.tla', 870, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $870_24 = site('raftkvs.tla', 870, 24, 'm.msource');
-const $876_29 = site('raftkvs.tla', 876, 29, 'isLearner[srvId]');
-const $876_49 = site('raftkvs.tla', 876, 49, 'ClusterOf(m) # Unknown');
-const $880_7 = site('raftkvs.tla', 880, 7, 'isLearner[srvId]');
-const $881_9 = site('raftkvs.tla', 881, 9, 'm.msource');
-const $881_9b = site('raftkvs.tla', 881, 9, 'm.msource \\in versions.old');
-const $881_23 = site('raftkvs.tla', 881, 23, 'versions.old');
-const $881_55 = site('raftkvs.tla', 881, 55, 'm.mlastLogIndex');
-const $881_55b = site('raftkvs.tla', 881, 55, 'm.mlastLogIndex = 0');
-const $886_7 = site('raftkvs.tla', 886, 7, 'isLearner[srvId]');
-const $886_27 = site('raftkvs.tla', 886, 27, 'm.mincarnation');
-const $886_27b = site('raftkvs.tla', 886, 27, 'm.mincarnation = incarnation[srvId]');
-const $887_22 = site('raftkvs.tla', 887, 22, 'm.misEmpty');
-const $887_53 = site('raftkvs.tla', 887, 53, 'LearnerOf(m) = Unknown');
-const $893_22 = site('raftkvs.tla', 893, 22, 'silent \\ greeted');
-const $896_16 = site('raftkvs.tla', 896, 16, 'greeted \\cup {j}');
-const $899_11 = site('raftkvs.tla', 899, 11, 'greeted # {}');
-const $899_27 = site('raftkvs.tla', 899, 27, 'joinTimeout');
-const $908_34 = site('raftkvs.tla', 908, 34, 'commitIndex[srvId] + 1');
-const $908_58 = site('raftkvs.tla', 908, 58, 'last.index');
-const $909_17 = site('raftkvs.tla', 909, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $909_75 = site('raftkvs.tla', 909, 75, '{srvId}');
-const $910_26 = site('raftkvs.tla', 910, 26, 'applied[1]');
-const $911_23 = site('raftkvs.tla', 911, 23, 'alone.cluster');
-const $937_15 = site('raftkvs.tla', 937, 15, 'cluster[srvId] = Unknown');
-const $937_43 = site('raftkvs.tla', 937, 43, 'config.cluster');
-const $937_43b = site('raftkvs.tla', 937, 43, 'config.cluster # Unknown');
-const $938_15 = site('raftkvs.tla', 938, 15, 'commitIndex[srvId] >= config.index');
-const $938_37 = site('raftkvs.tla', 938, 37, 'config.index');
-const $939_27 = site('raftkvs.tla', 939, 27, 'config.cluster');
-const $941_15 = site('raftkvs.tla', 941, 15, 'isLearner[srvId]');
-const $941_35 = site('raftkvs.tla', 941, 35, 'srvId \\in DOMAIN config.incarnations');
-const $941_45 = site('raftkvs.tla', 941, 45, 'DOMAIN config.incarnations');
-const $941_52 = site('raftkvs.tla', 941, 52, 'config.incarnations');
-const $942_15 = site('raftkvs.tla', 942, 15, 'config.incarnations');
-const $942_15b = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId]');
-const $942_15c = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId].name');
-const $942_15d = site('raftkvs.tla', 942, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $943_15 = site('raftkvs.tla', 943, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $943_37 = site('raftkvs.tla', 943, 37, 'config.incarnations');
-const $943_37b = site('raftkvs.tla', 943, 37, 'config.incarnations[srvId]');
-const $943_37c = site('raftkvs.tla', 943, 37, 'config.incarnations[srvId].index');
-const $946_15 = site('raftkvs.tla', 946, 15, 'isLearner[srvId]');
-const $946_35 = site('raftkvs.tla', 946, 35, 'isVouchedFor[srvId]');
-const $948_15 = site('raftkvs.tla', 948, 15, 'config.index');
-const $948_15b = site('raftkvs.tla', 948, 15, 'config.index = 0');
-const $948_53 = site('raftkvs.tla', 948, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $948_53b = site('raftkvs.tla', 948, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $948_60 = site('raftkvs.tla', 948, 60, 'DOMAIN known');
-const $948_75 = site('raftkvs.tla', 948, 75, 'known[j]');
-const $948_75b = site('raftkvs.tla', 948, 75, 'known[j] # "new"');
-const $951_46 = site('raftkvs.tla', 951, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $951_55 = site('raftkvs.tla', 951, 55, 'DOMAIN known');
-const $951_70 = site('raftkvs.tla', 951, 70, 'known[j]');
-const $951_70b = site('raftkvs.tla', 951, 70, 'known[j] # "data"');
-const $952_19 = site('raftkvs.tla', 952, 19, 'foundingTimeout');
-const $954_27 = site('raftkvs.tla', 954, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $954_49 = site('raftkvs.tla', 954, 49, 'DOMAIN known');
-const $954_49b = site('raftkvs.tla', 954, 49, 'DOMAIN known \\cup {srvId}');
-const $957_15 = site('raftkvs.tla', 957, 15, 'isLearner[srvId]');
-const $957_35 = site('raftkvs.tla', 957, 35, 'srvId \\in Founders');
-const $958_15 = site('raftkvs.tla', 958, 15, 'LastIndex(log[srvId]) = 0');
-const $959_23 = site('raftkvs.tla', 959, 23, '(srvId :> "new") @@ origins[srvId]');
-const $960_17 = site('raftkvs.tla', 960, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $960_26 = site('raftkvs.tla', 960, 26, 'DOMAIN known');
-const $960_41 = site('raftkvs.tla', 960, 41, 'known[j]');
-const $960_41b = site('raftkvs.tla', 960, 41, 'known[j] # "data"');
-const $961_15 = site('raftkvs.tla', 961, 15, 'Contacts = {srvId}');
-const $961_26 = site('raftkvs.tla', 961, 26, '{srvId}');
-const $962_19 = site('raftkvs.tla', 962, 19, 'foundingTimeout');
-const $964_22 = site('raftkvs.tla', 964, 22, 'Contacts \\subseteq DOMAIN known');
-const $964_41 = site('raftkvs.tla', 964, 41, 'DOMAIN known');
-const $967_28 = site('raftkvs.tla', 967, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $967_35 = site('raftkvs.tla', 967, 35, 'DOMAIN known');
-const $967_50 = site('raftkvs.tla', 967, 50, 'known[j]');
-const $967_50b = site('raftkvs.tla', 967, 50, 'known[j] = "new"');
-const $968_19 = site('raftkvs.tla', 968, 19, 'foundingTimeout');
-const $970_27 = site('raftkvs.tla', 970, 27, 'Contacts \\ DOMAIN known');
-const $970_38 = site('raftkvs.tla', 970, 38, 'DOMAIN known');
-const $980_7 = site('raftkvs.tla', 980, 7, 'm.mterm');
-const $980_7b = site('raftkvs.tla', 980, 7, 'm.mterm < currentTerm[srvId]');
-const $982_75 = site('raftkvs.tla', 982, 75, 'm.msource');
-const $984_18 = site('raftkvs.tla', 984, 18, 'm.msource');
-const $985_9 = site('raftkvs.tla', 985, 9, 'm.mtype');
-const $985_9b = site('raftkvs.tla', 985, 9, 'm.mtype = AppendEntriesRequest');
-const $986_14 = site('raftkvs.tla', 986, 14, 'm.mtype');
-const $986_14b = site('raftkvs.tla', 986, 14, 'm.mtype = ReadIndexRequest');
-const $986_70 = site('raftkvs.tla', 986, 70, 'm.mterm');
-const $986_79 = site('raftkvs.tla', 986, 79, 'm.mround');
-const $986_96 = site('raftkvs.tla', 986, 96, 'm.msource');
-const $987_14 = site('raftkvs.tla', 987, 14, 'm.mtype');
-const $987_14b = site('raftkvs.tla', 987, 14, 'm.mtype = TimeoutNowRequest');
-const $994_7 = site('raftkvs.tla', 994, 7, 'm.mterm');
-const $994_7b = site('raftkvs.tla', 994, 7, 'm.mterm = currentTerm[srvId]');
-const $994_39 = site('raftkvs.tla', 994, 39, 'state[srvId] = Leader');
-const $994_64 = site('raftkvs.tla', 994, 64, 'm.msource');
-const $994_64b = site('raftkvs.tla', 994, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $994_78 = site('raftkvs.tla', 994, 78, 'DOMAIN matchIndex[srvId]');
-const $995_9 = site('raftkvs.tla', 995, 9, 'm.mtype');
-const $995_9b = site('raftkvs.tla', 995, 9, 'm.mtype = AppendEntriesResponse');
-const $996_11 = site('raftkvs.tla', 996, 11, 'm.mmatchIndex');
-const $996_11b = site('raftkvs.tla', 996, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $997_22 = site('raftkvs.tla', 997, 22, 'm.msource');
-const $997_72 = site('raftkvs.tla', 997, 72, 'm.msource');
-const $1000_14 = site('raftkvs.tla', 1000, 14, 'm.mtype');
-const $1000_14b = site('raftkvs.tla', 1000, 14, 'm.mtype = InstallSnapshotResponse');
-const $1001_14 = site('raftkvs.tla', 1001, 14, 'm.mround');
-const $1001_14b = site('raftkvs.tla', 1001, 14, 'm.mround = 0');
-const $1001_46 = site('raftkvs.tla', 1001, 46, 'heard[srvId] \\cup {m.msource}');
-const $1001_65 = site('raftkvs.tla', 1001, 65, 'm.msource');
-const $1002_14 = site('raftkvs.tla', 1002, 14, 'm.mround');
-const $1002_14b = site('raftkvs.tla', 1002, 14, 'm.mround = round');
-const $1002_34 = site('raftkvs.tla', 1002, 34, 'LearnerOf(m) = Unknown');
-const $1002_73 = site('raftkvs.tla', 1002, 73, 'confirmed \\cup {m.msource}');
-const $1002_89 = site('raftkvs.tla', 1002, 89, 'm.msource');
-const $1007_7 = site('raftkvs.tla', 1007, 7, 'm.mtype');
-const $1007_7b = site('raftkvs.tla', 1007, 7, 'm.mtype # PreVoteRequest');
-const $1007_46 = site('raftkvs.tla', 1007, 46, 'm.mterm');
-const $1008_7 = site('raftkvs.tla', 1008, 7, 'm.mtype');
-const $1008_7b = site('raftkvs.tla', 1008, 7, 'm.mtype \\in FollowerResponses');
-const $1009_12 = site('raftkvs.tla', 1009, 12, 'm.mtype');
-const $1009_12b = site('raftkvs.tla', 1009, 12, 'm.mtype \\in LeaderRequests');
-const $1010_12 = site('raftkvs.tla', 1010, 12, 'm.mtype');
-const $1010_12b = site('raftkvs.tla', 1010, 12, 'm.mtype = RequestVoteRequest');
+const $706_13 = site('raftkvs.tla', 706, 13, 'config.index');
+const $706_13b = site('raftkvs.tla', 706, 13, 'config.index > 0');
+const $708_26 = site('raftkvs.tla', 708, 26, 'state[srvId] = Leader');
+const $708_53 = site('raftkvs.tla', 708, 53, 'matchIndex[srvId][srvId]');
+const $711_15 = site('raftkvs.tla', 711, 15, 'start > xlog.index');
+const $711_23 = site('raftkvs.tla', 711, 23, 'xlog.index');
+const $711_37 = site('raftkvs.tla', 711, 37, 'written >= committed');
+const $711_61 = site('raftkvs.tla', 711, 61, 'config.index');
+const $711_61b = site('raftkvs.tla', 711, 61, 'config.index <= committed');
+const $713_50 = site('raftkvs.tla', 713, 50, 'start - xlog.index');
+const $713_58 = site('raftkvs.tla', 713, 58, 'xlog.index');
+const $714_13 = site('raftkvs.tla', 714, 13, 'state[srvId] = Leader');
+const $714_38 = site('raftkvs.tla', 714, 38, 'Cardinality(DOMAIN now.sessions)');
+const $714_38b = site('raftkvs.tla', 714, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $714_50 = site('raftkvs.tla', 714, 50, 'DOMAIN now.sessions');
+const $714_57 = site('raftkvs.tla', 714, 57, 'now.sessions');
+const $714_89 = site('raftkvs.tla', 714, 89, 'isHandingOver[srvId]');
+const $717_90 = site('raftkvs.tla', 717, 90, 'before.sm');
+const $727_49 = site('raftkvs.tla', 727, 49, 'last.index');
+const $728_17 = site('raftkvs.tla', 728, 17, 'last @@ [entries |-> <<>>]');
+const $729_22 = site('raftkvs.tla', 729, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $731_41 = site('raftkvs.tla', 731, 41, 'DOMAIN xsm.data');
+const $731_48 = site('raftkvs.tla', 731, 48, 'xsm.data');
+const $731_81 = site('raftkvs.tla', 731, 81, 'last.index');
+const $736_66 = site('raftkvs.tla', 736, 66, 'm.mterm');
+const $736_81 = site('raftkvs.tla', 736, 81, 'm.mindex');
+const $736_91 = site('raftkvs.tla', 736, 91, 'm.mindex');
+const $736_108 = site('raftkvs.tla', 736, 108, 'm.msource');
+const $737_30 = site('raftkvs.tla', 737, 30, 'm.mindex');
+const $737_40 = site('raftkvs.tla', 737, 40, 'm.mindexTerm');
+const $739_16 = site('raftkvs.tla', 739, 16, 'm.mcontent');
+const $739_16b = site('raftkvs.tla', 739, 16, 'm.mcontent = <<>>');
+const $739_37 = site('raftkvs.tla', 739, 37, 'm.mpart');
+const $739_37b = site('raftkvs.tla', 739, 37, 'm.mpart # had.part + 1');
+const $739_47 = site('raftkvs.tla', 739, 47, 'had.part');
+const $739_47b = site('raftkvs.tla', 739, 47, 'had.part + 1');
+const $740_39 = site('raftkvs.tla', 740, 39, 'm.mterm');
+const $740_51 = site('raftkvs.tla', 740, 51, 'had.part');
+const $741_28 = site('raftkvs.tla', 741, 28, 'm.mcontent');
+const $741_28b = site('raftkvs.tla', 741, 28, 'm.mcontent[1]');
+const $741_72 = site('raftkvs.tla', 741, 72, 'm.mopened');
+const $742_36 = site('raftkvs.tla', 742, 36, 'm.mindex');
+const $742_55 = site('raftkvs.tla', 742, 55, 'm.mindexTerm');
+const $743_12 = site('raftkvs.tla', 743, 12, 'content.isLast');
+const $744_21 = site('raftkvs.tla', 744, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
+const $744_28 = site('raftkvs.tla', 744, 28, '[had EXCEPT !.part = m.mpart]');
+const $744_49 = site('raftkvs.tla', 744, 49, 'm.mpart');
+const $745_41 = site('raftkvs.tla', 745, 41, 'm.mterm');
+const $745_53 = site('raftkvs.tla', 745, 53, 'm.mpart');
+const $747_23 = site('raftkvs.tla', 747, 23, 'm.mmembers');
+const $757_13 = site('raftkvs.tla', 757, 13, 'm.msource');
+const $758_18 = site('raftkvs.tla', 758, 18, 'j \\in DOMAIN active');
+const $758_24 = site('raftkvs.tla', 758, 24, 'DOMAIN active');
+const $758_43 = site('raftkvs.tla', 758, 43, 'active[j]');
+const $759_9 = site('raftkvs.tla', 759, 9, 'nextIndex[srvId][j]');
+const $759_9b = site('raftkvs.tla', 759, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $759_32 = site('raftkvs.tla', 759, 32, 'log[srvId].index');
+const $759_52 = site('raftkvs.tla', 759, 52, 'm.mindex');
+const $759_52b = site('raftkvs.tla', 759, 52, 'm.mindex = was.snapshot.index');
+const $759_63 = site('raftkvs.tla', 759, 63, 'was.snapshot');
+const $759_63b = site('raftkvs.tla', 759, 63, 'was.snapshot.index');
+const $759_85 = site('raftkvs.tla', 759, 85, 'm.masked');
+const $759_85b = site('raftkvs.tla', 759, 85, 'm.masked = was.part');
+const $759_96 = site('raftkvs.tla', 759, 96, 'was.part');
+const $760_39 = site('raftkvs.tla', 760, 39, 'm.mpart');
+const $760_79 = site('raftkvs.tla', 760, 79, 'acked.snapshot');
+const $760_79b = site('raftkvs.tla', 760, 79, 'acked.snapshot.sm');
+const $760_98 = site('raftkvs.tla', 760, 98, 'acked.to');
+const $762_29 = site('raftkvs.tla', 762, 29, '(j :> sent) @@ active');
+const $763_36 = site('raftkvs.tla', 763, 36, 'm.mterm');
+const $763_45 = site('raftkvs.tla', 763, 45, 'sent.snapshot');
+const $763_60 = site('raftkvs.tla', 763, 60, 'sent.part');
+const $774_9 = site('raftkvs.tla', 774, 9, 'config.index');
+const $774_9b = site('raftkvs.tla', 774, 9, 'config.index > 0');
+const $774_29 = site('raftkvs.tla', 774, 29, 'config.index');
+const $774_29b = site('raftkvs.tla', 774, 29, 'config.index <= commitIndex[srvId]');
+const $775_9 = site('raftkvs.tla', 775, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $780_38 = site('raftkvs.tla', 780, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $780_63 = site('raftkvs.tla', 780, 63, 'LastIndex(xlog) + 1');
+const $783_46 = site('raftkvs.tla', 783, 46, 'command @@ [members |-> indexed]');
+const $784_52 = site('raftkvs.tla', 784, 52, 'Len(indexed.servers)');
+const $784_56 = site('raftkvs.tla', 784, 56, 'indexed.servers');
+const $785_50 = site('raftkvs.tla', 785, 50, 'Len(indexed.servers)');
+const $785_54 = site('raftkvs.tla', 785, 54, 'indexed.servers');
+const $798_11 = site('raftkvs.tla', 798, 11, 'state[srvId] = Leader');
+const $798_37 = site('raftkvs.tla', 798, 37, 'isHandingOver[srvId]');
+const $799_20 = site('raftkvs.tla', 799, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $800_11 = site('raftkvs.tla', 800, 11, 'state[srvId] # Leader');
+const $801_15 = site('raftkvs.tla', 801, 15, 'changesCh[srvId].msource');
+const $801_15b = site('raftkvs.tla', 801, 15, 'changesCh[srvId].msource # Nil');
+const $802_18 = site('raftkvs.tla', 802, 18, 'config.index');
+const $802_18b = site('raftkvs.tla', 802, 18, 'config.index = 0');
+const $806_17 = site('raftkvs.tla', 806, 17, 'known.old');
+const $806_17b = site('raftkvs.tla', 806, 17, 'known.old = {}');
+const $807_15 = site('raftkvs.tla', 807, 15, 'known.new');
+const $807_15b = site('raftkvs.tla', 807, 15, 'known.new # Founders');
+const $807_45 = site('raftkvs.tla', 807, 45, 'LastIndex(log[srvId]) = 0');
+const $809_23 = site('raftkvs.tla', 809, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $812_49 = site('raftkvs.tla', 812, 49, 'request.mcmd');
+const $815_53 = site('raftkvs.tla', 815, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $815_53b = site('raftkvs.tla', 815, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $816_43 = site('raftkvs.tla', 816, 43, 'cmd.server');
+const $816_55 = site('raftkvs.tla', 816, 55, 'cmd.value');
+const $817_25 = site('raftkvs.tla', 817, 25, 'refusal = NoValue');
+const $817_64 = site('raftkvs.tla', 817, 64, 'request.msource');
+const $817_81 = site('raftkvs.tla', 817, 81, 'sm[srvId].sessions');
+const $818_60 = site('raftkvs.tla', 818, 60, 'cmd.server');
+const $818_72 = site('raftkvs.tla', 818, 72, 'cmd.value');
+const $819_27 = site('raftkvs.tla', 819, 27, 'request.msource');
+const $819_44 = site('raftkvs.tla', 819, 44, 'cmd @@ [refusal |-> refusal]');
+const $824_21 = site('raftkvs.tla', 824, 21, 'DOMAIN joining[srvId]');
+const $824_51 = site('raftkvs.tla', 824, 51, 'joining[srvId][j]');
+const $824_51b = site('raftkvs.tla', 824, 51, 'joining[srvId][j].name');
+const $827_15 = site('raftkvs.tla', 827, 15, 'config.incarnations');
+const $827_15b = site('raftkvs.tla', 827, 15, 'config.incarnations[j]');
+const $827_15c = site('raftkvs.tla', 827, 15, 'config.incarnations[j].name');
+const $827_15d = site('raftkvs.tla', 827, 15, 'config.incarnations[j].name = name');
+const $828_19 = site('raftkvs.tla', 828, 19, 'j \\notin config.voters');
+const $828_28 = site('raftkvs.tla', 828, 28, 'config.voters');
+const $828_45 = site('raftkvs.tla', 828, 45, 'joining[srvId][j]');
+const $828_45b = site('raftkvs.tla', 828, 45, 'joining[srvId][j].since');
+const $828_45c = site('raftkvs.tla', 828, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $831_54 = site('raftkvs.tla', 831, 54, 'LastIndex(log[srvId]) + 1');
+const $832_27 = site('raftkvs.tla', 832, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $837_21 = site('raftkvs.tla', 837, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $837_28 = site('raftkvs.tla', 837, 28, 'DOMAIN config.servers');
+const $837_28b = site('raftkvs.tla', 837, 28, 'DOMAIN config.servers \\ config.voters');
+const $837_35 = site('raftkvs.tla', 837, 35, 'config.servers');
+const $837_52 = site('raftkvs.tla', 837, 52, 'config.voters');
+const $839_17 = site('raftkvs.tla', 839, 17, 'j \\notin DOMAIN joining[srvId]');
+const $839_26 = site('raftkvs.tla', 839, 26, 'DOMAIN joining[srvId]');
+const $840_17 = site('raftkvs.tla', 840, 17, 'matchIndex[srvId][j]');
+const $840_17b = site('raftkvs.tla', 840, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $840_49 = site('raftkvs.tla', 840, 49, 'config.index');
+const $840_63 = site('raftkvs.tla', 840, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $841_27 = site('raftkvs.tla', 841, 27, 'heard[srvId] \\cup {j}');
+const $842_25 = site('raftkvs.tla', 842, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $842_51 = site('raftkvs.tla', 842, 51, '@ \\cup {j}');
+const $858_9 = site('raftkvs.tla', 858, 9, 'name # Unknown');
+const $859_11 = site('raftkvs.tla', 859, 11, 'j \\in DOMAIN learners');
+const $859_17 = site('raftkvs.tla', 859, 17, 'DOMAIN learners');
+const $859_36 = site('raftkvs.tla', 859, 36, 'learners[j]');
+const $859_36b = site('raftkvs.tla', 859, 36, 'learners[j].name');
+const $859_36c = site('raftkvs.tla', 859, 36, 'learners[j].name # name');
+const $860_27 = site('raftkvs.tla', 860, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $861_30 = site('raftkvs.tla', 861, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $863_16 = site('raftkvs.tla', 863, 16, 'j \\in DOMAIN learners');
+const $863_22 = site('raftkvs.tla', 863, 22, 'DOMAIN learners');
+const $863_41 = site('raftkvs.tla', 863, 41, 'm.msuccess');
+const $863_55 = site('raftkvs.tla', 863, 55, 'm.mmatchIndex');
+const $863_55b = site('raftkvs.tla', 863, 55, 'm.mmatchIndex > learners[j].since');
+const $863_71 = site('raftkvs.tla', 863, 71, 'learners[j]');
+const $863_71b = site('raftkvs.tla', 863, 71, 'learners[j].since');
+const $871_7 = site('raftkvs.tla', 871, 7, 'm.msource');
+const $871_7b = site('raftkvs.tla', 871, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $871_24 = site('raftkvs.tla', 871, 24, 'DOMAIN origins[srvId]');
+const $871_50 = site('raftkvs.tla', 871, 50, 'origin = "data"');
+const $871_69 = site('raftkvs.tla', 871, 69, 'origins[srvId][m.msource]');
+const $871_69b = site('raftkvs.tla', 871, 69, 'origins[srvId][m.msource] # "data"');
+const $871_84 = site('raftkvs.tla', 871, 84, 'm.msource');
+const $872_23 = site('raftkvs.tla', 872, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $872_24 = site('raftkvs.tla', 872, 24, 'm.msource');
+const $878_29 = site('raftkvs.tla', 878, 29, 'isLearner[srvId]');
+const $878_49 = site('raftkvs.tla', 878, 49, 'ClusterOf(m) # Unknown');
+const $882_7 = site('raftkvs.tla', 882, 7, 'isLearner[srvId]');
+const $883_9 = site('raftkvs.tla', 883, 9, 'm.msource');
+const $883_9b = site('raftkvs.tla', 883, 9, 'm.msource \\in versions.old');
+const $883_23 = site('raftkvs.tla', 883, 23, 'versions.old');
+const $883_55 = site('raftkvs.tla', 883, 55, 'm.mlastLogIndex');
+const $883_55b = site('raftkvs.tla', 883, 55, 'm.mlastLogIndex = 0');
+const $888_7 = site('raftkvs.tla', 888, 7, 'isLearner[srvId]');
+const $888_27 = site('raftkvs.tla', 888, 27, 'm.mincarnation');
+const $888_27b = site('raftkvs.tla', 888, 27, 'm.mincarnation = incarnation[srvId]');
+const $889_22 = site('raftkvs.tla', 889, 22, 'm.misEmpty');
+const $889_53 = site('raftkvs.tla', 889, 53, 'LearnerOf(m) = Unknown');
+const $895_22 = site('raftkvs.tla', 895, 22, 'silent \\ greeted');
+const $898_16 = site('raftkvs.tla', 898, 16, 'greeted \\cup {j}');
+const $901_11 = site('raftkvs.tla', 901, 11, 'greeted # {}');
+const $901_27 = site('raftkvs.tla', 901, 27, 'joinTimeout');
+const $910_34 = site('raftkvs.tla', 910, 34, 'commitIndex[srvId] + 1');
+const $910_58 = site('raftkvs.tla', 910, 58, 'last.index');
+const $911_17 = site('raftkvs.tla', 911, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $911_75 = site('raftkvs.tla', 911, 75, '{srvId}');
+const $912_26 = site('raftkvs.tla', 912, 26, 'applied[1]');
+const $913_23 = site('raftkvs.tla', 913, 23, 'alone.cluster');
+const $939_15 = site('raftkvs.tla', 939, 15, 'cluster[srvId] = Unknown');
+const $939_43 = site('raftkvs.tla', 939, 43, 'config.cluster');
+const $939_43b = site('raftkvs.tla', 939, 43, 'config.cluster # Unknown');
+const $940_15 = site('raftkvs.tla', 940, 15, 'commitIndex[srvId] >= config.index');
+const $940_37 = site('raftkvs.tla', 940, 37, 'config.index');
+const $941_27 = site('raftkvs.tla', 941, 27, 'config.cluster');
+const $943_15 = site('raftkvs.tla', 943, 15, 'isLearner[srvId]');
+const $943_35 = site('raftkvs.tla', 943, 35, 'srvId \\in DOMAIN config.incarnations');
+const $943_45 = site('raftkvs.tla', 943, 45, 'DOMAIN config.incarnations');
+const $943_52 = site('raftkvs.tla', 943, 52, 'config.incarnations');
+const $944_15 = site('raftkvs.tla', 944, 15, 'config.incarnations');
+const $944_15b = site('raftkvs.tla', 944, 15, 'config.incarnations[srvId]');
+const $944_15c = site('raftkvs.tla', 944, 15, 'config.incarnations[srvId].name');
+const $944_15d = site('raftkvs.tla', 944, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $945_15 = site('raftkvs.tla', 945, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $945_37 = site('raftkvs.tla', 945, 37, 'config.incarnations');
+const $945_37b = site('raftkvs.tla', 945, 37, 'config.incarnations[srvId]');
+const $945_37c = site('raftkvs.tla', 945, 37, 'config.incarnations[srvId].index');
+const $948_15 = site('raftkvs.tla', 948, 15, 'isLearner[srvId]');
+const $948_35 = site('raftkvs.tla', 948, 35, 'isVouchedFor[srvId]');
+const $950_15 = site('raftkvs.tla', 950, 15, 'config.index');
+const $950_15b = site('raftkvs.tla', 950, 15, 'config.index = 0');
+const $950_53 = site('raftkvs.tla', 950, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $950_53b = site('raftkvs.tla', 950, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $950_60 = site('raftkvs.tla', 950, 60, 'DOMAIN known');
+const $950_75 = site('raftkvs.tla', 950, 75, 'known[j]');
+const $950_75b = site('raftkvs.tla', 950, 75, 'known[j] # "new"');
+const $953_46 = site('raftkvs.tla', 953, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $953_55 = site('raftkvs.tla', 953, 55, 'DOMAIN known');
+const $953_70 = site('raftkvs.tla', 953, 70, 'known[j]');
+const $953_70b = site('raftkvs.tla', 953, 70, 'known[j] # "data"');
+const $954_19 = site('raftkvs.tla', 954, 19, 'foundingTimeout');
+const $956_27 = site('raftkvs.tla', 956, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $956_49 = site('raftkvs.tla', 956, 49, 'DOMAIN known');
+const $956_49b = site('raftkvs.tla', 956, 49, 'DOMAIN known \\cup {srvId}');
+const $959_15 = site('raftkvs.tla', 959, 15, 'isLearner[srvId]');
+const $959_35 = site('raftkvs.tla', 959, 35, 'srvId \\in Founders');
+const $960_15 = site('raftkvs.tla', 960, 15, 'LastIndex(log[srvId]) = 0');
+const $961_23 = site('raftkvs.tla', 961, 23, '(srvId :> "new") @@ origins[srvId]');
+const $962_17 = site('raftkvs.tla', 962, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $962_26 = site('raftkvs.tla', 962, 26, 'DOMAIN known');
+const $962_41 = site('raftkvs.tla', 962, 41, 'known[j]');
+const $962_41b = site('raftkvs.tla', 962, 41, 'known[j] # "data"');
+const $963_15 = site('raftkvs.tla', 963, 15, 'Contacts = {srvId}');
+const $963_26 = site('raftkvs.tla', 963, 26, '{srvId}');
+const $964_19 = site('raftkvs.tla', 964, 19, 'foundingTimeout');
+const $966_22 = site('raftkvs.tla', 966, 22, 'Contacts \\subseteq DOMAIN known');
+const $966_41 = site('raftkvs.tla', 966, 41, 'DOMAIN known');
+const $969_28 = site('raftkvs.tla', 969, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $969_35 = site('raftkvs.tla', 969, 35, 'DOMAIN known');
+const $969_50 = site('raftkvs.tla', 969, 50, 'known[j]');
+const $969_50b = site('raftkvs.tla', 969, 50, 'known[j] = "new"');
+const $970_19 = site('raftkvs.tla', 970, 19, 'foundingTimeout');
+const $972_27 = site('raftkvs.tla', 972, 27, 'Contacts \\ DOMAIN known');
+const $972_38 = site('raftkvs.tla', 972, 38, 'DOMAIN known');
+const $982_7 = site('raftkvs.tla', 982, 7, 'm.mterm');
+const $982_7b = site('raftkvs.tla', 982, 7, 'm.mterm < currentTerm[srvId]');
+const $984_75 = site('raftkvs.tla', 984, 75, 'm.msource');
+const $986_18 = site('raftkvs.tla', 986, 18, 'm.msource');
+const $987_9 = site('raftkvs.tla', 987, 9, 'm.mtype');
+const $987_9b = site('raftkvs.tla', 987, 9, 'm.mtype = AppendEntriesRequest');
+const $988_14 = site('raftkvs.tla', 988, 14, 'm.mtype');
+const $988_14b = site('raftkvs.tla', 988, 14, 'm.mtype = ReadIndexRequest');
+const $988_70 = site('raftkvs.tla', 988, 70, 'm.mterm');
+const $988_79 = site('raftkvs.tla', 988, 79, 'm.mround');
+const $988_96 = site('raftkvs.tla', 988, 96, 'm.msource');
+const $989_14 = site('raftkvs.tla', 989, 14, 'm.mtype');
+const $989_14b = site('raftkvs.tla', 989, 14, 'm.mtype = TimeoutNowRequest');
+const $996_7 = site('raftkvs.tla', 996, 7, 'm.mterm');
+const $996_7b = site('raftkvs.tla', 996, 7, 'm.mterm = currentTerm[srvId]');
+const $996_39 = site('raftkvs.tla', 996, 39, 'state[srvId] = Leader');
+const $996_64 = site('raftkvs.tla', 996, 64, 'm.msource');
+const $996_64b = site('raftkvs.tla', 996, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $996_78 = site('raftkvs.tla', 996, 78, 'DOMAIN matchIndex[srvId]');
+const $997_9 = site('raftkvs.tla', 997, 9, 'm.mtype');
+const $997_9b = site('raftkvs.tla', 997, 9, 'm.mtype = AppendEntriesResponse');
+const $998_11 = site('raftkvs.tla', 998, 11, 'm.mmatchIndex');
+const $998_11b = site('raftkvs.tla', 998, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $999_22 = site('raftkvs.tla', 999, 22, 'm.msource');
+const $999_72 = site('raftkvs.tla', 999, 72, 'm.msource');
+const $1002_14 = site('raftkvs.tla', 1002, 14, 'm.mtype');
+const $1002_14b = site('raftkvs.tla', 1002, 14, 'm.mtype = InstallSnapshotResponse');
+const $1003_14 = site('raftkvs.tla', 1003, 14, 'm.mround');
+const $1003_14b = site('raftkvs.tla', 1003, 14, 'm.mround = 0');
+const $1003_46 = site('raftkvs.tla', 1003, 46, 'heard[srvId] \\cup {m.msource}');
+const $1003_65 = site('raftkvs.tla', 1003, 65, 'm.msource');
+const $1004_14 = site('raftkvs.tla', 1004, 14, 'm.mround');
+const $1004_14b = site('raftkvs.tla', 1004, 14, 'm.mround = round');
+const $1004_34 = site('raftkvs.tla', 1004, 34, 'LearnerOf(m) = Unknown');
+const $1004_73 = site('raftkvs.tla', 1004, 73, 'confirmed \\cup {m.msource}');
+const $1004_89 = site('raftkvs.tla', 1004, 89, 'm.msource');
+const $1009_7 = site('raftkvs.tla', 1009, 7, 'm.mtype');
+const $1009_7b = site('raftkvs.tla', 1009, 7, 'm.mtype # PreVoteRequest');
+const $1009_46 = site('raftkvs.tla', 1009, 46, 'm.mterm');
+const $1010_7 = site('raftkvs.tla', 1010, 7, 'm.mtype');
+const $1010_7b = site('raftkvs.tla', 1010, 7, 'm.mtype \\in FollowerResponses');
 const $1011_12 = site('raftkvs.tla', 1011, 12, 'm.mtype');
-const $1011_12b = site('raftkvs.tla', 1011, 12, 'm.mtype = RequestVoteResponse');
+const $1011_12b = site('raftkvs.tla', 1011, 12, 'm.mtype \\in LeaderRequests');
 const $1012_12 = site('raftkvs.tla', 1012, 12, 'm.mtype');
-const $1012_12b = site('raftkvs.tla', 1012, 12, 'm.mtype = PreVoteRequest');
+const $1012_12b = site('raftkvs.tla', 1012, 12, 'm.mtype = RequestVoteRequest');
 const $1013_12 = site('raftkvs.tla', 1013, 12, 'm.mtype');
-const $1013_12b = site('raftkvs.tla', 1013, 12, 'm.mtype = PreVoteResponse');
+const $1013_12b = site('raftkvs.tla', 1013, 12, 'm.mtype = RequestVoteResponse');
 const $1014_12 = site('raftkvs.tla', 1014, 12, 'm.mtype');
-const $1014_12b = site('raftkvs.tla', 1014, 12, 'm.mtype = JoinRequest');
-const $1015_60 = site('raftkvs.tla', 1015, 60, 'LastIndex(log[srvId]) = 0');
-const $1015_94 = site('raftkvs.tla', 1015, 94, 'm.msource');
-const $1019_7 = site('raftkvs.tla', 1019, 7, 'Len(reply)');
-const $1019_7b = site('raftkvs.tla', 1019, 7, 'Len(reply) > 0');
-const $1019_36 = site('raftkvs.tla', 1019, 36, 'reply[1]');
-const $1047_11 = site('raftkvs.tla', 1047, 11, 'm.mtype');
-const $1047_11b = site('raftkvs.tla', 1047, 11, 'm.mtype \\in ClientRequests');
-const $1055_11 = site('raftkvs.tla', 1055, 11, 'asked = <<>>');
-const $1056_15 = site('raftkvs.tla', 1056, 15, 'reads # <<>>');
-const $1057_48 = site('raftkvs.tla', 1057, 48, 'arrived = 0');
-const $1057_63 = site('raftkvs.tla', 1057, 63, 'Len(reads)');
-const $1057_63b = site('raftkvs.tla', 1057, 63, 'Len(reads) >= MaxAppendEntries');
-const $1058_51 = site('raftkvs.tla', 1058, 51, 'round + 1');
-const $1059_22 = site('raftkvs.tla', 1059, 22, '{srvId}');
-const $1060_13 = site('raftkvs.tla', 1060, 13, 'unasked # {}');
-const $1062_15 = site('raftkvs.tla', 1062, 15, 'unasked # {}');
-const $1063_15 = site('raftkvs.tla', 1063, 15, 'askTimeout');
-const $1068_14 = site('raftkvs.tla', 1068, 14, 'next <= Len(matchIndex[srvId])');
-const $1068_22 = site('raftkvs.tla', 1068, 22, 'Len(matchIndex[srvId])');
-const $1070_13 = site('raftkvs.tla', 1070, 13, 'next # srvId');
-const $1070_29 = site('raftkvs.tla', 1070, 29, 'next \\in members[srvId].voters');
-const $1070_38 = site('raftkvs.tla', 1070, 38, 'members[srvId].voters');
-const $1070_63 = site('raftkvs.tla', 1070, 63, 'next \\notin unasked');
-const $1073_17 = site('raftkvs.tla', 1073, 17, 'next + 1');
-const $1077_13 = site('raftkvs.tla', 1077, 13, 'asked # <<>>');
-const $1079_11 = site('raftkvs.tla', 1079, 11, 'Thrifty');
-const $1079_33 = site('raftkvs.tla', 1079, 33, 'members[srvId].voters');
-const $1079_33b = site('raftkvs.tla', 1079, 33, 'members[srvId].voters \\ confirmed');
-const $1081_14 = site('raftkvs.tla', 1081, 14, 'asked # <<>>');
-const $1083_25 = site('raftkvs.tla', 1083, 25, 'Head(asked)');
-const $1084_15 = site('raftkvs.tla', 1084, 15, 'request.msource');
-const $1084_48 = site('raftkvs.tla', 1084, 48, 'request.mcmd');
-const $1084_97 = site('raftkvs.tla', 1084, 97, 'request.msource');
-const $1086_18 = site('raftkvs.tla', 1086, 18, 'Tail(asked)');
+const $1014_12b = site('raftkvs.tla', 1014, 12, 'm.mtype = PreVoteRequest');
+const $1015_12 = site('raftkvs.tla', 1015, 12, 'm.mtype');
+const $1015_12b = site('raftkvs.tla', 1015, 12, 'm.mtype = PreVoteResponse');
+const $1016_12 = site('raftkvs.tla', 1016, 12, 'm.mtype');
+const $1016_12b = site('raftkvs.tla', 1016, 12, 'm.mtype = JoinRequest');
+const $1017_60 = site('raftkvs.tla', 1017, 60, 'LastIndex(log[srvId]) = 0');
+const $1017_94 = site('raftkvs.tla', 1017, 94, 'm.msource');
+const $1021_7 = site('raftkvs.tla', 1021, 7, 'Len(reply)');
+const $1021_7b = site('raftkvs.tla', 1021, 7, 'Len(reply) > 0');
+const $1021_36 = site('raftkvs.tla', 1021, 36, 'reply[1]');
+const $1049_11 = site('raftkvs.tla', 1049, 11, 'm.mtype');
+const $1049_11b = site('raftkvs.tla', 1049, 11, 'm.mtype \\in ClientRequests');
+const $1057_11 = site('raftkvs.tla', 1057, 11, 'asked = <<>>');
+const $1058_15 = site('raftkvs.tla', 1058, 15, 'reads # <<>>');
+const $1059_48 = site('raftkvs.tla', 1059, 48, 'arrived = 0');
+const $1059_63 = site('raftkvs.tla', 1059, 63, 'Len(reads)');
+const $1059_63b = site('raftkvs.tla', 1059, 63, 'Len(reads) >= MaxAppendEntries');
+const $1060_51 = site('raftkvs.tla', 1060, 51, 'round + 1');
+const $1061_22 = site('raftkvs.tla', 1061, 22, '{srvId}');
+const $1062_13 = site('raftkvs.tla', 1062, 13, 'unasked # {}');
+const $1064_15 = site('raftkvs.tla', 1064, 15, 'unasked # {}');
+const $1065_15 = site('raftkvs.tla', 1065, 15, 'askTimeout');
+const $1070_14 = site('raftkvs.tla', 1070, 14, 'next <= Len(matchIndex[srvId])');
+const $1070_22 = site('raftkvs.tla', 1070, 22, 'Len(matchIndex[srvId])');
+const $1072_13 = site('raftkvs.tla', 1072, 13, 'next # srvId');
+const $1072_29 = site('raftkvs.tla', 1072, 29, 'next \\in members[srvId].voters');
+const $1072_38 = site('raftkvs.tla', 1072, 38, 'members[srvId].voters');
+const $1072_63 = site('raftkvs.tla', 1072, 63, 'next \\notin unasked');
+const $1075_17 = site('raftkvs.tla', 1075, 17, 'next + 1');
+const $1079_13 = site('raftkvs.tla', 1079, 13, 'asked # <<>>');
+const $1081_11 = site('raftkvs.tla', 1081, 11, 'Thrifty');
+const $1081_33 = site('raftkvs.tla', 1081, 33, 'members[srvId].voters');
+const $1081_33b = site('raftkvs.tla', 1081, 33, 'members[srvId].voters \\ confirmed');
+const $1083_14 = site('raftkvs.tla', 1083, 14, 'asked # <<>>');
+const $1085_25 = site('raftkvs.tla', 1085, 25, 'Head(asked)');
+const $1086_15 = site('raftkvs.tla', 1086, 15, 'request.msource');
+const $1086_48 = site('raftkvs.tla', 1086, 48, 'request.mcmd');
+const $1086_97 = site('raftkvs.tla', 1086, 97, 'request.msource');
+const $1088_18 = site('raftkvs.tla', 1088, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

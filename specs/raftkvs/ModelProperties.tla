@@ -94,6 +94,7 @@ MessagesOK ==
 
 \* A leader nominates one successor, which knows the message and has its whole log. That log is committed, so no client
 \* waits for a write. A leader that has given up serves again, although its TimeoutNow may still be on its way.
+\* The invariant assumes that this message is gone before the same leader hands over again.
 HandOverOK ==
   \A i \in ServerSet : state[i] = Leader /\ isHandingOver[i] =>
     LET IsNomination(message) == message.mtype = TimeoutNowRequest /\ message.mterm = currentTerm[i]

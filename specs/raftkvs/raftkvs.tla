@@ -161,7 +161,7 @@ macro CheckQuorum() {
   quorumTimeout := LeaderTimeoutReset;
 }
 
-\* Thesis 3.10: a leader hands over in four steps. It holds back new requests (OnClientRequest). Once its whole log is
+\* Thesis 3.10: a leader hands over in four steps. It holds back requests and its own entries. Once its whole log is
 \* committed, so that no client waits for a write, it sends a heartbeat. It sends TimeoutNow to the first follower
 \* that acknowledges the whole log. That follower starts an election at once. The host limits the time for all this.
 macro SeekSuccessor() {
@@ -696,7 +696,8 @@ clientLoop:
 \* Section 7: snapshot the applied state, and discard the log up to the index that `compaction` suggests.
 archetype AServerTakeSnapshot(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref plog[_], ref commitIndex[_],
-  ref matchIndex[_], ref sm[_], ref appendEntriesCh[_], ref members[_], ref snapshot[_], ref compaction[_])
+  ref matchIndex[_], ref sm[_], ref appendEntriesCh[_], ref members[_], ref snapshot[_], ref compaction[_],
+  ref isHandingOver[_])
 {
 serverTakeSnapshotLoop:
   while (TRUE) {
@@ -710,7 +711,7 @@ serverTakeSnapshotLoop:
         await start > xlog.index /\ written >= committed /\ config.index <= committed;
         snapshot[srvId] := NewSnapshot(xlog, committed, start, config, now);
         plog[srvId] := [cmd |-> LogDrop, cnt |-> start - xlog.index];
-        if (state[srvId] = Leader /\ Cardinality(DOMAIN now.sessions) > MaxSessions) {
+        if (state[srvId] = Leader /\ Cardinality(DOMAIN now.sessions) > MaxSessions /\ ~isHandingOver[srvId]) {
           \* Thesis 6.3: expire the sessions that were idle since the last snapshot.
           log[srvId] := AppendToLog(Compact(xlog, start),
                                     InternalEntry(currentTerm[srvId], EndSessionsCommand(before.sm, now)));
@@ -789,11 +790,12 @@ macro AppendMembers(config, client, command) {
 archetype AServerReconfigure(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_], ref nextIndex[_],
   ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_], ref heard[_],
-  ref reachable[_], ref sm[_], ref incarnation[_], ref versions)
+  ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_])
 {
 serverReconfigureLoop:
   while (TRUE) {
     StopIfCrashed();
+    await state[srvId] = Leader => ~isHandingOver[srvId];  \* A successor that lacks an entry could lose its election.
     with (config = [members[srvId] EXCEPT !.leaving = {}]) {
       if (state[srvId] # Leader) {
         await changesCh[srvId].msource # Nil;  \* Discard the request. The client will ask the next leader.
@@ -1229,7 +1231,7 @@ fair process (serverBecomeLeader \in ServerBecomeLeaderSet) == instance AServerB
 fair process (serverReconfigure \in ServerReconfigureSet) == instance AServerReconfigure(
   -serverReconfigure, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref commitIndex[_],
   ref nextIndex[_], ref matchIndex[_], ref appendEntriesCh[_], ref members[_], ref joining[_], ref changesCh[_],
-  ref heard[_], ref reachable[_], ref sm[_], ref incarnation[_], ref versions)
+  ref heard[_], ref reachable[_], ref sm[_], ref incarnation[_], ref versions, ref isHandingOver[_])
   mapping network[_] via NetworkToggle  mapping appendEntriesCh[_] via Channel  mapping changesCh[_] via Channel;
 
 fair process (serverJoin \in ServerJoinSet) == instance AServerJoin(
@@ -1244,7 +1246,7 @@ fair process (serverJoin \in ServerJoinSet) == instance AServerJoin(
 fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerTakeSnapshot(
   -serverTakeSnapshot - NumServers, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref plog[_],
   ref commitIndex[_], ref matchIndex[_], ref sm[_], ref appendEntriesCh[_], ref members[_], ref snapshot[_],
-  ref compaction[_])
+  ref compaction[_], ref isHandingOver[_])
   mapping network[_] via NetworkToggle  mapping plog[_] via PersistentLog
   mapping appendEntriesCh[_] via Channel  mapping compaction[_] via Compaction;
 

@@ -55,6 +55,7 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'raftkvs', config: 'MC_grown.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_failures.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_handover.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_handover_members.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'LIVE_handover.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'LIVE_follow.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'LIVE.cfg', result: 'ok', isQuick: false },
