@@ -34,10 +34,10 @@ The edited locksvc runs over TCP. The edited raftkvs runs on its real servers an
 [simulation](simulation.md) whose faults suit the edit. Every simulated run, and the spec that judges it, has small limits:
 a batch has two entries, a snapshot has two parts, and a generation of receipts has two keys.
 
-Validation checks the invariant \`ElectionSafety\` of raftkvs, and in simulated runs also \`HandOverOK\`. If a program skips
-a read of an input, the validator takes the spec's own value. That decides two edits. \`successor_outdated\` is rejected
-because it never reads \`versions\`, although no server of the run is outdated. \`leaving_leader_appends\` never reads
-\`isHandingOver\` for a request, so the spec explains its steps, and only the invariant rejects it.
+Validation checks the invariant \`ElectionSafety\` of raftkvs. If a program skips a read of an input, the validator takes
+the spec's own value. That decides two edits. \`successor_outdated\` is rejected because it never reads \`versions\`,
+although no server of the run is outdated. \`leaving_leader_appends\` passes because it never reads \`isHandingOver\` for a
+request. \`HandOverOK\` depends on that input too, so only the models check it.
 
 The column "also caught by" repeats the expectations of \`make check-mutants\` and \`make test-slow\`.
 

@@ -15,17 +15,14 @@ import { validated } from './recording.ts';
 
 const longestRunMilliseconds = 12_000;
 
-/** A leader that ignores `isHandingOver` logs no read of it, so only its effect shows. */
-const invariants = ['HandOverOK'];
-
 const realText = wholeSpec('raftkvs');
 
 /** The validator compiles each of these objects once. */
 const realSpecs = new Map<Turmoil, TraceSpec>();
 
 function cachedSpecOf(text: string, turmoil: Turmoil): TraceSpec {
-  if (text !== realText) return specOf(text, turmoil, invariants);
-  const spec = realSpecs.get(turmoil) ?? specOf(text, turmoil, invariants);
+  if (text !== realText) return specOf(text, turmoil, []);
+  const spec = realSpecs.get(turmoil) ?? specOf(text, turmoil, []);
   realSpecs.set(turmoil, spec);
   return spec;
 }

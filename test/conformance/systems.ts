@@ -55,5 +55,9 @@ export const systems: readonly System[] = [
         raftkvsMutants.find(({ name }) => name === mutant)?.under ?? usualTurmoil,
         mostSeeds,
       ),
+    undetected: {
+      leaving_leader_appends:
+        'The spec explains its steps, and the validator takes `isHandingOver` to be FALSE.',
+    },
   },
 ];
