@@ -8,12 +8,13 @@ import type { Model } from './model/index.ts';
 import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepare.ts';
+import { checkedFormulas, initialOnlyNotes } from './report/checked.ts';
 import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
 import type { CheckReport, Finding } from './report/report.ts';
-import { coverageOfSteps, traceOfFinding } from './report/report.ts';
+import { coverageOfSteps, hasPassed, traceOfFinding } from './report/report.ts';
 import { withRestarts } from './report/restart-report.ts';
 import { inOwnRun } from './run.ts';
 import { NondeterministicModel } from './search/index.ts';
@@ -66,7 +67,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const order = options.order ?? 'breadth-first';
-  const { finding, outcome, graph, notes, workers } = await explored(model, {
+  const { finding, outcome, graph, notes, workers, hasSeenCycles } = await explored(model, {
     order,
     maximumDepth: options.maximumDepth,
     spill: options.spill,
@@ -87,12 +88,16 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ? withPostconditions(model, judged, figures)
       : judged;
   const shortest = options.minimize === true ? minimizeFinding(model, shown) : shown;
+  const partial = outcome.statistics.distinct === 0 ? 'nothing' : hasSeenCycles ? 'cycles' : 'safety';
+  const reach = shown.result === 'ok' ? 'everything' : partial;
   const report = {
     ...reportOf(model, shortest, outcome, expressions),
+    checked: hasPassed(shown) ? checkedFormulas(model, reach, finding.result === 'ok') : undefined,
     notes: [
       ...translationNotes(model),
       ...notes,
       ...limited.notes,
+      ...(hasPassed(shown) ? initialOnlyNotes(model) : []),
       ...counterexampleNotes(model, shortest, figures),
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
     ],

@@ -53,6 +53,8 @@ export interface Exploration {
   /** The number of threads actually used. */
   readonly workers: number;
   readonly notes: readonly string[];
+  /** True if the temporal properties were tested on at least one behaviour. */
+  readonly hasSeenCycles: boolean;
 }
 
 /** Explores the states, then checks the temporal properties on the state graph. */
@@ -75,13 +77,13 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   const ownNotes = reason === undefined ? [] : [`One thread searched: ${reason}`];
   const { graph } = outcome;
   if (graph === undefined || temporal.length === 0)
-    return { finding, outcome, graph, workers, notes: ownNotes };
+    return { finding, outcome, graph, workers, notes: ownNotes, hasSeenCycles: false };
   supplyStatistics(model, () => statisticsAfter(outcome, options.order, workers, undefined));
   const checked = await describingOutOfMemory(
     () => `the liveness check of ${graph.stateCount} states`,
     () => checkTemporal(model, temporal, graph, finding, options.spill),
   );
-  return { outcome, graph, workers, finding: checked.finding, notes: [...ownNotes, ...checked.notes] };
+  return { outcome, graph, workers, ...checked, notes: [...ownNotes, ...checked.notes] };
 }
 
 /** The values of TLCGet once a search has ended. */
@@ -205,10 +207,11 @@ function checkTemporal(
   graph: StateGraph,
   finding: Finding,
   spill: ExploreOptions['spill'],
-): { readonly finding: Finding; readonly notes: readonly string[] } {
+): Pick<Exploration, 'finding' | 'notes' | 'hasSeenCycles'> {
   const isIncomplete = finding.result === 'incomplete';
   // Skip liveness after a safety violation, or if there are no states.
-  if ((finding.result !== 'ok' && !isIncomplete) || graph.stateCount === 0) return { finding, notes: [] };
+  if ((finding.result !== 'ok' && !isIncomplete) || graph.stateCount === 0)
+    return { finding, notes: [], hasSeenCycles: false };
   let shortage: string | undefined;
   const watchMemory = (growthBytes: number): void => {
     shortage = spill?.shortage?.(0, growthBytes);
@@ -220,14 +223,26 @@ function checkTemporal(
   } catch (error) {
     if (shortage === undefined) throw error;
     const stopped = findingOf(model, { kind: 'incomplete', reason: 'stopped', shortage });
-    return { finding: stopped, notes: ['The search for cycles did not finish, so liveness was not checked'] };
+    return {
+      finding: stopped,
+      notes: ['The search for cycles did not finish, so liveness was not checked'],
+      hasSeenCycles: false,
+    };
   }
   const notes = livenessNotes(result);
   const violation = livenessFinding(graph, result);
   if (violation !== undefined)
-    return { finding: violation, notes: [...notes, ...starvationNotes(model, violation.path)] };
+    return {
+      finding: violation,
+      notes: [...notes, ...starvationNotes(model, violation.path)],
+      hasSeenCycles: true,
+    };
   const established = !result.warnings.includes('no-behaviour');
-  return { finding: established ? finding : { ...finding, result: 'incomplete' }, notes };
+  return {
+    finding: established ? finding : { ...finding, result: 'incomplete' },
+    notes,
+    hasSeenCycles: established,
+  };
 }
 
 /** The part of the model that liveness checking needs, with its properties replaced. */

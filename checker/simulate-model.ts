@@ -1,9 +1,10 @@
 import type { CheckOptions } from './check.ts';
 import type { PreparedModel } from './prepare.ts';
 import { traceExpressions } from './check.ts';
+import { checkedFormulas, initialOnlyNotes } from './report/checked.ts';
 import { explain } from './report/explain.ts';
 import type { CheckReport } from './report/report.ts';
-import { coverageOfSteps, findingOf, traceOfFinding } from './report/report.ts';
+import { coverageOfSteps, findingOf, hasPassed, traceOfFinding } from './report/report.ts';
 import { counterexampleNotes, neverReached, withPostconditions } from './report/postcondition.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { withRestarts } from './report/restart-report.ts';
@@ -93,6 +94,7 @@ async function simulated(
   const judged = found.result === 'ok' ? withPostconditions(model, found, figures) : found;
   const finding = options.minimize === true ? minimizeFinding(model, judged) : judged;
   const liveness = model.properties.length > 0 && finding.result === 'ok';
+  const reach = statistics.states === 0 ? 'nothing' : 'safety';
   const seconds = (performance.now() - begin) / 1000;
   return withRestarts(model, {
     spec: model.name,
@@ -109,7 +111,9 @@ async function simulated(
     statistics: undefined,
     walks: { count: statistics.walks, violating: violatingWalk },
     coverage: coverageOfSteps(model, statistics.coverage),
+    checked: hasPassed(finding) ? checkedFormulas(model, reach, found.result === 'ok') : undefined,
     notes: [
+      ...(hasPassed(finding) ? initialOnlyNotes(model) : []),
       ...translationNotes(model),
       ...counterexampleNotes(model, finding, figures),
       ...(options.minimize === true ? minimizeNotes(model, judged) : []),

@@ -1,4 +1,6 @@
 import type { Model } from '../model/index.ts';
+import { checkedByReplay, checkedFormulas } from './checked.ts';
+import type { CheckedFormulas } from './checked.ts';
 import type { CheckReport } from './report.ts';
 import { traceOf } from '../trace/index.ts';
 import type { RecordedTrace, ReplayOutcome, TraceExpression } from '../trace/index.ts';
@@ -6,7 +8,7 @@ import type { RecordedTrace, ReplayOutcome, TraceExpression } from '../trace/ind
 export type Replayed =
   | { readonly kind: 'reproduced'; readonly report: CheckReport }
   /** The spec no longer allows the trace, or the trace no longer violates anything. The message explains which. */
-  | { readonly kind: 'refuted'; readonly message: string };
+  | { readonly kind: 'refuted'; readonly message: string; readonly checked: CheckedFormulas };
 
 /** Turns the outcome of a replay into a check report that covers this one behaviour. */
 export function replayReport(
@@ -17,11 +19,11 @@ export function replayReport(
 ): Replayed {
   if (outcome.kind === 'notABehaviour') {
     const message = `The trace is not a behaviour of the spec: at state ${outcome.state + 1}, ${outcome.reason}`;
-    return { kind: 'refuted', message };
+    return { kind: 'refuted', message, checked: checkedFormulas(model, 'nothing') };
   }
   if (outcome.kind === 'harmless') {
     const message = `The trace is a behaviour of the spec, but shows no violation: ${outcome.reason}`;
-    return { kind: 'refuted', message };
+    return { kind: 'refuted', message, checked: checkedByReplay(model, recorded) };
   }
   const { path } = outcome;
   const { result, violated } = recorded;

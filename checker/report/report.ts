@@ -1,4 +1,5 @@
 import { TlaAssertionError, toTlaString } from '../../runtime/tla/index.ts';
+import type { CheckedFormulas } from './checked.ts';
 import type { ExplainedPart, ExplainedProcess, Explanation } from './explain.ts';
 import type { Counterexample, LivenessResult, LivenessWarning } from '../liveness/index.ts';
 import type { Model, ModelStep } from '../model/index.ts';
@@ -82,6 +83,8 @@ export interface CheckReport {
   readonly explanation?: Explanation | undefined;
   /** Present if restarts were allowed. */
   readonly restarts?: RestartReport | undefined;
+  /** The formulas that were tested. Present if the result is `ok` or `incomplete`. */
+  readonly checked?: CheckedFormulas | undefined;
 }
 
 /** The shape of `--json`. Fields may be added; those here keep their meaning. */
@@ -110,6 +113,8 @@ export interface JsonReport {
   readonly falsePart?: ExplainedPart;
   /** Present if restarts were allowed. */
   readonly restarts?: RestartReport;
+  /** Present if the result is `ok` or `incomplete`. */
+  readonly checked?: CheckedFormulas;
   readonly trace: JsonTrace | null;
 }
 
@@ -121,6 +126,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     result: report.result,
     violated: report.violated ?? null,
     message: report.message,
+    ...(report.checked === undefined ? {} : { checked: report.checked }),
     distinct: report.distinct,
     generated: report.generated,
     depth: report.depth,
@@ -146,6 +152,11 @@ const incompleteness: Readonly<Record<IncompleteReason, string>> = {
   'depth-bound': 'Nothing wrong was found up to the bound of the depth; there are states beyond it',
   stopped: 'The search was stopped before its end; nothing wrong was found so far',
 };
+
+/** True if the run found no violation. */
+export function hasPassed({ result }: Pick<Finding, 'result'>): boolean {
+  return result === 'ok' || result === 'incomplete';
+}
 
 /** Converts the verdict of a search to a finding. */
 export function findingOf(model: Model, verdict: Verdict): Finding {

@@ -23,7 +23,7 @@ export { CheckpointMismatch } from './checkpoint.ts';
 export { NondeterministicModel } from './counterexample.ts';
 export { OutOfMemory, isAllocationFailure, isShortage, shortageOf, describingOutOfMemory } from './memory.ts';
 export { DamagedCheckpoint, wordsOf } from './pieces.ts';
-export { allHold, safetyChecksOf } from './safety.ts';
+export { allHold, conjunctsOf, isStatePredicate, safetyChecksOf } from './safety.ts';
 export { Search, search } from './search.ts';
 export { NO_PARENT, OUTSIDE } from './state-graph.ts';
 export { supervise } from './supervise.ts';

@@ -66,13 +66,17 @@ function judgementOf(formula: Formula): Judgement | undefined {
   }
 }
 
+export function isStatePredicate(formula: Formula): boolean {
+  return judgementOf(formula) !== undefined;
+}
+
 /** A compound predicate is untouched if all its operands are. */
 function untouchedAll(operands: readonly Judgement[]): () => boolean {
   return () => operands.every(({ isUntouched }) => isUntouched?.() === true);
 }
 
 /** Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. */
-function conjunctsOf(formula: Formula): Formula[] {
+export function conjunctsOf(formula: Formula): Formula[] {
   if (formula.kind === 'and') return formula.operands.flatMap(conjunctsOf);
   if (formula.kind !== 'always') return [formula];
   return conjunctsOf(formula.operand).map((operand) =>

@@ -13,6 +13,7 @@ import { explain } from '../report/explain.ts';
 import { explainedVerdict } from '../report/explanation-text.ts';
 import { replayReport } from '../report/replay-report.ts';
 import { findingOf } from '../report/report.ts';
+import { checkedText } from '../report/checked.ts';
 import type { CheckReport } from '../report/report.ts';
 import { readTrace, replay, traceOf } from '../trace/index.ts';
 import type { Path, TraceExpression } from '../trace/index.ts';
@@ -206,7 +207,8 @@ class Session {
       ...report.notes,
       ...printed,
     ];
-    const message = report.result === 'ok' ? report.message + scope : report.message;
+    const verdict = report.result === 'ok' ? report.message + scope : report.message;
+    const message = report.checked === undefined ? verdict : `${verdict}\n${checkedText(report.checked)}`;
     const path =
       report.path && joined(pathThrough(this.walker.follow(route.slice(0, -1))), start?.step, report.path);
     return this.findingOf({ ...report, message, notes, path });
@@ -218,7 +220,13 @@ class Session {
     const replayed = replayReport(this.model, recorded, outcome, []);
     if (replayed.kind === 'reproduced') return this.findingOf(replayed.report);
     const path = outcome.kind === 'harmless' ? this.walker.routeOf(outcome.path) : undefined;
-    return { result: 'incomplete', verdict: replayed.message, notes: [], path, end: undefined };
+    return {
+      result: 'incomplete',
+      verdict: replayed.message,
+      notes: [checkedText(replayed.checked)],
+      path,
+      end: undefined,
+    };
   }
 
   private findingOf(report: CheckReport): Finding {

@@ -1,6 +1,7 @@
 import { placeText, renderTrace } from '../../checker/index.ts';
 import { counted, nothingClaimed } from '../../checker/internals.ts';
 import type { CheckReport, LabelCoverage, Painter } from '../../checker/index.ts';
+import { checkedText } from '../../checker/report/checked.ts';
 import { explanationLines, isAction } from '../../checker/report/explanation-text.ts';
 import { columns, wrapped } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
@@ -25,6 +26,7 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   const notes = report.notes.filter((note) => !isUnclaimed(note));
   blocks.push(...notes.map((note) => `${painter.heading('Note:')} ${note}`));
   blocks.push(...restartLines(report, painter));
+  if (report.checked !== undefined) blocks.push(checkedText(report.checked));
   blocks.push(...statisticsLines(report, options.statistics));
   if (report.result !== 'ok' && report.result !== 'incomplete') blocks.push('');
   const scope = report.notes.some(isUnclaimed) ? '; no invariant or property was given' : '';

@@ -29,7 +29,7 @@ describe('the printed output of a spec', () => {
       '"x is 2"',
       '"x is 2"',
     ]);
-    expect(lines.indexOf('Nothing wrong was found')).toBe(8);
+    expect(lines.indexOf('Nothing wrong was found')).toBe(9);
     expect(out).toContain('One thread searched: the printed output of several threads');
     expect(code).toBe(0);
   });

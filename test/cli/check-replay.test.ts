@@ -30,7 +30,8 @@ describe('mpcal-ts check --replay', () => {
     const { code, out } = await runIn(folder, 'check', 'Counter.tla', '--replay', 'trace.json');
     expect([code, out]).toEqual([
       0,
-      'The trace is not a behaviour of the spec: at state 9, step put of raiser(2) sets x to 3, not 4\n',
+      'Checked: no invariant or property. Not checked in full: property Full\n' +
+        'The trace is not a behaviour of the spec: at state 9, step put of raiser(2) sets x to 3, not 4\n',
     ]);
   });
 
@@ -42,7 +43,7 @@ describe('mpcal-ts check --replay', () => {
     const args = ['check', 'Counter.tla', '--inv', 'Small', '--replay', 'trace.json'];
     const { code, report } = await jsonOf(folder, ...args);
     expect(code).toBe(0);
-    expect(report).toEqual({
+    expect(report).toMatchObject({
       result: 'incomplete',
       reproduced: false,
       message: 'The trace is a behaviour of the spec, but shows no violation: Small holds in the last state',

@@ -13,7 +13,7 @@ describe('mpcal-ts check', () => {
     const { code, out, error } = await runIn(folderWith(counter), 'check', 'Counter.tla');
     expect([code, error]).toEqual([0, '']);
     expect(out).toMatch(
-      /^95 states generated \(1 initial\), 55 distinct, depth 10; [\d.]+ s\nNothing wrong was found\n$/,
+      /^Checked: invariant InRange; property Full\n95 states generated \(1 initial\), 55 distinct, depth 10; [\d.]+ s\nNothing wrong was found\n$/,
     );
   });
 

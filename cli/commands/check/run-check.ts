@@ -24,6 +24,7 @@ import type {
   SpecTexts,
   TimedProgress,
 } from '../../../checker/index.ts';
+import { checkedText } from '../../../checker/report/checked.ts';
 import { setHeapLimit } from '../../../runtime/tla/index.ts';
 import { grouped } from '../../checking/amounts.ts';
 import { exitCodeOf } from '../../checking/exit-codes.ts';
@@ -265,9 +266,9 @@ function followTrace(
       printReport(report.report, prepared, request, terminal);
       return exitCodeOf(report.report);
     }
-    const refuted = { result: 'incomplete', reproduced: false, message: report.message };
-    if (request.json) terminal.out(jsonText(refuted));
-    else terminal.out(`${report.message}\n`);
+    const { message, checked } = report;
+    if (request.json) terminal.out(jsonText({ result: 'incomplete', reproduced: false, message, checked }));
+    else terminal.out(`${checkedText(checked)}\n${message}\n`);
     return exitCode.ok;
   } catch (error) {
     if (error instanceof CheckerError && error.code === 'TRACE_INVALID')

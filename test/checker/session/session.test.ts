@@ -150,6 +150,11 @@ describe('a check from a state', () => {
     expect(await valuesOn(client, finding.closedPath)).toBe('1 2 4 2');
   });
 
+  it('names the formulas behind a success', async () => {
+    const { verdict } = await dialWith('PROPERTY OnceOne').check([0, 0, 0]);
+    expect(verdict).toContain('Nothing wrong was found from state 3 on\nChecked: property OnceOne');
+  });
+
   it('gives no verdict outside the constraints', async () => {
     await expect(dialWith('CONSTRAINT Below').check([0, 1, 1])).rejects.toThrow('Below excludes this state');
   });

@@ -1,3 +1,4 @@
+import { checkedFormulas, initialOnlyNotes } from '../../../../checker/report/checked.ts';
 import { explain } from '../../../../checker/report/explain.ts';
 import { replay } from '../../../../checker/index.ts';
 import { replayReport, traceExpressions } from '../../../../checker/internals.ts';
@@ -5,7 +6,7 @@ import type { CheckReport, PreparedModel, RecordedTrace, ReplayOutcome } from '.
 import type { Model } from '../../../../checker/internals.ts';
 import { randomnessErrors, qualifyVerdict } from '../../../../checker/report/limits-of-verdict.ts';
 import { withPossible } from '../../../../checker/report/postcondition.ts';
-import { findingOf } from '../../../../checker/report/report.ts';
+import { findingOf, hasPassed } from '../../../../checker/report/report.ts';
 import type { Finding } from '../../../../checker/report/report.ts';
 import type { TlcOutput } from './output.ts';
 import { agreementsWith } from './trace.ts';
@@ -35,6 +36,7 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
   const untested = hasTypes
     ? ['TLC does not test the types in annotations. Check them without --engine tlc.']
     : [];
+  const reach = output.result === 'ok' ? 'everything' : distinct === 0 ? 'nothing' : 'safety';
   return {
     spec: model.name,
     ...finding,
@@ -45,9 +47,11 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
     statistics: undefined,
     walks: undefined,
     coverage: [],
+    checked: hasPassed(finding) ? checkedFormulas(model, reach) : undefined,
     notes: [
       ...output.warnings.map((text) => `TLC warns: ${text}`),
       ...notes,
+      ...(hasPassed(finding) ? initialOnlyNotes(model) : []),
       ...untested,
       ...notesOf(output, outcome),
     ],
