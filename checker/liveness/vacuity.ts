@@ -14,12 +14,15 @@ export interface VacuityNote {
 
 /** Finds the implications in a property that are never triggered. Only behaviours that satisfy `assumed` count. */
 export function vacuityOf(emptiness: Emptiness, formula: Formula, assumed: Term): readonly VacuityNote[] {
-  const notes: VacuityNote[] = [];
+  // The instances of a quantifier read alike. One that is triggered makes the note false for all.
+  const notes = new Map<string, VacuityNote | undefined>();
   for (const { operator, left, isInitial } of implicationsOf(formula, true)) {
-    if (!canBeTrue(emptiness, left, isInitial, assumed))
-      notes.push({ operator, never: describeFormula(left) });
+    const never = describeFormula(left);
+    const key = operator + never;
+    if (notes.has(key) && notes.get(key) === undefined) continue;
+    notes.set(key, canBeTrue(emptiness, left, isInitial, assumed) ? undefined : { operator, never });
   }
-  return notes;
+  return [...notes.values()].filter((note) => note !== undefined);
 }
 
 interface Implication {

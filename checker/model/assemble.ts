@@ -1,5 +1,5 @@
 /** The second half of building a model, which every thread runs: it plans the formulas, and generates and loads the code. */
-import type { LoweredOperator, Source } from '../../compiler/internals.ts';
+import type { LoweredOperator, ModelImpurities, ModelProgram, Source } from '../../compiler/internals.ts';
 import { errorAt } from '../../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
 import type { SpecSettings } from './compiled-spec.ts';
@@ -11,6 +11,7 @@ import { loadProgram } from './machine/program.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
 import type { LoweredModel } from './model-parts.ts';
 import { Expressions } from './plan/expressions.ts';
+import { LiveCode } from './plan/live-code.ts';
 import { Planner } from './plan/plan.ts';
 import type { FilledRole, NamedRole, Plan } from './plan/plan.ts';
 import { purityOf } from './plan/purity.ts';
@@ -57,7 +58,6 @@ export function assemble(
   if (plan === undefined || loaded === undefined) return undefined;
   const { program, impurities, analysis } = loaded;
   const purity = purityOf(expressions, unfolding, impurities, layout.pc !== undefined);
-  const drawn = lowered.drawn.flatMap(({ symbol, uses }) => (analysis.definitions.has(symbol) ? uses : []));
   const reads = new Reads(layout, [...spec.operators, ...bound.added]);
   const population = problems.taken(populationOf(spec, program));
   if (population === undefined) return undefined;
@@ -82,7 +82,7 @@ export function assemble(
           if (core === undefined || !purity.ofExpression(index)) return undefined;
           return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
         },
-        impurities: { ...impurities, initialValues: [...drawn, ...impurities.initialValues] },
+        impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),
         loadAgain: () => loadProgram(loaded, spec.runtime),
         analysis,
         tuning,
@@ -91,6 +91,35 @@ export function assemble(
         transitions,
       }),
   );
+}
+
+/** The impure uses that the constants do not switch off. A constant that was drawn counts among the initial values. */
+function liveImpurities(
+  spec: CompiledSpec,
+  { impurities, analysis }: ModelProgram,
+  expressions: Expressions,
+  { specification }: Plan,
+  allDrawn: LoweredModel['drawn'],
+): ModelImpurities {
+  const { initialValues, steps, formulas, once } = impurities;
+  const drawn = allDrawn.filter(({ symbol, uses }) => uses.length > 0 && analysis.definitions.has(symbol));
+  if (drawn.length + initialValues.length + steps.length + formulas.length === 0) return impurities;
+  const live = new LiveCode(
+    spec,
+    expressions,
+    drawn.map(({ symbol }) => symbol),
+    specification.initial !== undefined || specification.actions.length > 0,
+  );
+  const isLive = live.has.bind(live);
+  return {
+    initialValues: [
+      ...drawn.flatMap(({ symbol, uses }) => (live.uses(symbol) ? uses : [])),
+      ...initialValues.filter(isLive),
+    ],
+    steps: steps.filter(isLive),
+    formulas: formulas.filter(isLive),
+    once,
+  };
 }
 
 /** What is evaluated while the model is made: the sets that formulas are quantified over, symmetries. */

@@ -132,6 +132,21 @@ export class CompiledSpec implements MachineSpec {
     return { value: value && { ...value, program: loadProgram(value, this.runtime) }, diagnostics };
   }
 
+  /** Evaluates an expression that reads no variable. Undefined if that fails. */
+  constantValue(core: Core): Value | undefined {
+    const code = this.program({ expressions: [{ core, bound: [] }], withBodies: false }).value?.program
+      .expressions[0];
+    const machine = new Machine(this, () => {
+      throw new Error('model: a constant takes no steps');
+    });
+    try {
+      return code && machine.evaluate(() => machine.computed(code(machine)), [], []);
+    } catch (error) {
+      if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
+      throw error;
+    }
+  }
+
   /** Tests the annotated constants and process identities. */
   wrongTypes({ typeSets }: Program): readonly Diagnostic[] {
     if (typeSets === undefined) return [];

@@ -1,10 +1,7 @@
 import type { ConstantSymbol, Core, DefinitionSymbol, ImpureUse } from '../../compiler/internals.ts';
-import { impureDefinitions, impureUses } from '../../compiler/internals.ts';
-import { TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { Value } from '../../runtime/tla/index.ts';
+import { impureDefinitions, impureUses, reachableOperators } from '../../compiler/internals.ts';
 import type { SpecSettings } from './compiled-spec.ts';
 import { CompiledSpec } from './compiled-spec.ts';
-import { Machine } from './machine/machine.ts';
 import type { BoundSpec } from './plan/front-end.ts';
 import { Random, seedOfWalk } from './random.ts';
 
@@ -36,11 +33,17 @@ export function withConstantsDrawn(
     const core: Core = { kind: 'apply', operator: symbol, args: [], span };
     const uses = impureUses([core], bound.spec.operators).filter(({ impurity }) => impurity !== 'prints');
     if (uses.length === 0 || uses.some(({ impurity }) => impurity !== 'draws')) continue;
-    const value = drawnValue(
-      new CompiledSpec(bound, settings),
-      core,
-      new Random(seedOfWalk(seed, drawn.length)),
-    );
+    const spec = new CompiledSpec(bound, settings);
+    const source = new Random(seedOfWalk(seed, drawn.length));
+    // A draw may stand in a branch that is not taken. The value is then as random as the definitions that it uses.
+    const reached = new Set(reachableOperators([core], bound.spec.operators).map((one) => one.symbol));
+    let effective = drawn.flatMap((earlier) => (reached.has(earlier.symbol) ? earlier.uses : []));
+    const random = (): number => {
+      effective = [...uses];
+      return source.fraction();
+    };
+    const value = spec.context.with({ random }, () => spec.constantValue(core));
+    // A failure is an error only if the model uses the definition.
     if (value === undefined) continue;
     const constant: ConstantSymbol = { kind: 'constant', name: symbol.name, span, arity: 0 };
     const name: Core = { kind: 'name', symbol: constant, span };
@@ -54,27 +57,7 @@ export function withConstantsDrawn(
       constants: [...bound.constants, constant],
       values: new Map(bound.values).set(constant, value),
     };
-    drawn.push({ symbol, uses });
+    drawn.push({ symbol, uses: effective });
   }
   return { bound, drawn };
-}
-
-/** Undefined if the evaluation fails. That is an error only if the model uses the definition. */
-function drawnValue(spec: CompiledSpec, core: Core, random: Random): Value | undefined {
-  const code = spec.program({ expressions: [{ core, bound: [] }], withBodies: false }).value?.program
-    .expressions[0];
-  const machine = new Machine(spec, () => {
-    throw new Error('model: a constant takes no steps');
-  });
-  try {
-    return (
-      code &&
-      spec.context.with({ random: () => random.fraction() }, () =>
-        machine.evaluate(() => machine.computed(code(machine)), [], []),
-      )
-    );
-  } catch (error) {
-    if (error instanceof TlaEvaluationError) return undefined;
-    throw error;
-  }
 }

@@ -5,7 +5,8 @@ import type { State } from './model.ts';
  * unfolded, WF and SF rewritten unless they are the specification's own (TLA+ manual, section 8). The leaves may throw TlaEvaluationError.
  */
 export type Formula =
-  | { readonly kind: 'constant'; readonly value: boolean }
+  /** `falseGuard` is the left side of an implication that the constants made FALSE, if the formula is TRUE for that reason. */
+  | { readonly kind: 'constant'; readonly value: boolean; readonly falseGuard?: string | undefined }
   | {
       readonly kind: 'state';
       readonly text: string;

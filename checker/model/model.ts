@@ -102,6 +102,8 @@ export interface TemporalProperty {
   readonly name: string;
   readonly span: Span;
   readonly formula: Formula;
+  /** The property as it was given, if `formula` is only what remains to hold after some steps. */
+  readonly whole?: Formula;
 }
 
 /** Must hold once the search has ended. It may read statistics with TLCGet, and throw TlaEvaluationError. */

@@ -74,13 +74,22 @@ export function checkedText(checked: CheckedFormulas): string {
 }
 
 /**
- * Warns of state predicates under PROPERTY, which say nothing about later states. Beside `[][A]_v`, one is the initial
- * predicate of a specification, and is meant so.
+ * Warns of properties that the constants alone make TRUE, and of state predicates under PROPERTY, which say nothing about
+ * later states. Beside `[][A]_v`, such a predicate is the Init of a specification, and is meant so.
  */
-export function initialOnlyNotes({ properties }: Model): readonly string[] {
+export function propertyNotes({ properties }: Model): readonly string[] {
   const isOfSteps = (part: Formula): boolean => part.kind === 'always' && part.operand.kind === 'action';
-  return properties.flatMap(({ name, formula }) => {
-    const parts = conjunctsOf(formula).filter(({ kind }) => kind !== 'constant');
+  return properties.flatMap(({ name, formula, whole = formula }) => {
+    const all = conjunctsOf(whole).map((part) =>
+      part.kind === 'always' && part.operand.kind === 'constant' ? part.operand : part,
+    );
+    const parts = all.filter(({ kind }) => kind !== 'constant');
+    if (parts.length === 0) {
+      const [guard] = all.flatMap((part) => (part.kind === 'constant' ? (part.falseGuard ?? []) : []));
+      const cause =
+        guard === undefined ? 'the constants alone make it TRUE' : `its premise is never true: ${guard}`;
+      return [`Property ${name} holds vacuously: ${cause}`];
+    }
     const initial = parts.filter(isStatePredicate);
     if (initial.length === 0 || parts.some(isOfSteps)) return [];
     const only = 'has no temporal operator, so it was checked in the initial states only';

@@ -12,7 +12,11 @@ export function continuationOf(model: BuiltModel, states: readonly State[]): Bui
   const start = model.valuesOf(states.at(-1) as State).slice();
   const changes: Partial<BuiltModel> = {
     initialStates: (visit) => visit(model.stateOf(start)),
-    properties: model.properties.map((property) => ({ ...property, formula: remainder(property.formula) })),
+    properties: model.properties.map((property) => ({
+      ...property,
+      formula: remainder(property.formula),
+      whole: property.formula,
+    })),
     assumedFormulas: model.assumedFormulas.map(remainder),
     // These are claims about the whole state space.
     postconditions: [],

@@ -27,6 +27,7 @@ export type {
   ModelSection,
   ModelVariable,
 } from './model/layout.ts';
+export { beginningRoots } from './model/roots.ts';
 export type { NotedChoice } from './program/section-context.ts';
 export { stepExpressions, stepsWithin } from './definitions.ts';
 export type { Transition, TransitionRange } from './model/transitions.ts';

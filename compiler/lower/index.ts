@@ -3,7 +3,7 @@
  * new kind of expression goes in core.ts, expressions.ts and map-core.ts. A new kind of step goes in lowered-spec.ts,
  * statements.ts and map-spec.ts.
  */
-export { mentionsAny } from './free-symbols.ts';
+export { mentionsAny, withNeededDefinitions } from './free-symbols.ts';
 export { lower, lowerExpression } from './lower.ts';
 export type * from './core.ts';
 export {

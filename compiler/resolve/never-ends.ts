@@ -3,14 +3,14 @@ import type { Algorithm, Expression, Statement } from '../syntax/index.ts';
 import { labelsIn } from './labels.ts';
 
 /**
- * True if pcal.trans considers the algorithm endless: every body ends with `while (TRUE)`, and there is no `goto Done`.
- * It then defines neither `Termination` nor `Terminating`.
+ * True if the algorithm is endless: `some` or `every` body ends with `while (TRUE)`, and there is no `goto Done`. One such
+ * body is enough for pcal.trans to define neither `Termination` nor `Terminating`.
  */
-export function neverEnds(algorithm: Algorithm): boolean {
+export function neverEnds(algorithm: Algorithm, bodiesThatLoop: 'some' | 'every' = 'every'): boolean {
   const { procedures } = algorithm;
   const bodies = bodiesOf(algorithm);
   return (
-    bodies.every(endsInLoop) &&
+    bodies[bodiesThatLoop](endsInLoop) &&
     [...bodies, ...procedures.map((procedure) => procedure.body)].every((statements) =>
       statements.every((statement) => !anyStatement(statement, isGotoDone)),
     )

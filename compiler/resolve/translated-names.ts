@@ -46,7 +46,7 @@ export function defineForModule(algorithm: Algorithm, scope: Scope, findings: Fi
     if (kind === 'constant' || (isOmitted && !alwaysResolves)) continue;
     defineTranslation(name, 0, scope, {
       shadowable: isReusable || isOmitted || kind === 'variable',
-      translates: isReusable && isPlain ? algorithm.name.span : undefined,
+      translates: isReusable && isPlain && !isOmitted ? algorithm.name.span : undefined,
     });
   }
   const action = (name: Name, arity: number, isThere = true): void => {

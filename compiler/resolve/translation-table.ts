@@ -23,7 +23,7 @@ export interface TranslatedName {
 const always = (): boolean => true;
 const hasProcedures = ({ procedures }: Algorithm): boolean => procedures.length > 0;
 const hasProcesses = ({ body }: Algorithm): boolean => body === undefined;
-const mayEnd = (algorithm: Algorithm): boolean => !neverEnds(algorithm);
+const mayEnd = (algorithm: Algorithm): boolean => !neverEnds(algorithm, 'some');
 const stuttersAtEnd = (algorithm: Algorithm): boolean =>
   mayEnd(algorithm) && !algorithm.options.includes('noDoneDisjunct');
 
@@ -37,7 +37,14 @@ export const translatedNames: readonly TranslatedName[] = [
   { name: 'Next', kind: 'formula', level: levelOf.action, exists: always },
   { name: 'Spec', kind: 'formula', level: levelOf.temporal, exists: always },
   { name: 'Termination', kind: 'formula', level: levelOf.temporal, exists: mayEnd, alwaysResolves: true },
-  { name: 'Terminating', kind: 'formula', level: levelOf.action, exists: stuttersAtEnd, isReusable: true },
+  {
+    name: 'Terminating',
+    kind: 'formula',
+    level: levelOf.action,
+    exists: stuttersAtEnd,
+    alwaysResolves: true,
+    isReusable: true,
+  },
 ];
 
 const byName: ReadonlyMap<string, TranslatedName> = new Map(translatedNames.map((row) => [row.name, row]));

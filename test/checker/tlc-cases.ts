@@ -37,6 +37,25 @@ ${definitions}`;
   };
 }
 
+/** A toggle for each pair of different nodes. An action of a node with itself fails. `Fair` completes the specification. */
+function pairs(fairness: string, result: TlcCase['result'] = 'ok'): TlcCase {
+  const body = tla`EXTENDS Naturals
+VARIABLE on
+Nodes == 1..2
+Pairs == {<<1, 2>>, <<2, 1>>}
+Init == on = [e \in Pairs |-> FALSE]
+Flip(p, q) == on' = [on EXCEPT ![p, q] = ~on[p, q]]
+Next == \E e \in Pairs : Flip(e[1], e[2])
+Differ(p, q) == p # q
+Spec == Init /\ [][Next]_on /\ \A p, q \in Nodes : ${fairness}
+Live == \A p, q \in Nodes : p # q => []<>on[p, q]`;
+  return {
+    files: files(body, 'SPECIFICATION Spec PROPERTY Live'),
+    result,
+    ...(result === 'ok' ? { distinct: 4 } : {}),
+  };
+}
+
 const Base = 'Size == 1\nTwice == <<Size, Size>>';
 const withConstant = `CONSTANT K\n${Base}`;
 const Nine = 'Nine == 9\nSmall == {0}\n';
@@ -261,5 +280,10 @@ Inv == {a.name : a \in TLCGet("spec").actions} = {"Next"}`),
     'POSTCONDITION End',
   ),
   '_POSSIBLE takes an action': counter("Inv == TRUE\nWraps == n' < n", '_POSSIBLE Wraps'),
+  'a constant guard drops fairness: =>': pairs('Differ(p, q) => WF_on(Flip(p, q))'),
+  'a constant guard drops fairness: a disjunct': pairs(tla`p = q \/ SF_on(Flip(p, q))`),
+  'a constant guard drops fairness: IF': pairs('IF p = q THEN TRUE ELSE WF_on(Flip(p, q))'),
+  'a constant guard drops fairness: LET': pairs('LET apart == p # q IN apart => WF_on(Flip(p, q))'),
+  'a constant guard drops fairness that is needed': pairs('p < q => WF_on(Flip(p, q))', 'liveness'),
   'a keyword after a dot is a field': holds('EXTENDS TLC\nASSUME ("NEW" :> 1).NEW = 1'),
 };

@@ -1,6 +1,13 @@
 import type { Value } from '../../../runtime/tla/index.ts';
-import { elements, fail, tupleComponents } from '../../../runtime/tla/index.ts';
+import {
+  TlaEvaluationError,
+  asEvaluationError,
+  elements,
+  fail,
+  tupleComponents,
+} from '../../../runtime/tla/index.ts';
 import type { Evaluator } from './evaluator.ts';
+import { withConstantsFolded } from '../plan/constant-folding.ts';
 import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
 import type { State, StepFairness } from '../model.ts';
@@ -44,6 +51,22 @@ export class FormulaBinder {
 
   /** `bound` are the values of the names bound around the formula, outermost first. May throw TlaEvaluationError. */
   formula(plan: FormulaPlan, bound: readonly Value[] = []): Formula {
+    return this.compiled(this.folded(plan, bound), bound);
+  }
+
+  private folded(plan: FormulaPlan, bound: readonly Value[]): FormulaPlan {
+    return withConstantsFolded(plan, (index) => {
+      try {
+        return this.evaluator.evaluate(index, [], [], bound);
+      } catch (error) {
+        // The leaf stays, and fails with a trace if the check needs it.
+        if (asEvaluationError(error) instanceof TlaEvaluationError) return undefined;
+        throw error;
+      }
+    });
+  }
+
+  private compiled(plan: FormulaPlan, bound: readonly Value[]): Formula {
     switch (plan.kind) {
       case 'constant':
         return plan;
@@ -68,17 +91,17 @@ export class FormulaBinder {
       case 'not':
       case 'always':
       case 'eventually':
-        return { kind: plan.kind, operand: this.formula(plan.operand, bound) };
+        return { kind: plan.kind, operand: this.compiled(plan.operand, bound) };
       case 'and':
       case 'or':
-        return { kind: plan.kind, operands: plan.operands.map((operand) => this.formula(operand, bound)) };
+        return { kind: plan.kind, operands: plan.operands.map((operand) => this.compiled(operand, bound)) };
       case 'implies':
       case 'equivalent':
       case 'leadsTo':
         return {
           kind: plan.kind,
-          left: this.formula(plan.left, bound),
-          right: this.formula(plan.right, bound),
+          left: this.compiled(plan.left, bound),
+          right: this.compiled(plan.right, bound),
         };
       case 'forAll':
       case 'exists':
@@ -87,7 +110,7 @@ export class FormulaBinder {
           operands: this.instances(plan.range, bound).map((inner) => this.formula(plan.body, inner)),
         };
       case 'fairness':
-        return this.formula(plan.formula, bound);
+        return this.compiled(plan.formula, bound);
       case 'algorithmFairness':
         return {
           kind: 'and',
@@ -110,15 +133,15 @@ export class FormulaBinder {
         });
       else if (part.kind === 'forAll')
         this.instances(part.range, bound).forEach((inner) => {
-          take(part.body, inner);
+          take(this.folded(part.body, inner), inner);
         });
       else if (part.kind === 'algorithmFairness' && this.steps.areAllOfAlgorithm)
         fairness.push(...this.steps.algorithmFairness());
       else if (part.kind === 'fairness' && part.steps !== undefined && this.steps.areAllOfAlgorithm)
         fairness.push({ strong: part.strong, steps: new Set(this.stepSet(part.steps, bound)) });
-      else formulas.push(this.formula(part, bound));
+      else if (part.kind !== 'constant' || !part.value) formulas.push(this.compiled(part, bound));
     };
-    take(plan, []);
+    take(this.folded(plan, []), []);
     return { fairness, formulas };
   }
 

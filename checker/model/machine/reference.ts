@@ -116,8 +116,11 @@ export class MappedReference implements Reference {
   private readonly bodies: MappingBodies;
   /** The name of the variable in traces. */
   private readonly name: string;
+  /** The id of the process, if each process has a variable of this name. */
+  private readonly owner: Value | undefined;
 
-  constructor(target: Target, bodies: MappingBodies, name: string) {
+  constructor(target: Target, bodies: MappingBodies, name: string, owner: Value | undefined) {
+    this.owner = owner;
     this.target = target;
     this.bodies = bodies;
     this.name = name;
@@ -125,7 +128,7 @@ export class MappedReference implements Reference {
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
     const part = this.part(machine, indices);
-    const onDone = machine.onAccess?.(this.nameAt(indices), part, this.bodies, false);
+    const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, false);
     const value = this.bodies[0](machine, part);
     if (value === undefined) this.noteBlocked(machine, indices);
     else onDone?.(value);
@@ -134,7 +137,7 @@ export class MappedReference implements Reference {
 
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
     const part = this.part(machine, indices, site);
-    const onDone = machine.onAccess?.(this.nameAt(indices), part, this.bodies, true);
+    const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, true);
     const isWritten = this.bodies[1](machine, part, value);
     if (isWritten) onDone?.(value);
     else this.noteBlocked(machine, indices);
@@ -160,6 +163,11 @@ export class MappedReference implements Reference {
         part.set(machine, commit(machine, part));
       });
     return part;
+  }
+
+  /** Tells the resources of all processes apart: `timer[2]` is the timer of process 2. */
+  private resourceAt(indices: readonly Value[]): string {
+    return this.nameAt(this.owner === undefined ? indices : [this.owner, ...indices]);
   }
 
   private nameAt(indices: readonly Value[]): string {

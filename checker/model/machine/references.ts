@@ -45,8 +45,11 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
       macro === undefined
         ? undefined
         : program.mappings[layout.mappingMacros.findIndex(({ name }) => name === macro)];
+    const owner = variable.place.kind === 'own' ? place.self : undefined;
     const reference =
-      bodies === undefined ? new PlainReference(target) : new MappedReference(target, bodies, variable.name);
+      bodies === undefined
+        ? new PlainReference(target)
+        : new MappedReference(target, bodies, variable.name, owner);
     byName.set(parameter.name, reference);
     return reference;
   });

@@ -1,4 +1,5 @@
 import type { BoundNameSymbol, Span } from '../../../compiler/internals.ts';
+import type { Formula } from '../formula.ts';
 
 /** A quantifier over a constant set, to be expanded. */
 export interface Range {
@@ -14,8 +15,15 @@ export interface Range {
  * evaluated with the values of the enclosing bound names, outermost first.
  */
 export type FormulaPlan =
-  | { readonly kind: 'constant'; readonly value: boolean }
-  | { readonly kind: 'state' | 'action'; readonly text: string; readonly span: Span; readonly index: number }
+  | Extract<Formula, { readonly kind: 'constant' }>
+  | {
+      readonly kind: 'state' | 'action';
+      readonly text: string;
+      readonly span: Span;
+      readonly index: number;
+      /** True if the bound names and the constants alone decide its value. */
+      readonly isConstant: boolean;
+    }
   /** Every process has ended. */
   | { readonly kind: 'terminated' }
   | { readonly kind: 'not' | 'always' | 'eventually'; readonly operand: FormulaPlan }
@@ -24,6 +32,7 @@ export type FormulaPlan =
       readonly kind: 'implies' | 'equivalent' | 'leadsTo';
       readonly left: FormulaPlan;
       readonly right: FormulaPlan;
+      readonly leftText: string;
     }
   | { readonly kind: 'forAll' | 'exists'; readonly range: Range; readonly body: FormulaPlan }
   /**

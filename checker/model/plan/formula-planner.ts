@@ -16,6 +16,7 @@ import {
   patternSymbols,
   spanText,
   variablesBeside,
+  withNeededDefinitions,
 } from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, Range, StepsPlan } from './formula-plan.ts';
@@ -62,17 +63,16 @@ export class FormulaPlanner {
           () => this.plan(core.body, boxed),
           (range, body) => ({ kind: core.quantifier === '\\A' ? 'forAll' : 'exists', range, body }),
         );
-      case 'if': {
-        const condition = this.plan(core.condition, boxed);
-        const then = this.plan(core.then, boxed);
-        const otherwise = this.plan(core.else, boxed);
-        return {
-          kind: 'and',
-          operands: [
-            { kind: 'implies', left: condition, right: then },
-            { kind: 'or', operands: [condition, otherwise] },
-          ],
-        };
+      case 'if':
+        return this.conditional(core.condition, core.then, this.plan(core.else, boxed), boxed);
+      case 'case': {
+        // Without OTHER, the last resort is a CASE that fails as this one would.
+        const holds: Core = { kind: 'boolean', value: true, span: core.span };
+        const last = core.other ?? { ...core, arms: core.arms.map((arm) => ({ ...arm, value: holds })) };
+        return core.arms.reduceRight(
+          (otherwise, { condition, value }) => this.conditional(condition, value, otherwise, boxed),
+          this.plan(last, boxed),
+        );
       }
       case 'let':
         return this.let(core, boxed);
@@ -95,6 +95,27 @@ export class FormulaPlanner {
     }
   }
 
+  /** A branch that is never taken is no sign of vacuity, so this is not written as an implication. */
+  private conditional(condition: Core, then: Core, otherwise: FormulaPlan, boxed: boolean): FormulaPlan {
+    const operand = this.plan(condition, boxed);
+    return {
+      kind: 'and',
+      operands: [
+        { kind: 'or', operands: [{ kind: 'not', operand }, this.plan(then, boxed)] },
+        { kind: 'or', operands: [operand, otherwise] },
+      ],
+    };
+  }
+
+  private binary(
+    kind: 'implies' | 'equivalent' | 'leadsTo',
+    left: Core,
+    right: Core,
+    boxed: boolean,
+  ): FormulaPlan {
+    return { kind, left: this.plan(left, boxed), right: this.plan(right, boxed), leftText: textOf(left) };
+  }
+
   private primitive(core: Extract<Core, { kind: 'primitive' }>, boxed: boolean): FormulaPlan {
     const { operator, args } = core;
     const [left, right] = args as readonly [Core, Core];
@@ -108,7 +129,7 @@ export class FormulaPlanner {
       case '~':
         return { kind: 'not', operand: this.plan(left, boxed) };
       case '=>':
-        return { kind: 'implies', left: this.plan(left, boxed), right: this.plan(right, boxed) };
+        return this.binary('implies', left, right, boxed);
       case '<=>':
       case '\\equiv':
         return this.equivalence(core, left, right, boxed);
@@ -117,7 +138,7 @@ export class FormulaPlanner {
       case '<>':
         return { kind: 'eventually', operand: this.plan(left, true) };
       case '~>':
-        return { kind: 'leadsTo', left: this.plan(left, true), right: this.plan(right, true) };
+        return this.binary('leadsTo', left, right, true);
       default:
         return this.problem(core, `The operator ${operator} cannot be checked.`);
     }
@@ -131,11 +152,7 @@ export class FormulaPlanner {
       return { kind: 'constant', value: true };
     }
     this.openEquivalences += 1;
-    const plan: FormulaPlan = {
-      kind: 'equivalent',
-      left: this.plan(left, boxed),
-      right: this.plan(right, boxed),
-    };
+    const plan = this.binary('equivalent', left, right, boxed);
     this.openEquivalences -= 1;
     return plan;
   }
@@ -276,7 +293,9 @@ export class FormulaPlanner {
   // --- leaves ---
 
   private leaf(kind: 'state' | 'action', core: Core): FormulaPlan {
-    return { kind, text: spanText(core.span).replace(/\s+/g, ' '), span: core.span, index: this.add(core) };
+    const whole = withNeededDefinitions(core, [this.lets]);
+    const isConstant = this.levels.of(whole) === levelOf.constant && !this.unfolding.hasEffects(whole);
+    return { kind, text: textOf(core), span: core.span, index: this.add(core), isConstant };
   }
 
   private add(core: Core): number {
@@ -299,6 +318,10 @@ export class FormulaPlanner {
     );
     return { kind: 'constant', value: true };
   }
+}
+
+function textOf({ span }: Core): string {
+  return spanText(span).replace(/\s+/g, ' ');
 }
 
 /** The label in `pc[self] # "l"` or `pc # "l"`. */

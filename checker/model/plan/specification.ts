@@ -19,7 +19,13 @@ import type {
   ModelVariable,
   Span,
 } from '../../../compiler/internals.ts';
-import { errorAt, isTranslation, levelOf, variablesBeside } from '../../../compiler/internals.ts';
+import {
+  conjunctsOf,
+  errorAt,
+  isTranslation,
+  levelOf,
+  variablesBeside,
+} from '../../../compiler/internals.ts';
 import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, StepsPlan } from './formula-plan.ts';
 import type { FormulaPlanner } from './formula-planner.ts';
@@ -200,8 +206,10 @@ export class SpecificationPlanner {
     const args = parts.map((part) => predicate.action(part));
     const { missing } = predicate;
     const { span } = this.isPlain ? (this.unfolding.once(first) ?? first) : first;
-    // In a plain specification this is an evaluation error, as in TLC.
-    if (missing.length > 0 && !this.isPlain) {
+    // In a plain specification this is an evaluation error, as in TLC. A constant conjunct may leave no state to complete:
+    // the Toolbox writes `FALSE /\ x = 0` for a model without behaviours.
+    const mayBeFalse = args.flatMap(conjunctsOf).some((part) => this.levels.of(part) === levelOf.constant);
+    if (missing.length > 0 && !this.isPlain && !mayBeFalse) {
       this.missing(span, missing);
       return;
     }

@@ -24,6 +24,27 @@ const server = (mark: string, guard = 'TRUE', before = ''): string => tla`
   fair process (Server = 1) == instance AServer(ref turn, ref served, ref luck) mapping luck via FailureDetector;`;
 
 describe('the checker with @fair', () => {
+  it.each([
+    ['its own timer', 'ref timer', 'NewTimer', '@1', 'if (timer) { rang := rang \\cup {self} }'],
+    [
+      'its own map of timers',
+      'ref timer[_]',
+      '<<NewTimer>>',
+      '@1[_]',
+      'if (timer[1]) { rang := rang \\cup {self} }',
+    ],
+    ['its own timer in a procedure', 'ref timer', 'NewTimer', '@1', 'call Poll(ref timer, ref rang)'],
+  ])('serves each process that polls %s', async (_, parameter, initial, mapped, poll) => {
+    const block = tla`
+      procedure Poll(ref clock, ref heard) { look: if (clock) { heard := heard \cup {self} }; back: return }
+      archetype A(${parameter}, ref rang) variables beat = 0; {
+        tick: while (TRUE) { ${fair} either { beat := 1 - beat } or { await FALSE }; poll: ${poll} }
+      }
+      variables done = {};
+      fair process (P \in 1..2) == instance A(${initial}, ref done) mapping ${mapped} via Timer;`;
+    expect((await check(block, '<>(done = 1..2)')).result).toBe('ok');
+  });
+
   it('starves a branch without the comment, and names the remedy', async () => {
     const { result, notes } = await check(server(''), '<>served');
     expect(result).toBe('property');

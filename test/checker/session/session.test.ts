@@ -151,7 +151,8 @@ describe('a check from a state', () => {
   });
 
   it('names the formulas behind a success', async () => {
-    const { verdict } = await dialWith('PROPERTY OnceOne').check([0, 0, 0]);
+    const { verdict, notes } = await dialWith('PROPERTY OnceOne').check([0, 0, 0]);
+    expect(notes.join()).not.toContain('vacuously');
     expect(verdict).toContain('Nothing wrong was found from state 3 on\nChecked: property OnceOne');
   });
 

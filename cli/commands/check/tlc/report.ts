@@ -1,4 +1,4 @@
-import { checkedFormulas, initialOnlyNotes } from '../../../../checker/report/checked.ts';
+import { checkedFormulas, propertyNotes } from '../../../../checker/report/checked.ts';
 import { explain } from '../../../../checker/report/explain.ts';
 import { replay } from '../../../../checker/index.ts';
 import { replayReport, traceExpressions } from '../../../../checker/internals.ts';
@@ -51,7 +51,7 @@ export function tlcReport(prepared: PreparedModel, output: TlcOutput, request: R
     notes: [
       ...output.warnings.map((text) => `TLC warns: ${text}`),
       ...notes,
-      ...(hasPassed(finding) ? initialOnlyNotes(model) : []),
+      ...(hasPassed(finding) ? propertyNotes(model) : []),
       ...untested,
       ...notesOf(output, outcome),
     ],
