@@ -111,7 +111,7 @@ const doors = {
   'vscode-languageserver': ['editor', 'cli', 'web'],
   'vscode-languageserver-textdocument': ['editor'],
   level: ['runtime/resources'],
-  'node:net': ['runtime/net'],
+  'node:net': ['runtime/net', 'simulation'],
   'node:tls': ['runtime/net'],
   immutable: ['runtime/tla'],
   hono: ['systems'],

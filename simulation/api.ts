@@ -20,6 +20,9 @@ export interface World {
   partition(from: readonly SimulatedNode[], to: readonly SimulatedNode[], options?: PartitionOptions): void;
   /** Ends all faults, which restarts the nodes that are down. No more random faults follow. */
   heal(): void;
+  /** Demands that `condition` holds at some call with this name, in at least one seed. A host may call it too. */
+  sometimes(name: string, condition?: boolean): void;
+  /** A host that calls this, also through a stand-in, does not wake while it is dead or paused. */
   sleep(milliseconds: number): Promise<void>;
   /** Tests the condition every 20 ms until it holds. */
   until(condition: () => boolean | PromiseLike<boolean>): Promise<void>;

@@ -1,8 +1,15 @@
 import type { ConformanceReport } from '../checker/index.ts';
 
-/** A mistake in the use of `simulate`, a call to a node that crashed, or a history that is not linearizable. */
+/** A problem that belongs to no single seed, a call to a node that crashed, or a history that does not pass. */
 export class SimulationError extends Error {
-  readonly code: 'SIMULATION_BAD_OPTION' | 'NODE_CRASHED' | 'NOT_LINEARIZABLE';
+  readonly code:
+    | 'SIMULATION_BAD_OPTION'
+    | 'SIMULATION_UNSUPPORTED'
+    | 'NO_FAULT_STRUCK'
+    | 'NEVER_HAPPENED'
+    | 'NODE_CRASHED'
+    | 'NOT_LINEARIZABLE'
+    | 'LINEARIZABILITY_UNKNOWN';
 
   constructor(code: SimulationError['code'], message: string, options?: ErrorOptions) {
     super(message, options);

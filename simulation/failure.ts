@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { reasonOf } from '../runtime/kernel/errors.ts';
 import { SimulationFailure } from './errors.ts';
 import type { Problem } from './errors.ts';
-import type { Judge } from './judge.ts';
+import type { Judge, Verdict } from './judge.ts';
 import type { Outcome } from './run.ts';
 
 const mostOutputLines = 8;
@@ -24,7 +24,8 @@ export function failureOf(
   directory = tmpdir(),
 ): SimulationFailure {
   const { seed, schedule, output } = run;
-  const rejection = problem.code === 'SPEC_VIOLATED' ? problem : rejectionOf(run, judge);
+  const { problem: rejection, notes } =
+    problem.code === 'SPEC_VIOLATED' ? { problem, notes: [] } : verdictOn(run, judge);
   const left = schedule.length < faultCount ? `, shortened from ${faultCount}` : '';
   const lines = [
     `The simulation fails with seed ${seed}${seed === 0 ? ', which has no random faults' : ''}.`,
@@ -32,6 +33,7 @@ export function failureOf(
     ...(rejection === undefined || rejection === problem
       ? []
       : ['', 'The spec rejects this run too:', rejection.message]),
+    ...(notes.length === 0 ? [] : ['', "The validator's notes:", ...notes.map((note) => `  ${note}`)]),
     '',
     schedule.length === 0 ? 'It fails without any fault.' : `Faults${left}:`,
     ...schedule,
@@ -50,11 +52,15 @@ export function failureOf(
 }
 
 /** The validator often finds the cause of another failure. Its own errors must not hide that failure. */
-function rejectionOf(run: Outcome, judge: Judge): Problem | undefined {
+function verdictOn(run: Outcome, judge: Judge): Verdict {
   try {
-    return run.sections === 0 || run.problem?.code === 'NODE_FAILED' ? undefined : judge.problemOf(run);
+    const verdict = judge.verdictOn(run);
+    // The validator rejects every run in which an archetype fails, so that would only repeat the failure.
+    return run.problem?.code === 'NODE_FAILED'
+      ? { notes: verdict.problem?.report?.notes ?? verdict.notes }
+      : verdict;
   } catch {
-    return undefined;
+    return { notes: [] };
   }
 }
 

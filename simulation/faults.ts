@@ -8,6 +8,8 @@ export const allFaults = [...usualFaults, 'clockJump', 'forgetfulDisk'] as const
 
 export type FaultKind = (typeof allFaults)[number];
 
+const feltAtOnce: readonly FaultKind[] = ['crash', 'pause'];
+
 export interface Fault {
   readonly kind: FaultKind;
   /** Its line in the schedule, without the times. */
@@ -24,6 +26,8 @@ export interface Fault {
 export class Faults {
   readonly schedule: string[] = [];
   readonly active = new Set<Fault>();
+  /** The faults that have had an effect. A full disk has none, for example, unless its node writes. */
+  readonly felt = new Set<Fault>();
   private readonly time: VirtualTime;
   private readonly onEnd: () => void;
   /** The planned end of each active fault that has one. */
@@ -46,6 +50,7 @@ export class Faults {
     const { text, milliseconds } = fault;
     this.note(milliseconds < Infinity ? `${text} for ${timeText(milliseconds)}` : text);
     this.active.add(fault);
+    if (feltAtOnce.includes(fault.kind)) this.felt.add(fault);
     if (milliseconds < Infinity) this.ends.set(fault, this.time.nowMilliseconds() + milliseconds);
     this.time.setTimer(milliseconds, () => this.end(fault));
   }
@@ -61,21 +66,26 @@ export class Faults {
     return false;
   }
 
-  /** The total size of the faults of a kind on a machine. */
-  sizeOf(kind: FaultKind, machine: string): number {
+  /** Lets the faults of a kind act on a machine. Returns their total size. */
+  apply(kind: FaultKind, machine: string): number {
     let total = 0;
-    for (const fault of this.active)
-      if (fault.kind === kind && fault.machine === machine) total += fault.size ?? 0;
+    for (const fault of this.active) {
+      if (fault.kind !== kind || fault.machine !== machine) continue;
+      this.felt.add(fault);
+      total += fault.size ?? 0;
+    }
     return total;
   }
 
   routeOf(from: string, to: string, random: () => number): Route {
     if (this.active.size === 0 || from === to) return soundRoute;
+    const cutting = [...this.active].filter(({ cuts }) => cuts?.(from, to) === true);
+    for (const fault of cutting) this.felt.add(fault);
     return {
       ...soundRoute,
-      isCut: [...this.active].some(({ cuts }) => cuts?.(from, to) === true),
-      latencyMilliseconds: random() * (this.sizeOf('delay', from) + this.sizeOf('delay', to)),
-      breakChance: this.sizeOf('loss', from) + this.sizeOf('loss', to),
+      isCut: cutting.length > 0,
+      latencyMilliseconds: random() * (this.apply('delay', from) + this.apply('delay', to)),
+      breakChance: this.apply('loss', from) + this.apply('loss', to),
     };
   }
 

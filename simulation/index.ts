@@ -4,6 +4,7 @@
  *
  * Start reading at simulate.ts, which runs the seeds. A `Run` is one seed: it has machines, and each machine runs one
  * process at a time. To add a fault, name it in faults.ts, describe it in machine.ts, and ask for it where it acts.
+ * sandbox.ts installs everything that ties JavaScript and Node to the simulated process whose code is running.
  */
 export * from '../runtime/testing/index.ts';
 export { simulate } from './simulate.ts';
@@ -11,6 +12,8 @@ export type { SimulatedNode, World } from './api.ts';
 export type { FaultKind } from './faults.ts';
 export type { SimulationOptions } from './options.ts';
 export type { SimulatedRun } from './run.ts';
+export type { SimulationSummary } from './summary.ts';
 export { SimulationError, SimulationFailure } from './errors.ts';
 export { History } from './linearizability.ts';
-export type { SequentialModel } from './linearizability.ts';
+export type { HistoryOptions, HistoryVerdict } from './linearizability.ts';
+export type { SequentialModel } from './order-search.ts';

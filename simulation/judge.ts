@@ -12,6 +12,12 @@ import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
 import type { SimulatedRun } from './run.ts';
 
+export interface Verdict {
+  readonly problem?: Problem;
+  /** The validator's notes on a run that it accepts. The message of a problem has its own. */
+  readonly notes: readonly string[];
+}
+
 /** Validates and draws runs. This file alone needs the checker, so it loads on demand. */
 export class Judge {
   private readonly validate: ((logs: readonly Log[]) => ConformanceReport) | undefined;
@@ -26,16 +32,17 @@ export class Judge {
   }
 
   /** Throws SpecProblem if the spec does not compile. */
-  problemOf(run: SimulatedRun): Problem | undefined {
+  verdictOn(run: SimulatedRun): Verdict {
     try {
-      const report = this.validate?.(logsOf(run));
-      if (report === undefined || report.result === 'conforms') return undefined;
-      // The page has the notes too. They matter most when there is no verdict.
-      const text = conformanceText(report.result === 'differs' ? { ...report, notes: [] } : report);
-      return { code: 'SPEC_VIOLATED', message: text.trimEnd(), report };
+      const report = run.sections === 0 ? undefined : this.validate?.(logsOf(run));
+      if (report === undefined || report.result === 'conforms') return { notes: report?.notes ?? [] };
+      return {
+        problem: { code: 'SPEC_VIOLATED', message: conformanceText(report).trimEnd(), report },
+        notes: [],
+      };
     } catch (error) {
       if (!(error instanceof LogProblem)) throw error;
-      return { code: 'SPEC_VIOLATED', message: error.message };
+      return { problem: { code: 'SPEC_VIOLATED', message: error.message }, notes: [] };
     }
   }
 

@@ -1,101 +1,110 @@
-import { inspect, isDeepStrictEqual } from 'node:util';
-import { serialize } from 'node:v8';
-import { SimulationError } from './errors.ts';
+import { inspect } from 'node:util';
+import { numberFault } from '../runtime/number-option.ts';
+import { refuse, refuseUnknown, SimulationError } from './errors.ts';
+import { OrderSearch } from './order-search.ts';
+import type { Operation, SequentialModel } from './order-search.ts';
+import { snapshotOf } from './snapshot.ts';
 
-/** The sequential object that a system claims to be. States must be plain data, and `step` must not change them. */
-export interface SequentialModel<State, Request, Answer> {
-  readonly initial: State;
-  step(state: State, request: Request): readonly [answer: Answer, next: State];
+export interface HistoryOptions {
+  /** The most calls of the model's `step`, for all keys together. It may be `Infinity`. Default: 2,000,000. */
+  readonly maxSteps?: number;
 }
 
-interface Operation<Request, Answer> {
-  readonly request: Request;
-  readonly began: number;
-  /** `Infinity` without an answer. */
-  ended: number;
-  answer?: Answer;
-}
-
-/** A point of the search. Each operation before `next` has taken effect, except the `skipped` ones. */
-interface Position<State> {
-  readonly state: State;
-  readonly next: number;
-  readonly skipped: readonly number[];
+export interface HistoryVerdict {
+  /** `unknown` if the search has reached its limit, or if no request was answered. */
+  readonly result: 'linearizable' | 'not-linearizable' | 'unknown';
+  readonly message: string;
 }
 
 /** The requests of concurrent callers, with their answers. It needs no clock, so it also serves for real runs. */
 export class History<Request, Answer> {
   /** In the order in which they began. */
-  private readonly operations: Operation<Request, Answer>[] = [];
+  private readonly operations: Operation<Request>[] = [];
   private events = 0;
 
-  /** Makes a request through `perform`. One that rejects or is never answered may take effect at any later time, or never. */
+  /**
+   * Makes a request through `perform`, and keeps a copy of the answer. A request that rejects or is never answered may take
+   * effect at any later time, or never.
+   */
   async record(request: Request, perform: () => PromiseLike<Answer>): Promise<Answer> {
-    const operation: Operation<Request, Answer> = { request, began: (this.events += 1), ended: Infinity };
+    const operation: Operation<Request> = { request, began: (this.events += 1), ended: Infinity };
     this.operations.push(operation);
     const answer = await perform();
-    Object.assign(operation, { answer, ended: (this.events += 1) });
+    operation.answer = { ...snapshotOf(answer), shown: shown(answer) };
+    operation.ended = this.events += 1;
     return answer;
   }
 
-  /**
-   * Throws NOT_LINEARIZABLE unless some sequential order explains all answers. Each request must take effect between its
-   * start and its answer (Wing and Gong, "Testing and Verifying Concurrent Objects", 1993).
-   */
-  assertLinearizable<State>(model: SequentialModel<State, Request, Answer>): void {
-    const seen = new Set<string>();
-    const positions: Position<State>[] = [{ state: model.initial, next: 0, skipped: [] }];
-    let furthest = 0;
-    for (let position = positions.pop(); position !== undefined; position = positions.pop()) {
-      const { candidates, firstEnd } = this.candidatesAt(position);
-      if (firstEnd === Infinity) return;
-      furthest = Math.max(furthest, firstEnd);
-      for (const index of candidates.toReversed()) {
-        const { request, answer, ended } = this.operations[index] as Operation<Request, Answer>;
-        const [expected, state] = model.step(position.state, request);
-        // An unanswered request that changes nothing may as well never happen.
-        if (
-          ended < Infinity ? !isDeepStrictEqual(answer, expected) : isDeepStrictEqual(state, position.state)
-        )
-          continue;
-        const next = Math.max(position.next, index + 1);
-        const successor = {
-          state,
-          next,
-          skipped: candidates.filter((other) => other !== index && other < next),
-        };
-        const key = serialize(successor).toString('latin1');
-        if (!seen.has(key)) positions.push(successor);
-        seen.add(key);
+  /** Decides whether some sequential order of the requests explains all answers. */
+  check<State>(model: SequentialModel<State, Request, Answer>, options: HistoryOptions = {}): HistoryVerdict {
+    refuseUnknown('an option of a history', Object.keys(options), ['maxSteps']);
+    const { maxSteps = 2_000_000 } = options;
+    refuse(numberFault('maxSteps', maxSteps, 1, true));
+    if (this.operations.every(({ answer }) => answer === undefined)) {
+      const message = `The history has no answer to check. Requests made: ${this.operations.length}. Wait for at least one that succeeds.`;
+      return { result: 'unknown', message };
+    }
+    const open = new Set(this.partitions(model).map((operations) => new OrderSearch(model, operations)));
+    // The keys take turns, so that a hard one does not hide a wrong one.
+    for (let steps = 0; open.size > 0;)
+      for (const search of open) {
+        const before = search.steps;
+        const hasOrder = search.advance();
+        if (hasOrder === false) return { result: 'not-linearizable', message: explanationOf(search) };
+        if (hasOrder === true) open.delete(search);
+        else if ((steps += search.steps - before) > maxSteps) {
+          const keys = [...open]
+            .slice(0, 8)
+            .map(({ operations: [first] }) => shown(first && model.keyOf?.(first.request)));
+          const message = [
+            `It is unknown whether the history is linearizable: the search has reached its limit of ${maxSteps} steps.`,
+            model.keyOf === undefined
+              ? 'If requests have independent keys, give the model a keyOf.'
+              : `Open keys include ${keys.join(', ')}.`,
+            'Use fewer callers at once, or raise maxSteps.',
+          ];
+          return { result: 'unknown', message: message.join(' ') };
+        }
       }
-    }
-    throw new SimulationError('NOT_LINEARIZABLE', this.explain(furthest));
+    return { result: 'linearizable', message: 'The history is linearizable.' };
   }
 
-  /** The open operations that began before the first of them was answered. */
-  private candidatesAt({ next, skipped }: Position<unknown>): { candidates: number[]; firstEnd: number } {
-    const candidates = [...skipped];
-    let firstEnd = Math.min(...skipped.map((index) => this.operations[index]?.ended ?? Infinity));
-    for (let index = next; (this.operations[index]?.began ?? Infinity) < firstEnd; index += 1) {
-      candidates.push(index);
-      firstEnd = Math.min(firstEnd, this.operations[index]?.ended ?? Infinity);
-    }
-    return { candidates, firstEnd };
+  /** Like `check`, but throws NOT_LINEARIZABLE or LINEARIZABILITY_UNKNOWN. */
+  assertLinearizable<State>(model: SequentialModel<State, Request, Answer>, options?: HistoryOptions): void {
+    const { result, message } = this.check(model, options);
+    if (result !== 'linearizable')
+      throw new SimulationError(
+        result === 'unknown' ? 'LINEARIZABILITY_UNKNOWN' : 'NOT_LINEARIZABLE',
+        message,
+      );
   }
 
-  /** @param end The first answer that no order explains. */
-  private explain(end: number): string {
-    const text = (value: unknown): string =>
-      inspect(value, { breakLength: Infinity, compact: true, depth: 4 });
-    const line = ({ request, answer, began, ended }: Operation<Request, Answer>): string =>
-      `  ${began}..${ended < Infinity ? ended : ''}  ${text(request)} -> ${ended < Infinity ? text(answer) : 'no answer'}`;
-    const before = this.operations.filter(({ began, ended }) => began < end && ended !== end);
-    return [
-      'The history is not linearizable. No order of the requests explains this answer:',
-      ...this.operations.filter(({ ended }) => ended === end).map(line),
-      ...(before.length === 0
-        ? []
-        : ['The last requests that began before it ended:', ...before.slice(-8).map(line)]),
-    ].join('\n');
+  private partitions(model: SequentialModel<unknown, Request, Answer>): Operation<Request>[][] {
+    const byKey = new Map<string, Operation<Request>[]>();
+    for (const operation of this.operations) {
+      const { text } = snapshotOf(model.keyOf?.(operation.request));
+      if (byKey.get(text)?.push(operation) === undefined) byKey.set(text, [operation]);
+    }
+    return [...byKey.values()];
   }
+}
+
+function shown(value: unknown): string {
+  return inspect(value, { breakLength: Infinity, compact: true, depth: 4 });
+}
+
+function explanationOf({
+  operations,
+  furthest,
+}: Pick<OrderSearch<unknown, unknown>, 'operations' | 'furthest'>): string {
+  const line = ({ request, answer, began, ended }: Operation<unknown>): string =>
+    `  ${began}..${ended < Infinity ? ended : ''}  ${shown(request)} -> ${answer?.shown ?? 'no answer'}`;
+  const before = operations.filter(({ began, ended }) => began < furthest && ended !== furthest);
+  return [
+    'The history is not linearizable. No order of the requests explains this answer:',
+    ...operations.filter(({ ended }) => ended === furthest).map(line),
+    ...(before.length === 0
+      ? []
+      : ['The last requests that began before it ended:', ...before.slice(-8).map(line)]),
+  ].join('\n');
 }

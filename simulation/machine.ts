@@ -9,6 +9,8 @@ import type { FaultKind } from './faults.ts';
 import { randomOf } from './plan.ts';
 import { SimulatedProcess } from './process.ts';
 import type { Run } from './run.ts';
+import { isLabel } from './summary.ts';
+import { runAs } from './tenant.ts';
 
 type NodeFaultKind = Parameters<SimulatedNode['fault']>[0];
 type Random = () => number;
@@ -54,6 +56,8 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   readonly disk: SimulatedDisk;
   /** Each machine has its own, so that a fault elsewhere changes its timing as little as possible. */
   readonly random: Random;
+  /** For `Math.random` and its like. It continues across crashes, so each life draws other numbers. */
+  readonly chance: Random;
   /** The random faults that may hit it. */
   readonly exposure: readonly FaultKind[];
   private readonly run: Run;
@@ -70,6 +74,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   ) {
     this.name = name;
     this.random = randomOf(run.seed, `machine ${name}`);
+    this.chance = randomOf(run.seed, `chance ${name}`);
     this.disk = new SimulatedDisk(this.random);
     this.exposure = exposure;
     this.run = run;
@@ -166,10 +171,8 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   /** True if the context has reached the label of a crash, and must go no further. */
   traps(context: MPCalContext): boolean {
     for (const trap of this.armed) {
-      const label = context.currentLabel;
       if (trap.caught === context) return true;
-      if (trap.caught !== undefined || (label !== trap.label && label?.endsWith(`.${trap.label}`) !== true))
-        continue;
+      if (trap.caught !== undefined || !isLabel(context.currentLabel, trap.label)) continue;
       trap.caught = context;
       trap.spring();
       return true;
@@ -228,12 +231,14 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
     if (this.process !== undefined || this.run.faults.has('crash', this.name)) return;
     const process = new SimulatedProcess(this as Machine, this.run);
     this.process = process;
-    process.perform(this.host).then(
-      (result) => {
-        process.started = { result };
-        for (const wake of this.waiters.splice(0)) wake();
-      },
-      (error: unknown) => process.died(error),
+    const onStart = (result: Result): void => {
+      process.started = { result };
+      for (const wake of this.waiters.splice(0)) wake();
+    };
+    // The caller may be another host, which can die before this one is up.
+    runAs(
+      undefined,
+      () => void process.perform(this.host).then(onStart, (error: unknown) => process.died(error)),
     );
   }
 }

@@ -15,6 +15,8 @@ export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof va
   readonly seeds?: number | readonly number[];
   /** The kinds of random faults. Default: all but `clockJump` and `forgetfulDisk`. */
   readonly faults?: readonly FaultKind[] | 'all';
+  /** Labels, kinds of faults and names for `world.sometimes`. Each must happen in at least one seed. */
+  readonly sometimes?: readonly string[];
   /** The most random faults in one run. Default: 8. */
   readonly maxFaults?: number;
   /** The longest time that a fault lasts, unless the scenario says otherwise. Default: 5,000. */
@@ -35,13 +37,24 @@ export type Settings = typeof limits &
   Omit<SimulationOptions, 'seeds' | 'faults'> & {
     readonly seeds: readonly number[];
     readonly faults: readonly FaultKind[];
+    /** `MPCAL_SEED` has chosen one seed, which need not meet the demands on all of them. */
+    readonly isReplay: boolean;
   };
 
 /** Throws SIMULATION_BAD_OPTION. */
 export function settingsOf(options: SimulationOptions): Settings {
-  const names = ['spec', ...validationNames, 'seeds', 'faults', ...Object.keys(limits), 'directory', 'onRun'];
+  const names = [
+    'spec',
+    ...validationNames,
+    'seeds',
+    'faults',
+    'sometimes',
+    ...Object.keys(limits),
+    'directory',
+    'onRun',
+  ];
   refuseUnknown('an option of simulate', Object.keys(options), names);
-  const { spec, seeds = 100, faults = usualFaults } = options;
+  const { spec, seeds = 100, faults = usualFaults, sometimes = [] } = options;
   refuse(
     spec !== false &&
       typeof spec !== 'string' &&
@@ -50,7 +63,18 @@ export function settingsOf(options: SimulationOptions): Settings {
   const kinds = faults === 'all' ? allFaults : faults;
   refuse(!Array.isArray(kinds) && "faults must be 'all', or a list such as ['crash', 'partition']");
   refuseUnknown('a fault', kinds, allFaults);
-  const settings = { ...limits, ...options, faults: kinds, seeds: seedsOf(seeds) };
+  refuse(
+    !(Array.isArray(sometimes) && sometimes.every((name) => typeof name === 'string')) &&
+      "sometimes must be a list of names, such as ['AWorker.report', 'crash']",
+  );
+  const forced = process.env['MPCAL_SEED'] ?? '';
+  const settings = {
+    ...limits,
+    ...options,
+    faults: kinds,
+    seeds: seedsOf(seeds, forced),
+    isReplay: forced !== '',
+  };
   for (const name of Object.keys(limits) as (keyof typeof limits)[])
     refuse(
       numberFault(name, settings[name], 1, true) ?? (settings[name] === Infinity && `${name} must be finite`),
@@ -58,8 +82,7 @@ export function settingsOf(options: SimulationOptions): Settings {
   return settings;
 }
 
-function seedsOf(seeds: number | readonly number[]): readonly number[] {
-  const forced = process.env['MPCAL_SEED'] ?? '';
+function seedsOf(seeds: number | readonly number[], forced: string): readonly number[] {
   const isSeed = (seed: unknown): boolean => typeof seed === 'number' && seed >>> 0 === seed;
   if (forced !== '') {
     refuse(!isSeed(Number(forced)) && `MPCAL_SEED is "${forced}", but must be a whole number below 2^32`);

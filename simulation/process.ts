@@ -2,14 +2,14 @@ import { Deque } from '../runtime/deque.ts';
 import { Scheduler } from '../runtime/kernel/index.ts';
 import type { Environment, MPCalContext, Timer } from '../runtime/kernel/index.ts';
 import type { Transport } from '../runtime/net/index.ts';
+import { epochMilliseconds, ProcessClock } from './clocks.ts';
 import type { DiskUser } from './disk.ts';
 import { SimulationError } from './errors.ts';
 import type { Machine } from './machine.ts';
 import type { Host } from './network.ts';
-import { epochMilliseconds } from './recordings.ts';
 import type { Run } from './run.ts';
-import { runAs } from './sandbox.ts';
-import type { Tenant } from './sandbox.ts';
+import { runAs } from './tenant.ts';
+import type { Tenant } from './tenant.ts';
 
 /** The chance that a section waits a moment. This varies the order of sections, and lets time pass in a busy loop. */
 const hesitationChance = 0.25;
@@ -19,6 +19,8 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   readonly name: string;
   readonly environment: Environment;
   readonly transport: Transport;
+  readonly clock: ProcessClock;
+  readonly chance: () => number;
   readonly contexts = new Set<MPCalContext>();
   isAlive = true;
   /** A write has failed. The program is expected to fail, and is restarted once the disk has room. */
@@ -39,6 +41,8 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     this.machine = machine;
     this.run = run;
     this.transport = run.network.transportOf(this);
+    this.clock = new ProcessClock(time, () => run.faults.apply('clockJump', name));
+    this.chance = machine.chance;
     const simulation = {
       originMilliseconds: epochMilliseconds,
       nowMicroseconds: recordings.nowMicroseconds,
@@ -54,8 +58,7 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     const environment: Environment = {
       clock: {
         nowMilliseconds: () => time.nowMilliseconds(),
-        unixMilliseconds: () =>
-          Math.floor(epochMilliseconds + time.nowMilliseconds() + run.faults.sizeOf('clockJump', name)),
+        unixMilliseconds: () => this.clock.unixMilliseconds(),
         setTimer: (delayMilliseconds, action) => this.after(delayMilliseconds, action),
       },
       random: machine.random,
@@ -65,6 +68,14 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
       simulation,
     };
     this.environment = environment;
+  }
+
+  get isHost(): boolean {
+    return this.machine !== this.run.scenario;
+  }
+
+  get isStopped(): boolean {
+    return !this.isAlive || this.run.faults.has('pause', this.name);
   }
 
   /** True if a real process would have exited, because its work is done. */
@@ -88,14 +99,14 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
 
   dispatch(action: () => void): void {
     if (!this.isAlive) return;
-    if (this.held.length > 0 || this.run.faults.has('pause', this.name)) this.held.push(action);
+    if (this.held.length > 0 || this.isStopped) this.held.push(action);
     else this.execute(action);
   }
 
   /** Catches up after a pause. Each event gets its own step, so that its promises settle before the next. */
   resume(): void {
     this.run.time.setTimer(0, () => {
-      if (!this.isAlive || this.held.length === 0 || this.run.faults.has('pause', this.name)) return;
+      if (this.held.length === 0 || this.isStopped) return;
       this.execute(this.held.shift() as () => void);
       this.resume();
     });
@@ -113,6 +124,17 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     });
   }
 
+  /** A job takes up to a millisecond, so the seed decides the order of concurrent ones. */
+  beginJob(): (callback: () => void) => void {
+    let onEnd: () => void;
+    const end = this.run.beginJob();
+    this.after(this.machine.random(), () => onEnd());
+    return (callback) => {
+      onEnd = callback;
+      end();
+    };
+  }
+
   kill(): void {
     this.isAlive = false;
     this.run.network.disconnect(this);
@@ -124,7 +146,7 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   }
 
   escaped(what: string, evidence: Error): void {
-    const frames = evidence.stack?.split('\n').slice(2) ?? [];
+    const frames = evidence.stack?.split('\n').slice(3) ?? [];
     const place = frames.find((frame) => /:\d+\)?$/u.test(frame) && !/[( ]node:/u.test(frame))?.trim();
     const advice = 'Use node.sleep, world.sleep and the resources of the node, or pass the host a stand-in.';
     const message = `${this.name} ${what}, which a simulation cannot control.\n  ${place ?? ''}\n${advice}`;
@@ -132,11 +154,13 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   }
 
   afterAccess(action: () => void): void {
-    this.after(0.1 + this.machine.random() * (2 + this.run.faults.sizeOf('slowDisk', this.name)), action);
+    this.after(0.1 + this.machine.random() * (2 + this.run.faults.apply('slowDisk', this.name)), action);
   }
 
   refusesWrite(): boolean {
-    return (this.hasDiskFailed ||= this.run.faults.has('fullDisk', this.name));
+    const { faults } = this.run;
+    for (const kind of ['fullDisk', 'forgetfulDisk'] as const) faults.apply(kind, this.name);
+    return (this.hasDiskFailed ||= faults.has('fullDisk', this.name));
   }
 
   private execute(action: () => void): void {

@@ -1,13 +1,12 @@
 import type { TraceSink } from '../runtime/tracing/index.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
-/** The Unix time at which every run starts: the first moment of 2030. */
-export const epochMilliseconds = Date.UTC(2030, 0);
-
 /** The logs of one run, in memory. */
 export class Recordings {
   /** The number of sections that have committed. */
   sections = 0;
+  /** The same, by label. */
+  readonly labels = new Map<string, number>();
   private readonly files = new Map<string, string[]>();
   private readonly time: VirtualTime;
   private readonly onSection: () => void;
@@ -41,7 +40,9 @@ export class Recordings {
       isRecording: () => isOpen && owner.isAlive,
       add: (line) => {
         write(line);
-        if (line.includes('],"next":null')) return;
+        const label = /,"label":"([^"]*)","choices"/u.exec(line)?.[1];
+        if (label === undefined || line.includes('],"next":null')) return;
+        this.labels.set(label, (this.labels.get(label) ?? 0) + 1);
         this.sections += 1;
         this.onSection();
       },

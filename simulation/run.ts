@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { numberFault } from '../runtime/number-option.ts';
 import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
 import { refuse, refuseUnknown } from './errors.ts';
@@ -9,8 +8,11 @@ import { SimulatedNetwork } from './network.ts';
 import type { Settings } from './options.ts';
 import { isExposed, randomOf, strike } from './plan.ts';
 import type { PlannedFault } from './plan.ts';
+import { nextTurn } from './promises.ts';
 import { Recordings } from './recordings.ts';
 import { asyncActivity } from './sandbox.ts';
+import type { Sightings } from './summary.ts';
+import { currentTenant } from './tenant.ts';
 import { VirtualTime } from './virtual-time.ts';
 
 /** The record of one seed. The same seed gives the same record, byte for byte. */
@@ -30,6 +32,8 @@ export interface Outcome extends SimulatedRun {
   readonly problem: Problem | undefined;
   /** The planned faults that struck before the run ended. */
   readonly plan: readonly PlannedFault[];
+  readonly steps: number;
+  readonly sightings: Sightings;
 }
 
 export type Scenario = (world: World) => unknown;
@@ -46,15 +50,22 @@ export class Run {
   readonly scripted: () => number;
   readonly network: SimulatedNetwork;
   readonly faults = new Faults(this.time, () => this.network.resume());
-  readonly recordings = new Recordings(this.time, () => this.strikeIfDue());
+  readonly recordings = new Recordings(this.time, () =>
+    this.strikeIfDue('sections', this.recordings.sections),
+  );
   /** The scenario is a process too, which no fault hits. */
   readonly scenario: Machine;
   private readonly settings: Settings;
-  /** The faults that wait for their count of sections. */
-  private readonly plan: PlannedFault[];
+  /** The faults that wait for their count of sections or steps, in order. */
+  private readonly waiting: Record<'sections' | 'steps', PlannedFault[]> = { sections: [], steps: [] };
   private readonly machines: Machine[] = [];
   private readonly output: string[] = [];
   private readonly struck: PlannedFault[] = [];
+  private readonly sometimes = new Map<string, boolean>();
+  /** The nodes that have died in `world.sleep`. */
+  private readonly deadSleepers = new Set<string>();
+  /** The jobs in Node's thread pool. Each resolves when it has ended. */
+  private readonly jobs: Promise<void>[] = [];
   private isHealed = false;
   private isDone = false;
   private problem: Problem | undefined = undefined;
@@ -62,16 +73,17 @@ export class Run {
   constructor(scenario: Scenario, settings: Settings, seed: number, plan: readonly PlannedFault[]) {
     this.seed = seed;
     this.settings = settings;
-    this.plan = plan
-      .filter(({ struck }) => struck === undefined)
-      .sort((a, b) => a.afterSections - b.afterSections);
     const random = randomOf(seed, 'network');
     this.scripted = randomOf(seed, 'scripted');
     this.network = new SimulatedNetwork(this.time, random, (from, to) =>
       this.faults.routeOf(from, to, random),
     );
-    for (const fault of plan)
-      if (fault.struck !== undefined) this.time.at(fault.struck.milliseconds, () => this.strike(fault));
+    for (const fault of plan) {
+      if (fault.struck === undefined && fault.measure !== 'milliseconds')
+        this.waiting[fault.measure].push(fault);
+      else this.time.at(fault.struck?.milliseconds ?? fault.after, () => this.strike(fault));
+    }
+    for (const faults of Object.values(this.waiting)) faults.sort((a, b) => a.after - b.after);
     const main = async (): Promise<void> => {
       await scenario(this.newWorld());
       this.isDone = true;
@@ -83,15 +95,19 @@ export class Run {
   async execute(): Promise<Outcome> {
     const { time, faults, recordings, seed } = this;
     const { progressMilliseconds, maxSteps } = this.settings;
-    for (let steps = 1; !this.isDone && this.problem === undefined; steps += 1) {
+    let steps = 0;
+    await nextTurn();
+    while (!this.isDone && this.problem === undefined) {
       const activity = asyncActivity.count;
-      if (steps > maxSteps)
+      this.strikeIfDue('steps', steps);
+      if ((steps += 1) > maxSteps)
         this.stall(
           `The scenario has not ended after ${maxSteps} steps. Look for a busy loop, or raise maxSteps.`,
         );
       else if (!time.step(faults.quietMilliseconds + progressMilliseconds))
         this.stall(`The scenario has not ended ${timeText(progressMilliseconds)} after the last fault.`);
-      if (asyncActivity.count !== activity || steps % stepsPerTurn === 0) await setImmediate();
+      if (asyncActivity.count !== activity || steps % stepsPerTurn === 0) await nextTurn();
+      while (this.jobs.length > 0) await Promise.all(this.jobs.splice(0)).then(nextTurn);
     }
     for (const machine of [this.scenario, ...this.machines]) machine.halt();
     return {
@@ -103,7 +119,20 @@ export class Run {
       milliseconds: time.nowMilliseconds(),
       problem: this.problem,
       plan: this.struck,
+      steps,
+      sightings: {
+        faults: [...faults.felt].map(({ kind }) => kind),
+        labels: recordings.labels,
+        sometimes: this.sometimes,
+      },
     };
+  }
+
+  /** The run takes no further event until the result is called. */
+  beginJob(): () => void {
+    let end!: () => void;
+    this.jobs.push(new Promise((resolve) => (end = resolve)));
+    return end;
   }
 
   fail(problem: Problem): void {
@@ -168,7 +197,13 @@ export class Run {
     const { time } = this;
     const sleep = (milliseconds: number): Promise<void> => {
       refuse(numberFault('the time to sleep', milliseconds, 0, false));
-      return new Promise((resolve) => time.setTimer(milliseconds, resolve));
+      const sleeper = currentTenant();
+      return new Promise((resolve) =>
+        time.setTimer(milliseconds, () => {
+          if (sleeper?.isAlive === false) this.deadSleepers.add(sleeper.name);
+          resolve();
+        }),
+      );
     };
     return {
       seed: this.seed,
@@ -182,6 +217,15 @@ export class Run {
         this.isHealed = true;
         this.faults.endAll('all faults end', () => true);
       },
+      sometimes: (name, ...rest) => {
+        // A condition that is undefined by mistake must not count as true.
+        const condition = rest.length === 0 || rest[0];
+        refuse(
+          (typeof name !== 'string' || typeof condition !== 'boolean') &&
+            "world.sometimes takes a name and a boolean: world.sometimes('a retry', attempts > 1)",
+        );
+        if (this.sometimes.get(name) !== true) this.sometimes.set(name, condition === true);
+      },
       sleep,
       until: async (condition) => {
         while (!(await condition())) await sleep(pollMilliseconds);
@@ -189,11 +233,13 @@ export class Run {
     };
   }
 
-  private strikeIfDue(): void {
-    while ((this.plan[0]?.afterSections ?? Infinity) <= this.recordings.sections) {
-      const fault = this.plan.shift() as PlannedFault;
+  private strikeIfDue(measure: 'sections' | 'steps', count: number): void {
+    const waiting = this.waiting[measure];
+    while ((waiting[0]?.after ?? Infinity) <= count) {
+      const fault = waiting.shift() as PlannedFault;
       // A few milliseconds later, the section may be on the disk, on the network, or at its receiver.
-      this.time.setTimer(5 * randomOf(fault.seed, 'delay')() ** 2, () => this.strike(fault));
+      const delay = measure === 'sections' ? 5 * randomOf(fault.seed, 'delay')() ** 2 : 0;
+      this.time.setTimer(delay, () => this.strike(fault));
     }
   }
 
@@ -211,6 +257,10 @@ export class Run {
     const lines = [
       ...[...this.faults.active].map(({ text }) => `this fault has not ended: ${text}`),
       ...[this.scenario, ...this.machines].flatMap((machine) => machine.describe()),
+      ...[...this.deadSleepers].map(
+        (name) =>
+          `${name} has crashed in world.sleep. If a stand-in must finish such a call, give it a node of its own.`,
+      ),
     ];
     this.fail({ code: 'NO_PROGRESS', message: [message, ...lines].join('\n  ') });
   }

@@ -1,80 +1,101 @@
-import { AsyncLocalStorage, createHook } from 'node:async_hooks';
+import { createHook } from 'node:async_hooks';
 import { simulated } from '../runtime/simulated.ts';
-import type { SimulatedOutside } from '../runtime/simulated.ts';
-
-/** A simulated process, as the owner of running code and of all promises that this code creates. */
-export interface Tenant extends SimulatedOutside {
-  /** Its code has started something that the real event loop will finish. `evidence` has the stack. */
-  escaped(what: string, evidence: Error): void;
-  /** It has left a rejection unhandled, which would end a real process. */
-  died(error: unknown): void;
-}
-
-const tenants = new AsyncLocalStorage<Tenant>();
-
-// cspell:ignore FSREQ FSEVENT PIPECONNECT PIPESERVER QUERYWRAP PROCESSWRAP
-/** Node's names for the resources that wait for the real world. */
-const escapes: readonly (readonly [types: RegExp, what: string])[] = [
-  [/^(Timeout|Immediate)$/u, 'set a real timer'],
-  [/^(FSREQ|FILEHANDLE|FSEVENT|leveldown|classic_level)/u, 'used real files'],
-  [/^(TCP|UDP|PIPECONNECT|PIPESERVER|GETADDRINFO|QUERYWRAP)/u, 'used the real network'],
-  [/^(PROCESSWRAP|WORKER)$/u, 'started a process or a thread'],
-];
+import { SimulationError } from './errors.ts';
+import { noticeEscape, watchOpenHandles } from './escapes.ts';
+import { inEachRealm, mainRealm, Patches } from './patches.ts';
+import type { Callback } from './patches.ts';
+import { guardPromises } from './promises.ts';
+import { currentTenant, forgetTenants } from './tenant.ts';
+import type { Tenant } from './tenant.ts';
+import { adopt } from './thread-pool.ts';
+import { simulateChance, simulateClocks } from './time-and-chance.ts';
 
 /** Rises whenever a promise callback, a microtask or a tick may have been queued. */
 export const asyncActivity = { count: 0 };
 
+/** Since Node 24, a listener for rejections runs in the context of whoever rejected. So a promise names its creator. */
+const creator = Symbol('creator');
+interface Resource {
+  [creator]?: () => Tenant;
+  unref?(): void;
+}
+
 const watcher = createHook({
   promiseResolve: () => void (asyncActivity.count += 1),
-  init(_id, type, _trigger, resource: { unref?(): void }) {
+  init(_id, type, _trigger, resource: Resource) {
     asyncActivity.count += 1;
-    if (type === 'PROMISE') return;
-    const tenant = tenants.getStore();
-    const what = tenant && escapes.find(([types]) => types.test(type))?.[1];
-    if (what === undefined) return;
-    // The run fails now. An interval or a server must not keep the test's process alive.
-    queueMicrotask(() => resource.unref?.());
-    // Node's own frames alone may fill the usual limit.
-    const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = 40;
-    const evidence = new Error(what);
-    Error.stackTraceLimit = stackTraceLimit;
-    tenant?.escaped(what, evidence);
+    const tenant = currentTenant();
+    if (tenant === undefined) return;
+    // A function keeps the whole run out of a printed promise.
+    if (type === 'PROMISE') resource[creator] = () => tenant;
+    else {
+      adopt(tenant, type, resource);
+      noticeEscape(tenant, type, resource);
+    }
   },
 });
 
+const patches = new Patches();
 let users = 0;
 /** The listeners of the test runner. It must not hear of a simulated process that dies. */
 let displaced: NodeJS.UnhandledRejectionListener[] = [];
 
 function onRejection(reason: unknown, promise: Promise<unknown>): void {
-  const tenant = tenants.getStore();
+  const tenant = (promise as Resource)[creator]?.();
   if (tenant !== undefined) tenant.died(reason);
   else if (displaced.length === 0) throw reason;
   else for (const listener of displaced) listener(reason, promise);
 }
 
-/** Keeps track of tenants while `work` runs. Several calls may overlap. */
-export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
-  if ((users += 1) === 1) {
-    simulated.find = () => tenants.getStore();
-    watcher.enable();
-    displaced = process.listeners('unhandledRejection');
-    process.removeAllListeners('unhandledRejection').on('unhandledRejection', onRejection);
-  }
-  try {
-    return await work();
-  } finally {
-    if ((users -= 1) === 0) {
-      simulated.find = undefined;
-      watcher.disable();
-      tenants.disable();
-      process.off('unhandledRejection', onRejection);
-      for (const listener of displaced) process.on('unhandledRejection', listener);
-    }
-  }
+/** An exception in a tick ends the simulated process, and not the test's. A stream's `error` event comes that way. */
+function catchInTicks(owner: object, key: string): void {
+  patches.replace(owner, key, (tenant, [callback, ...args], real) => {
+    if (typeof callback !== 'function') return real(callback);
+    return real(() => {
+      try {
+        (callback as Callback)(...args);
+      } catch (error) {
+        tenant.died(error);
+      }
+    });
+  });
 }
 
-export function runAs(tenant: Tenant, action: () => void): void {
-  tenants.run(tenant, action);
+function enter(): void {
+  const { process } = mainRealm();
+  displaced = process.listeners('unhandledRejection');
+  process.removeAllListeners('unhandledRejection').on('unhandledRejection', onRejection);
+  watcher.enable();
+  const { count } = asyncActivity;
+  void Promise.resolve();
+  if (asyncActivity.count === count)
+    throw new SimulationError(
+      'SIMULATION_UNSUPPORTED',
+      'simulate cannot follow promises here, because createHook of node:async_hooks does not report them, as in Bun and Deno. Run this test with Node.',
+    );
+  simulated.find = currentTenant;
+  for (const install of [guardPromises, simulateClocks, simulateChance, watchOpenHandles]) install(patches);
+  for (const owner of inEachRealm('process')) catchInTicks(owner, 'nextTick');
+  catchInTicks(globalThis, 'queueMicrotask');
+  patches.publish();
+}
+
+function leave(): void {
+  const { process } = mainRealm();
+  patches.undo();
+  simulated.find = undefined;
+  watcher.disable();
+  forgetTenants();
+  process.off('unhandledRejection', onRejection);
+  for (const listener of displaced) process.on('unhandledRejection', listener);
+}
+
+/** Keeps track of tenants while `work` runs. Several calls may overlap. */
+export async function inSandbox<Result>(work: () => Promise<Result>): Promise<Result> {
+  try {
+    if ((users += 1) === 1) enter();
+    return await work();
+  } finally {
+    if ((users -= 1) === 0) leave();
+  }
 }

@@ -10,63 +10,90 @@ import type { PlannedFault } from './plan.ts';
 import { Run } from './run.ts';
 import type { Outcome, Scenario } from './run.ts';
 import { inSandbox } from './sandbox.ts';
+import { Tally } from './summary.ts';
+import type { SimulationSummary } from './summary.ts';
 
 /** One seed in this many runs twice, to test that it is repeatable. */
 const seedsPerRepeat = 25;
+/** A few seeds may miss by chance. While no fault has struck, up to this many more run. */
+const spareSeeds = 30;
+
+/** With `void`, `test('...', () => simulate(...))` compiles where a test must return a `Promise<void>`, as in node:test. */
+// eslint-disable-next-line @typescript-eslint/no-invalid-void-type
+type Result = SimulationSummary & void;
 
 /**
  * Runs `scenario` once for each seed, in virtual time and under random faults, and validates each run against the spec.
  * It first runs seed 0, which has no random faults, to learn how long the scenario is.
  *
- * Rejects with a SimulationFailure for the first seed that fails, and with a SimulationError for a bad option. A spec
- * that does not compile gives a SpecProblem.
+ * Resolves to the faults that struck and the labels that were reached. Rejects with a SimulationFailure for the first seed
+ * that fails. Rejects with a SimulationError for a bad option, if no fault struck, or if something that the scenario
+ * demands never happened. A spec that does not compile gives a SpecProblem.
  */
-export async function simulate(options: SimulationOptions, scenario: Scenario): Promise<void> {
+export async function simulate(options: SimulationOptions, scenario: Scenario): Promise<Result> {
   const settings = settingsOf(options);
   refuse(typeof scenario !== 'function' && 'simulate takes options and a function: async (world) => { ... }');
   const { Judge } = await import('./judge.ts');
   const campaign = new Campaign(scenario, settings, new Judge(options));
-  await inSandbox(() => campaign.run());
+  return (await inSandbox(() => campaign.run())) as Result;
 }
 
 class Campaign {
   private readonly scenario: Scenario;
   private readonly settings: Settings;
   private readonly judge: Judge;
+  private readonly tally: Tally;
 
   constructor(scenario: Scenario, settings: Settings, judge: Judge) {
     this.scenario = scenario;
     this.settings = settings;
     this.judge = judge;
+    this.tally = new Tally(settings.faults);
   }
 
-  async run(): Promise<void> {
-    const { settings } = this;
-    const { sections } = await this.pass(0, [], true);
+  async run(): Promise<SimulationSummary> {
+    const { settings, tally } = this;
+    const { run: length, notes } = await this.pass(0, [], true);
     refuse(
-      sections === 0 &&
+      length.sections === 0 &&
         'the scenario ended before any archetype took a step. Start a node, and wait for its work.',
     );
-    for (const [index, seed] of settings.seeds.entries()) {
-      const isRepeated = index % seedsPerRepeat === seedsPerRepeat - 1;
-      const {
-        problem: _problem,
-        plan: _plan,
-        ...run
-      } = await this.pass(seed, planOf(seed, sections, settings), isRepeated);
-      settings.onRun?.(run);
+    let count = 0;
+    for (const seed of this.seeds()) {
+      const isRepeated = (count += 1) % seedsPerRepeat === 0;
+      const { run } = await this.pass(seed, planOf(seed, length, settings), isRepeated);
+      const { schedule, output, logs, sections, milliseconds } = run;
+      settings.onRun?.({ seed, schedule, output, logs, sections, milliseconds });
+    }
+    if (!settings.isReplay) tally.assertEnough(settings.sometimes ?? []);
+    return tally.summaryWith(notes);
+  }
+
+  private *seeds(): Generator<number> {
+    const { seeds, isReplay } = this.settings;
+    yield* seeds;
+    for (let seed = 1, spares = spareSeeds; spares > 0 && !isReplay && this.tally.lacksFaults; seed += 1) {
+      if (seeds.includes(seed)) continue;
+      spares -= 1;
+      yield seed;
     }
   }
 
   /** Rejects with a SimulationFailure unless the run passes. */
-  private async pass(seed: number, plan: readonly PlannedFault[], isRepeated: boolean): Promise<Outcome> {
+  private async pass(
+    seed: number,
+    plan: readonly PlannedFault[],
+    isRepeated: boolean,
+  ): Promise<{ run: Outcome; notes: readonly string[] }> {
     const run = await this.execute(seed, plan);
-    const found = run.problem ?? (run.sections === 0 ? undefined : this.judge.problemOf(run));
-    if (found === undefined && !isRepeated) return run;
+    const { problem: found, notes } =
+      run.problem === undefined ? this.judge.verdictOn(run) : { problem: run.problem, notes: [] };
+    this.tally.add(seed, run.sightings);
+    if (found === undefined && !isRepeated) return { run, notes };
     const isRepeatable = found?.code !== 'REAL_WORLD';
     const difference = isRepeatable ? differenceOf(run, await this.execute(seed, plan), found) : undefined;
     const problem = difference ?? found;
-    if (problem === undefined) return run;
+    if (problem === undefined) return { run, notes };
     const finding = { run, problem, faultCount: run.schedule.length };
     const shortest = isRepeatable && difference === undefined ? await this.shorten(finding) : finding;
     throw failureOf(shortest, this.judge, this.settings.directory);
@@ -81,13 +108,14 @@ class Campaign {
     const { seed, plan } = finding.run;
     const { code } = finding.problem;
     const pinned = plan.map((omitted) => plan.filter((fault) => fault !== omitted)).reverse();
-    // An omitted fault may only have made the run long enough for the others. Then they must move with the sections.
+    // An omitted fault may only have made the run long enough for the others. Then they must move with the run.
     const moved = pinned
       .filter(({ length }) => length > 0)
       .map((faults) => faults.map(({ struck: _, ...fault }) => fault));
     for (const shorter of [...pinned, ...moved]) {
       const run = await this.execute(seed, shorter);
-      const problem = run.problem ?? (code === 'SPEC_VIOLATED' ? this.judge.problemOf(run) : undefined);
+      const problem =
+        run.problem ?? (code === 'SPEC_VIOLATED' ? this.judge.verdictOn(run).problem : undefined);
       if (problem?.code === code) return this.shorten({ ...finding, run, problem });
     }
     return finding;
@@ -110,7 +138,7 @@ function differenceOf(first: Outcome, second: Outcome, found: Problem | undefine
     'Two runs of this seed differ.',
     `  first:  ${excerpt(one)}`,
     `  second: ${excerpt(other)}`,
-    'Look for Date.now, Math.random, random ids, and state outside the scenario.',
+    'Look for state outside the scenario, generated keys, and a clock or random function that was saved before the run.',
     ...(found === undefined ? [] : [`The first run also failed: ${found.message}`]),
   ].join('\n');
   return { code: 'NOT_DETERMINISTIC', message };

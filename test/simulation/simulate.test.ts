@@ -91,6 +91,8 @@ describe('a simulation', () => {
 });
 
 describe('a failure', () => {
+  let outputs = 0;
+
   it('has the seed, the one fault that matters, and a page beside the logs', async () => {
     const forgetful = (world: World): Promise<void> => twoJobs(world, undefined, false);
     const options = { spec: false, progressMilliseconds: 2_000, faultMilliseconds: 200 } as const;
@@ -127,7 +129,19 @@ describe('a failure', () => {
     ],
     ['sets a real timer', () => realSleep(1), 'REAL_WORLD', 'simulate.test.ts'],
     ['reads a real file', () => stat('.'), 'REAL_WORLD', 'w1 used real files'],
-    ['uses Math.random', () => runWorker('w1', () => `${Math.random()}`), 'NOT_DETERMINISTIC', 'value |-> '],
+    ['throws in a tick', () => process.nextTick(() => expect.fail('late')), 'NODE_FAILED', 'w1 failed: late'],
+    [
+      'throws in a microtask',
+      () => queueMicrotask(() => expect.fail('late')),
+      'NODE_FAILED',
+      'w1 failed: late',
+    ],
+    [
+      'counts across runs',
+      () => runWorker('w1', () => `${(outputs += 1)}`),
+      'NOT_DETERMINISTIC',
+      'value |-> ',
+    ],
   ])('names a host that %s', async (_, host, code, words) => {
     const failure = await failureOf(quiet, (world) => twoJobs(world, async () => void (await host())));
     expect(failure).toMatchObject({ code, seed: 0, message: expect.stringContaining(words) });
