@@ -15,7 +15,8 @@ import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
 import { DurabilityError } from './durable-store.ts';
 import type { DurableStore } from './durable-store.ts';
-import { Decider, deciderAmong } from './decider.ts';
+import { deciderAmong } from './decider.ts';
+import type { Decider } from './decider.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
 import { inspectionOf } from './inspection.ts';
 import type { Inspection, Phase } from './inspection.ts';
@@ -74,7 +75,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   protected readonly sections: readonly MPCalCriticalSection[];
   /** The counts of each section, for metrics. */
   private readonly activity: readonly LabelActivity[];
-  /** True if some bound resource may veto or commit asynchronously: frames are then saved before each attempt. */
+  /** A bound resource may veto, perhaps through parts that do not say so. */
   private readonly savesFrame: boolean;
 
   private phase: Phase = 'new';
@@ -82,6 +83,10 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   protected frame: Frame;
   /** The frame to switch to if the current attempt calls or returns. */
   private nextFrame: Frame | undefined = undefined;
+
+  /** The frame before the current attempt, once that has touched a resource that may veto. */
+  private saved: Frame | undefined = undefined;
+  private sectionListeners: (() => void)[] | undefined = undefined;
 
   private touchMark = 0;
   protected readonly touched: Resource[] = [];
@@ -168,6 +173,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     return this.closing;
   }
 
+  /** Node only: fails `run()` without waiting any longer for a commit or a sync. */
+  abandon(error: Error): void {
+    this.failOutside(error);
+  }
+
   /** The label the context is at, or undefined when it has ended. */
   get currentLabel(): string | undefined {
     return this.isEnded() ? undefined : this.sections[this.label]?.name;
@@ -235,6 +245,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.endWait();
     this.phase = 'ended';
     this.owned.giveUp();
+    this.endSection();
     if (error === undefined) this.underWay?.finish();
     else this.underWay?.fail(error);
   }
@@ -275,12 +286,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     this.chooser.beginEvaluation(this.label);
     const parkMark = lastTouchMark + 1;
     for (;;) {
-      const saved = this.savesFrame ? copyOf(this.frame) : undefined;
       const next = this.attempt(section);
       if (next === undefined) return;
       if (next !== BLOCKED) {
         clear(this.parkedOn);
-        this.commitAttempt(next, saved);
+        this.commitAttempt(next);
         return;
       }
       for (const resource of this.touched) {
@@ -300,6 +310,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     lastTouchMark += 1;
     this.touchMark = lastTouchMark;
     this.nextFrame = undefined;
+    this.saved = this.savesFrame ? copyOf(this.frame) : undefined;
     this.chooser.beginAttempt();
     this.choices.beginAttempt();
     try {
@@ -314,12 +325,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
 
   /** An attempt that has read a stale value may fail where the spec does not. It then runs again. */
   private failAttempt(failure: ArchetypeError): void {
-    const decider = this.touched.find((resource) => resource instanceof Decider);
+    const doubtful = this.touched.filter((resource) => resource.doubtsReads());
     this.abortTouched();
-    if (decider === undefined) this.end(failure);
+    if (doubtful.length === 0) this.end(failure);
     else {
-      this.touched.push(decider);
-      this.commitAttempt(failure, undefined);
+      this.touched.push(...doubtful);
+      this.commitAttempt(failure);
     }
   }
 
@@ -390,11 +401,11 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   // --- commit ---
 
   /** @param next The next label, or the failure that ends the context if all resources agree. */
-  private commitAttempt(next: number | ArchetypeError, saved: Frame | undefined): void {
+  private commitAttempt(next: number | ArchetypeError): void {
     let agreed = true;
     let pending: Promise<boolean>[] | undefined;
     try {
-      const decider = this.savesFrame ? deciderAmong(this.touched) : undefined;
+      const decider = this.saved === undefined ? undefined : deciderAmong(this.touched);
       // Every section runs this loop and the one in commitTouched, so they avoid iterators.
       for (let i = 0; i < this.touched.length; i++) {
         const resource = this.touched[i] as Resource;
@@ -411,7 +422,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     }
     if (pending === undefined) {
       if (agreed) this.conclude(next);
-      else this.veto(saved);
+      else this.veto(next);
       return;
     }
     this.lockTouched();
@@ -424,7 +435,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
           else if (agreed && verdicts.every(Boolean)) {
             for (const resource of locked.splice(0)) resource.wake();
             this.conclude(next);
-          } else this.veto(saved);
+          } else this.veto(next);
           // A vetoed section runs before those that waited for it. They could otherwise overtake it for ever.
           for (const resource of locked) resource.wake();
         },
@@ -510,13 +521,27 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     (this.activity[this.label] as LabelActivity).commits += 1;
     this.endWait();
     this.label = next;
+    this.endSection();
     if (next === DONE || this.stopRequested) this.end(undefined);
     else this.makeReady();
   }
 
-  protected veto(saved: Frame | undefined): void {
+  private endSection(): void {
+    const listeners = this.sectionListeners;
+    if (listeners === undefined) return;
+    this.sectionListeners = undefined;
+    for (const listener of listeners) listener();
+  }
+
+  /** @param next As for `commitAttempt`. A body that has thrown has stored no variables. */
+  protected veto(next: number | ArchetypeError): void {
+    if (this.saved === undefined && typeof next === 'number') {
+      const problem = 'a resource has vetoed although its mayVeto is false, so the section cannot be undone';
+      this.failCommit(new ContextConfigError(`${problem}. Make that getter return true.`));
+      return;
+    }
     this.abortTouched();
-    if (saved !== undefined) Object.assign(this.frame, saved);
+    Object.assign(this.frame, this.saved);
     if (this.stopRequested) {
       this.end(undefined);
       return;
@@ -590,6 +615,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     if (resource.touchMark === this.touchMark) return;
     resource.touchMark = this.touchMark;
     this.touched.push(resource);
+    // A body stores its variables after its last access.
+    if (resource.mayVeto) this.saved ??= copyOf(this.frame);
+  }
+
+  afterSection(listener: () => void): void {
+    (this.sectionListeners ??= []).push(listener);
   }
 
   read(resource: Resource): Value | undefined {

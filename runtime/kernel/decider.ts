@@ -11,6 +11,10 @@ export abstract class Decider extends VariableResource {
     return true;
   }
 
+  override doubtsReads(): boolean {
+    return true;
+  }
+
   /**
    * Decides the section. It runs after every `preCommit` has agreed, and after earlier durable changes are synced.
    *

@@ -37,8 +37,11 @@ export class OwnedResources {
     for (const thing of this.used) users.get(thing)?.delete(this);
   }
 
-  /** Closes everything that no other context uses. Continues after a failure, and rejects with all failures at the end. */
-  async close(): Promise<void> {
+  /**
+   * Closes everything that no other context uses. Continues after a failure, and rejects with all failures at the end.
+   * @param closeOne May limit the time for each.
+   */
+  async close(closeOne = (thing: Carrier) => thing.close()): Promise<void> {
     this.giveUp();
     const resources = new Set<Resource>();
     const carriers = new Set(this.carriers.filter((carrier) => !isUsed(carrier)));
@@ -47,7 +50,7 @@ export class OwnedResources {
     const stores = [...carriers].filter((carrier) => carrier instanceof DurableStore);
     const others = [...carriers].filter((carrier) => !(carrier instanceof DurableStore));
     const failures: unknown[] = [];
-    for (const group of [resources, stores, others]) failures.push(...(await closeAll(group)));
+    for (const group of [resources, stores, others]) failures.push(...(await closeAll(group, closeOne)));
     if (failures.length === 1) throw failures[0];
     if (failures.length > 1) {
       const reasons = failures.map(reasonOf);
@@ -79,9 +82,12 @@ function collectUnused(resource: Resource, resources: Set<Resource>, carriers: S
   return isUnused;
 }
 
-async function closeAll(things: Iterable<Carrier>): Promise<unknown[]> {
+async function closeAll(
+  things: Iterable<Carrier>,
+  closeOne: (thing: Carrier) => Promise<void>,
+): Promise<unknown[]> {
   const close = async (thing: Carrier): Promise<void> => {
-    await thing.close();
+    await closeOne(thing);
     if (thing.loss !== undefined) throw thing.loss;
   };
   const outcomes = await Promise.allSettled([...things].map(close));

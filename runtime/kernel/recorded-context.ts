@@ -11,6 +11,7 @@ import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
 import type { Decider } from './decider.ts';
 import { ContextConfigError } from './errors.ts';
+import type { ArchetypeError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
 import type { Resource } from './resource.ts';
 
@@ -116,9 +117,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return super.refuse(section, error);
   }
 
-  protected override veto(saved: Frame | undefined): void {
+  protected override veto(next: number | ArchetypeError): void {
     this.recorder.abort();
-    super.veto(saved);
+    super.veto(next);
   }
 
   protected override decide(decider: Decider): Promise<boolean> {

@@ -21,6 +21,8 @@ export interface Attempt {
   readonly currentPlace?: string | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
+  /** Calls `listener` once, when the section has committed or the context has ended, whichever resources it used. */
+  afterSection?(listener: () => void): void;
 }
 
 /** The services available to a resource while its section commits. */
@@ -108,11 +110,11 @@ export abstract class Resource {
   private waiters: Set<Waiter> | undefined = undefined;
 
   /**
-   * True if `preCommit` may veto or return a promise. The kernel then saves the frame before each attempt. Must never
-   * change.
+   * True if `preCommit` may veto. The kernel then saves the variables of each attempt that touches the resource. A
+   * resource that overrides `preCommit` but never vetoes can spare it that work. Must never change.
    */
   get mayVeto(): boolean {
-    return false;
+    return this.preCommit !== agrees;
   }
 
   /**
@@ -209,6 +211,14 @@ export abstract class Resource {
     return true;
   }
 
+  /**
+   * Called before `abort` if the attempt has thrown. Return true if a read may have been stale. `preCommit` then follows
+   * the abort, and its veto makes the section run again instead of failing.
+   */
+  doubtsReads(): boolean {
+    return false;
+  }
+
   /** Called when the context stops during an asynchronous commit. A slow `preCommit` should then veto. */
   onStopping(): void {}
 
@@ -261,6 +271,8 @@ export abstract class Resource {
     return resource;
   }
 }
+
+const agrees = Resource.prototype.preCommit;
 
 /** The spec used a resource in a way it does not support, such as writing to an input channel. */
 export class UnsupportedOperation extends Error {

@@ -24,6 +24,11 @@ export abstract class DurableVariable extends LocalSharedVariable {
     this.releaseKey = releaseKey;
   }
 
+  /** Its `preCommit` only encodes. */
+  override get mayVeto(): boolean {
+    return false;
+  }
+
   override get durableStorage(): Storage {
     return this.domain.storage;
   }

@@ -5,7 +5,7 @@ import { closedError } from '../errors.ts';
 import { ResourceMap } from './resource-map.ts';
 
 export interface IncrementalMapOptions {
-  /** True if the elements may veto or commit asynchronously. The kernel must know this before any exist. Default: false. */
+  /** @deprecated Leave it out. The kernel asks each element. */
   readonly mayVeto?: boolean;
 }
 

@@ -344,6 +344,35 @@ describe('atomic commit', () => {
     expect(seen).toEqual([0, 0]);
   });
 
+  it.each([
+    ['leaves mayVeto out', undefined, [0, 0]],
+    ['denies that it may veto', false, 'although its mayVeto is false'],
+  ])('never corrupts a variable if a vetoing element of a map %s', async (_, mayVeto, expected) => {
+    const { environment, scheduler } = makeWorld();
+    const verdicts = [false, true];
+    const element = Object.assign(new Shared(0), { preCommit: () => verdicts.shift() });
+    if (mayVeto !== undefined) Object.defineProperty(element, 'mayVeto', { value: mayVeto });
+    const y = Object.assign(new Shared(0), { write: element.write.bind(element) });
+    const seen: number[] = [];
+    const archetype = archetypeOf(
+      'Frames',
+      {
+        only: (iface, frame) => {
+          seen.push(frame.counter);
+          iface.write(resourceOf(frame, 'y'), 1);
+          frame.counter += 1;
+          return DONE;
+        },
+      },
+      { refs: ['y'] },
+    );
+    const outcome = newMPCalContext(1, archetype, refs({ y }), withScheduler(scheduler))
+      .run()
+      .then(() => seen, String);
+    await environment.runUntilIdle();
+    expect(await outcome).toEqual(Array.isArray(expected) ? expected : expect.stringContaining(expected));
+  });
+
   it('backs off when a resource keeps vetoing', async () => {
     const { environment, scheduler } = makeWorld();
     const x = new Shared(0);

@@ -101,11 +101,13 @@ describe('a replicated variable', () => {
     await other.close();
   });
 
-  it('refuses a map that hides its veto', async () => {
+  it('commits from inside a map', async () => {
     const { at } = await testReplicas(1);
     const map = rt.newIncrementalMap(() => at(1));
     Object.assign(map, { read: (a: rt.Attempt) => map.readAt(a, 1) });
-    await expect(run({ x: map }, (value) => value)).rejects.toThrow('needs the option mayVeto');
+    Object.assign(map, { write: (a: rt.Attempt, value: rt.Value) => map.writeAt(a, 1, value) });
+    await run({ x: map }, add);
+    expect(at(1).value).toBe(1);
   });
 
   it('fails a section that writes a wrong or huge value, and goes on', async () => {
