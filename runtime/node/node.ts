@@ -7,7 +7,8 @@ import type {
   MPCalContext,
   MPCalContextConfig,
 } from '../kernel/index.ts';
-import type { Resource, Scheduler } from '../kernel/index.ts';
+import type { Carrier, Resource, Scheduler } from '../kernel/index.ts';
+import { FailureSignal } from '../kernel/failure-signal.ts';
 import { OwnedResources } from '../kernel/owned-resources.ts';
 import type { Hub, Transport } from '../net/index.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
@@ -16,6 +17,7 @@ import { closedError, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
 import type { Schema } from '../schema/index.ts';
 import type { Plain } from '../tla/index.ts';
+import type { CloseLimit } from './close-limit.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
 import { runtimeMetrics } from './metrics.ts';
@@ -51,6 +53,7 @@ interface Parts {
   readonly hub: Hub;
   readonly store: DurableStore | undefined;
   readonly addressOf: AddressBook;
+  readonly limit: CloseLimit;
 }
 
 /** One process of a system. It creates resources, runs archetypes, and closes everything in order. Use `openNode`. */
@@ -70,7 +73,11 @@ export class SystemNode<Self = Plain> {
   private readonly nestedResources: Pick<resources.NestedArchetype, 'inspect' | 'close'>[] = [];
   /** The reads from the storage that have not finished. */
   private readonly opening = new Set<Promise<unknown>>();
+  /** Fails if the node has closed without waiting for everything. */
+  private readonly abandoned = new FailureSignal();
   private closing: Promise<void> | undefined = undefined;
+  /** The failure of a section that was stopped while others were deciding on it. */
+  private doubt: Error | undefined = undefined;
   private failure: { readonly error: unknown } | undefined = undefined;
 
   constructor(self: Self, parts: Parts) {
@@ -255,27 +262,64 @@ export class SystemNode<Self = Plain> {
 
   /**
    * Stops the archetypes between two sections. Then it closes the resources, the storage and the network, so that
-   * everything committed reaches the disk and the peers. Rejects if something was lost. Safe to call more than once.
+   * everything committed reaches the disk and the peers. It always ends, and rejects if something was lost or is in
+   * doubt. Safe to call more than once.
    */
   close(): Promise<void> {
     return (this.closing ??= this.shutDown());
   }
 
   private async shutDown(): Promise<void> {
+    const { limit } = this.parts;
     const contexts = [...this.contexts];
+    const failures: unknown[] = [];
+    const settle = async (work: readonly Promise<unknown>[]): Promise<void> => {
+      for (const outcome of await Promise.allSettled(work))
+        if (outcome.status === 'rejected') failures.push(outcome.reason);
+    };
     const ports = this.metricsPorts.map(async (port) => (await port).close());
-    await Promise.allSettled([...contexts.map((context) => context.stop()), ...this.opening, ...ports]);
-    const outcomes = await Promise.allSettled(contexts.map((context) => context.close()));
+    const openings = limit.within(Promise.allSettled([...this.opening, ...ports]), 'a resource to open');
+    await settle([...contexts.map((context) => this.stop(context)), openings]);
+    await settle(
+      contexts.map((context) => limit.within(context.close(), `the resources of ${context.archetype.name}`)),
+    );
     // Nested archetypes use the node's other resources, so they stop first.
-    await Promise.allSettled(this.nestedResources.map((nested) => nested.close()));
-    await this.owned.close();
-    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    await settle(this.nestedResources.map((nested) => limit.within(nested.close(), 'a nested archetype')));
+    await settle([this.owned.close((part) => this.closePart(part))]);
+    const timeout = failures.find((failure) => hasCode(failure, 'CLOSE_TIMED_OUT'));
+    if (timeout !== undefined) this.abandoned.fail(timeout as Error);
+    if (failures.length > 0) throw timeout ?? failures.at(-1);
+    if (this.doubt !== undefined) throw this.doubt;
+  }
+
+  private async stop(context: MPCalContext): Promise<void> {
+    const what = `${context.currentLabel ?? context.archetype.name} to commit and reach the disk`;
+    try {
+      await this.parts.limit.within(context.stop(), what);
+    } catch (error) {
+      context.abandon(error as Error);
+      throw error;
+    }
+  }
+
+  private closePart(part: Carrier): Promise<void> {
+    const { limit, hub, store } = this.parts;
+    const isExempt = (): boolean => part === hub || ('isLingering' in part && part.isLingering === true);
+    return limit.within(part.close(), part === store ? 'its storage' : part.constructor.name, isExempt);
   }
 
   private async runContext(context: MPCalContext): Promise<void> {
     this.contexts.add(context);
-    await context.run();
-    await context.close();
+    try {
+      await context.run();
+    } catch (error) {
+      if (hasCode((error as Error).cause, 'RESOURCE_IN_DOUBT')) this.doubt ??= error as Error;
+      throw error;
+    }
+    await new Promise<void>((resolve, reject) => {
+      const stopListening = this.abandoned.onFailure(reject);
+      void context.close().then(resolve, reject).finally(stopListening);
+    });
     this.contexts.delete(context);
   }
 
@@ -325,4 +369,8 @@ export class SystemNode<Self = Plain> {
     else void resource.close();
     return resource;
   }
+}
+
+function hasCode(error: unknown, code: resources.ResourceErrorCode): boolean {
+  return error instanceof resources.ResourceError && error.code === code;
 }

@@ -2,10 +2,13 @@ import { ContextConfigError, DurableStore, nodeEnvironment, Scheduler } from '..
 import type { Environment, Storage } from '../kernel/index.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { TlsOptions, Transport } from '../net/index.ts';
+import { requireNumber } from '../resources/errors.ts';
 import { openLevelStorage } from '../resources/index.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
+import { CloseLimit } from './close-limit.ts';
 import { SystemNode } from './node.ts';
+import { ownedStorage } from './owned-storage.ts';
 import { addressBookOf } from './peers.ts';
 import type { Peers } from './peers.ts';
 
@@ -22,6 +25,10 @@ export interface NodeOptions<Self> {
   readonly peers?: Peers | undefined;
   /** The folder for durable state. It is created if it is missing. Default: the node stores nothing. */
   readonly directory?: string | undefined;
+  /** The id that the node had when it last used `directory`. Default: the directory of another id is refused. */
+  readonly formerSelf?: Plain | undefined;
+  /** The time that `close` waits for each commit, sync or resource that is stuck. Default: 10,000. */
+  readonly closeTimeoutMilliseconds?: number | undefined;
   /** Takes the place of `directory`, for example in a test. The node closes it. */
   readonly storage?: Storage | undefined;
   /** Supplies time and random numbers, and receives warnings. Default: Node's. */
@@ -37,6 +44,8 @@ const optionNames = [
   'tls',
   'peers',
   'directory',
+  'formerSelf',
+  'closeTimeoutMilliseconds',
   'storage',
   'environment',
   'transport',
@@ -49,14 +58,24 @@ export async function openNode<Self extends Plain = string>(
   const { self, listen, advertise, directory, environment = nodeEnvironment() } = options;
   const fault = faultOf(options);
   if (fault !== undefined) throw new ContextConfigError(`openNode: ${fault}`);
-  if (self !== undefined) toValue(self, 'self');
+  const { formerSelf, closeTimeoutMilliseconds = 10_000 } = options;
+  requireNumber('closeTimeoutMilliseconds', closeTimeoutMilliseconds, 1, false);
+  const limit = new CloseLimit(environment.clock, closeTimeoutMilliseconds);
+  const ids = {
+    self: self === undefined ? undefined : toValue(self, 'self'),
+    formerSelf: formerSelf === undefined ? undefined : toValue(formerSelf, 'formerSelf'),
+  };
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment);
   const storage =
     directory === undefined
       ? options.storage
-      : await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory));
+      : await ownedStorage(
+          await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory)),
+          directory,
+          ids,
+        );
   const store = storage && new DurableStore(storage, scheduler);
   try {
     const hub = await startHub({
@@ -65,7 +84,13 @@ export async function openNode<Self extends Plain = string>(
       advertisedAddress: advertise,
       transport,
     });
-    return new SystemNode((self ?? hub.advertisedAddress) as Self, { scheduler, hub, store, addressOf });
+    return new SystemNode((self ?? hub.advertisedAddress) as Self, {
+      scheduler,
+      hub,
+      store,
+      addressOf,
+      limit,
+    });
   } catch (error) {
     await store?.close();
     throw error;

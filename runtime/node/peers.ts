@@ -32,7 +32,7 @@ export function addressBookOf(peers: Peers): AddressBook {
   return (id) => addresses.get(!isMap && typeof id === 'number' ? String(id) : id);
 }
 
-function isAddress(text: unknown): text is string {
+export function isAddress(text: unknown): text is string {
   try {
     return typeof text === 'string' && parseAddress(text).port > 0;
   } catch {

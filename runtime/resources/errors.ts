@@ -18,8 +18,10 @@ export type ResourceErrorCode =
   | 'RESOURCE_CONSUMER_FAILED'
   /** An archetype inside a resource has ended or failed. */
   | 'RESOURCE_NESTED_FAILED'
-  /** A process stopped while other replicas were deciding on its write. */
+  /** A process stopped while other replicas or nested archetypes were deciding on its write. */
   | 'RESOURCE_IN_DOUBT'
+  /** A closing node has stopped waiting for a commit, a sync or a resource. */
+  | 'CLOSE_TIMED_OUT'
   /** A warning: a section waits for a majority of the replicas. */
   | 'MAJORITY_MISSING'
   /** A warning: a replica has closed while others may need it. */

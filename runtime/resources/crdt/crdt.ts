@@ -42,6 +42,8 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
   declare readonly '~index'?: ['a CRDT has no index: wrap it in newHashMap'];
   /** It was opened with stored data. A recording notes that. */
   readonly wasOnDisk: boolean;
+  /** Node only: `close` waits for peers, and will stop by itself. */
+  isLingering = false;
   private readonly settings: Settings;
   private readonly replica: Replica;
   private readonly records: ReplicaRecords | undefined;
@@ -167,7 +169,9 @@ export class Crdt<View = Plain, Command = Plain> extends Resource {
 
   private async shutDown(): Promise<void> {
     await new Promise<void>((resolve) => this.release(resolve, resolve));
+    this.isLingering = true;
     const behind = await this.deliver();
+    this.isLingering = false;
     await this.gossip.close();
     this.pending.end();
     this.records?.releaseKey();

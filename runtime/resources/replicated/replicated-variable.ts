@@ -61,6 +61,8 @@ const timeoutsBeforeWithdrawal = 10;
 export class ReplicatedVariable<T = Plain> extends Decider {
   declare readonly '~read'?: Supplies<T>;
   declare readonly '~write'?: Takes<T>;
+  /** Node only: `close` waits for other replicas, and will stop by itself. */
+  isLingering = false;
   private readonly settings: ReplicaSettings;
   private readonly lingerMilliseconds: number;
   private readonly replica: Replica;
@@ -70,7 +72,6 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   private answer: ((outcome: Value) => void) | undefined = undefined;
   /** The timers that the answer cancels. */
   private readonly timers: Timer[] = [];
-  private isApproved = false;
   /** The replica keeps its turn for a vetoed section. */
   private holdsTurn = false;
   /** The contexts that have used the variable. */
@@ -139,7 +140,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     for (const timer of this.timers.splice(0)) timer.cancel();
     this.holdsTurn = outcome === 'vetoed';
     if (outcome === 'committed' && problem !== undefined) throw problem;
-    if (outcome !== 'unknown') return (this.isApproved = outcome === 'committed');
+    if (outcome !== 'unknown') return outcome === 'committed';
     if (this.failure !== undefined) throw this.failure;
     if (value === read) return false;
     throw new ResourceError(
@@ -155,18 +156,7 @@ export class ReplicatedVariable<T = Plain> extends Decider {
   }
 
   override commit(): void {
-    // A map that hides `mayVeto` keeps the kernel from asking.
-    if (!this.isApproved)
-      throw new ResourceError(
-        'RESOURCE_BAD_OPTION',
-        'a map of replicated variables needs the option mayVeto',
-      );
     this.abort();
-  }
-
-  override abort(): void {
-    this.isApproved = false;
-    super.abort();
   }
 
   /** Stays as long as running archetypes of other nodes need this replica for a majority, up to `lingerMilliseconds`. */
@@ -200,11 +190,13 @@ export class ReplicatedVariable<T = Plain> extends Decider {
     const { name } = this.settings;
     this.replica.command({ type: 'close' });
     let timer: Timer | undefined;
+    this.isLingering = true;
     const hasLeft = await new Promise<boolean>((resolve) => {
       timer = this.after(this.lingerMilliseconds, () => resolve(false));
       void this.replica.ended.catch(() => undefined).then(() => resolve(true));
     });
     timer?.cancel();
+    this.isLingering = false;
     await this.replica.close();
     this.answer?.('unknown');
     if (!hasLeft)

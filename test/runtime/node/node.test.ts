@@ -206,3 +206,65 @@ describe('inspect', () => {
     });
   });
 });
+
+describe('the directory of a node', () => {
+  async function count(options: rt.NodeOptions<rt.Plain>): Promise<rt.Plain> {
+    const node = await testNode(options);
+    const [a, b] = [await node.persistent('a', 0), await node.persistent('b', 0)];
+    await node.run(spec.newAPay, { params: { a, b, gate: rt.newImmutableResource(true) } });
+    await node.close();
+    return b.data;
+  }
+
+  it('is refused to another node, unless that names its former id', async () => {
+    const directory = temporaryFolder();
+    await count({ self: 1, directory });
+    for (const other of [{ self: 2 }, { self: '1' }, { listen }, { self: 2, formerSelf: 3 }])
+      await expect(count({ ...other, directory })).rejects.toMatchObject({
+        code: 'STORAGE_IDENTITY_MISMATCH',
+        message: expect.stringContaining('belongs to the node 1'),
+      });
+    expect(await count({ self: 2, formerSelf: 1, directory })).toBe(2);
+    await expect(count({ self: 1, directory })).rejects.toThrow('belongs to the node 2');
+  });
+
+  it('opens at another address if that is the id', async () => {
+    const directory = temporaryFolder();
+    await count({ listen, directory });
+    await count({ listen, directory });
+    expect(await count({ self: 'elsewhere:7', directory })).toBe(3);
+  });
+
+  it('from an earlier version belongs to the first node that writes to it', async () => {
+    const directory = temporaryFolder();
+    await count({ self: 1, storage: await rt.openLevelStorage(directory) });
+    await (await testNode({ self: 2, directory })).close();
+    expect(await count({ self: 1, directory })).toBe(2);
+    await expect(count({ self: 2, directory })).rejects.toThrow('belongs to the node 1');
+  });
+});
+
+describe('closing a node always ends', () => {
+  const never = (): Promise<never> => new Promise(() => {});
+
+  it.each(['preCommit', 'commit', 'close', 'sync'])('and rejects if a %s never does', async (stuck) => {
+    const storage = rt.newMemoryStorage();
+    const node = await testNode({ listen, storage, closeTimeoutMilliseconds: 20 });
+    const a = await node.persistent('a', 0);
+    const b = Object.assign(rt.newLocalSharedVariable(0), { [stuck]: never });
+    if (stuck === 'sync') storage.holdSyncs();
+    const running = node.run(spec.newAPay, { params: { a, b, gate: rt.newImmutableResource(true) } });
+    const failure = running.catch(String);
+    await settle();
+    await expect(node.close()).rejects.toMatchObject({ code: 'CLOSE_TIMED_OUT' });
+    expect(await failure).toContain('stopped waiting for');
+    expect(node['parts'].hub.isClosed).toBe(true);
+  });
+
+  it('but lets a replica linger for its own time', async () => {
+    const node = await testNode({ closeTimeoutMilliseconds: 1 });
+    const x = await node.crdt('x', rt.growOnlyCounter(), { peers: [2], lingerMilliseconds: 100 });
+    await node.run(spec.newASender, { params: { net: rt.newHashMap([[1, x]]), to: 1, message: 1 } });
+    await expect(node.close()).rejects.toMatchObject({ code: 'MESSAGES_UNDELIVERED' });
+  });
+});
