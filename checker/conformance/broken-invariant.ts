@@ -51,12 +51,12 @@ function firstViolation(
   return undefined;
 }
 
-/** The logs without some steps, and without the events of the same life that depend on them. */
+/** The logs without some steps, and without the events of the same scheduler that depend on them. */
 function withoutSteps(steps: readonly BoundEvent[], { logs, bound }: Explanation): readonly Log[] {
   const isRemoved = ({ logged, process, position, needs }: BoundEvent): boolean =>
     steps.some(
       (step) =>
-        step.logged.context.life === logged.context.life &&
+        step.logged.context.boot === logged.context.boot &&
         step.position < (step.process === process ? position + 1 : (needs[step.process] as number)),
     );
   const removed = new Set(bound.timeline.filter(isRemoved).map(({ logged }) => logged));

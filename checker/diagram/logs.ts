@@ -120,7 +120,7 @@ function drawEvents(logs: readonly Log[], spec: SpecIndex): Drawing {
       ],
     }),
   );
-  const lives = lanes.map((name) => histories.find(({ context }) => context.name === name)?.context.life);
+  const lives = lanes.map((name) => histories.find(({ context }) => context.name === name)?.context.boot);
   return { lanes, nodes: lives.map((life) => lives.indexOf(life)), boxes, arrows };
 }
 

@@ -1,3 +1,4 @@
+import { nameNode } from '../tracing/index.ts';
 import { Durations } from './activity.ts';
 import { errorOf, reasonOf } from './errors.ts';
 import { FailureSignal } from './failure-signal.ts';
@@ -76,6 +77,7 @@ export class DurableStore {
     this.scheduler = scheduler;
     lastSerial += 1;
     this.serial = lastSerial;
+    if ('incarnation' in storage) nameNode(scheduler, `disk ${String(storage.incarnation)}`);
     storage.onFailure?.((error) => this.lose(error));
   }
 

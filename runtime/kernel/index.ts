@@ -47,3 +47,4 @@ export { Scheduler } from './scheduler.ts';
 export type { Runnable, SchedulerOptions } from './scheduler.ts';
 export type { Clock, Environment, Storage, StorageOperation, Timer } from './environment.ts';
 export type { Outlet, Waiter } from './resource.ts';
+export { nameNode } from '../tracing/index.ts';

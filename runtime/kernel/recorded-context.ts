@@ -58,6 +58,7 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         params: this.valuesOf(archetype.requiredValParams.map(shortName)),
         spec: archetype.module,
         isDurable: this.isDurable,
+        isFresh: settings.durableState?.variable.value === false,
         isNested: settings.observer !== undefined,
         isResumed: [...settings.refParams.values(), settings.durableState?.variable ?? []]
           .flat()

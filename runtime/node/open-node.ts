@@ -1,4 +1,4 @@
-import { ContextConfigError, DurableStore, nodeEnvironment, Scheduler } from '../kernel/index.ts';
+import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler } from '../kernel/index.ts';
 import type { Environment, Storage } from '../kernel/index.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { TlsOptions, Transport } from '../net/index.ts';
@@ -68,6 +68,7 @@ export async function openNode<Self extends Plain = string>(
   const addressOf = addressBookOf(options.peers ?? (self === undefined ? String : {}));
   const transport = options.transport ?? secureTransport(options, environment);
   const scheduler = new Scheduler(environment);
+  if (self !== undefined) nameNode(scheduler, toTlaString(toValue(self)));
   const storage =
     directory === undefined
       ? options.storage

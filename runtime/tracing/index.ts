@@ -5,6 +5,7 @@
 export type { Clock } from './clock.ts';
 export { digestOf, fullDigestOf } from './digest.ts';
 export { Disruption } from './disruption.ts';
+export { bootOf, nameNode } from './lives.ts';
 export { tracingFault, tracingOfEnvironment } from './options.ts';
 export type { TracingOptions } from './options.ts';
 export type { Listener, Witness } from './recorder.ts';

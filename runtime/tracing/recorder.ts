@@ -2,7 +2,7 @@ import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Clock } from './clock.ts';
 import { fullDigestOf } from './digest.ts';
-import { lifeOf } from './lives.ts';
+import { lifeOf, nodeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
 import { fileTarget } from './target.ts';
 import type { RecordingTarget, TraceSink } from './target.ts';
@@ -69,6 +69,8 @@ export interface RecordedProcess {
   readonly isDurable?: boolean;
   /** It starts from state that an earlier process has stored. */
   readonly isResumed?: boolean;
+  /** It is durable, but nothing of its own is stored yet. */
+  readonly isFresh?: boolean;
   /** It runs inside a resource. */
   readonly isNested?: boolean;
 }
@@ -114,6 +116,7 @@ export class Recorder {
       volatile = [],
       isDurable,
       isResumed,
+      isFresh,
       isNested,
     }: RecordedProcess,
     options: TracingOptions,
@@ -129,9 +132,11 @@ export class Recorder {
     const header = JSON.stringify({
       ...traceFormat,
       context: this.context,
+      node: nodeOf(host, process),
       ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
       ...(isResumed === true && { resumed: true }),
+      ...(isFresh === true && { fresh: true }),
       ...(isNested === true && { nested: true }),
       ...(stored.length > 0 && { stored }),
       ...(volatile.length > 0 && { volatile }),

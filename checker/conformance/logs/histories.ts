@@ -1,5 +1,6 @@
 import type { Log, LogPlace, LoggedContext, LoggedEvent, LoggedStart, LoggedStop } from './log.ts';
 import { LogProblem, placeText } from './log.ts';
+import { assignNodes } from './nodes.ts';
 
 /** The events of one context from all files, in order. */
 export interface History {
@@ -14,6 +15,8 @@ export interface History {
   released: number;
   /** The index of the first event that follows a missing one. */
   gap: number | undefined;
+  /** A number that all lives of one node share. Undefined if the log does not name its node. */
+  node: number | undefined;
 }
 
 /** The number of an event in its context, from 1; undefined if its clock does not say. */
@@ -38,6 +41,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
           stop: undefined,
           released: 0,
           gap: undefined,
+          node: undefined,
         }),
       );
     return history;
@@ -61,7 +65,9 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
     const gap = events.findIndex((event, position) => (ownCount(event) ?? position + 1) !== position + 1);
     if (gap >= 0) history.gap = gap;
   }
-  return [...histories.values()].sort((a, b) => a.time - b.time);
+  const sorted = [...histories.values()].sort((a, b) => a.time - b.time);
+  assignNodes(sorted);
+  return sorted;
 }
 
 function checkOrder(events: readonly LoggedEvent[], areOrdered: (a: LogPlace, b: LogPlace) => boolean): void {

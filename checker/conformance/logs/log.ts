@@ -61,6 +61,8 @@ export interface LoggedContext {
   readonly name: string;
   /** Shared by the contexts that crash together. Empty in PGo's logs. */
   readonly life: string;
+  /** Shared by the lives of one scheduler. It has several if it runs a process more than once. */
+  readonly boot: string;
 }
 
 /** The first `count` events of a context came earlier. */
@@ -111,6 +113,10 @@ export interface LoggedStart {
   readonly isDurable?: boolean;
   /** It started from state that an earlier process had stored. */
   readonly isResumed?: boolean;
+  /** It is durable, and found no state of its own. */
+  readonly isFresh?: boolean;
+  /** The name that its node keeps across restarts. Older programs do not log it. */
+  readonly node?: string | undefined;
   /** It ran inside a resource. */
   readonly isNested?: boolean;
   /** The parameters whose resources are on disk: `ABroker.jobs`. */

@@ -2,6 +2,8 @@ import type { History } from './histories.ts';
 import { ownCount } from './histories.ts';
 import type { LoggedContext, LoggedEvent } from './log.ts';
 import { LogProblem, placeText } from './log.ts';
+import type { Restart } from './lives.ts';
+import { livesOf } from './lives.ts';
 
 /** An event in the causal order of a run. */
 export interface TimelineEvent {
@@ -13,8 +15,10 @@ export interface TimelineEvent {
   readonly causes: TimelineEvent[];
   /** The vector clock: for each process, the number of its events that precede this one. */
   readonly needs: Int32Array;
-  /** Set if this is a restart and not an attempt: the processes of the new life. */
+  /** Set if this is a restart and not an attempt: the processes that it affects, whether or not they run afterwards. */
   readonly restarted: readonly number[] | undefined;
+  /** The restart only runs some processes again, while their scheduler goes on. */
+  readonly isRerun: boolean;
 }
 
 /**
@@ -27,7 +31,7 @@ export function timelineOf(
   processOf: (history: History) => number,
 ): readonly TimelineEvent[] {
   const lanes = Array.from({ length: processCount }, (): TimelineEvent[] => []);
-  const add = (logged: LoggedEvent, process: number, restarted?: readonly number[]): TimelineEvent => {
+  const add = (logged: LoggedEvent, process: number, restart?: Restart): TimelineEvent => {
     const lane = lanes[process] as TimelineEvent[];
     const event = {
       logged,
@@ -35,25 +39,27 @@ export function timelineOf(
       position: lane.length,
       causes: [],
       needs: new Int32Array(processCount),
-      restarted,
+      restarted: restart?.processes,
+      isRerun: restart?.isRerun === true,
     };
     lane.push(event);
     return event;
   };
   const numbered = new Map<LoggedContext, Map<number, TimelineEvent>>();
-  const started = new Set<number>();
-  for (const life of new Set(histories.map(({ context }) => context.life))) {
-    const members = histories.filter(({ context }) => context.life === life);
-    const processes = members.map(processOf);
-    const again = members.find((history) => started.has(processOf(history)));
-    const lastEvents = processes.flatMap((process) => lanes[process]?.at(-1) ?? []);
-    const restart = again && add(restartOf(again), processOf(again), processes);
-    restart?.causes.push(...lastEvents);
+  /** For each process, its last event so far, or a later restart that affects it. */
+  const latest = new Map<number, TimelineEvent>();
+  for (const { members, restart } of livesOf(histories, processOf)) {
+    if (restart !== undefined) {
+      const event = add(restartOf(restart.first), processOf(restart.first), restart);
+      event.causes.push(...new Set(restart.processes.flatMap((process) => latest.get(process) ?? [])));
+      for (const process of restart.processes) latest.set(process, event);
+    }
     for (const history of members) {
       const process = processOf(history);
       const events = history.events.map((logged) => add(logged, process));
-      if (restart !== undefined) events[0]?.causes.push(restart);
-      started.add(process);
+      const before = latest.get(process);
+      if (before?.restarted !== undefined) events[0]?.causes.push(before);
+      if (events.length > 0) latest.set(process, events.at(-1) as TimelineEvent);
       numbered.set(
         history.context,
         new Map(events.map((event, index) => [ownCount(event.logged) ?? index + 1, event])),

@@ -4,6 +4,7 @@ import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
 import { isConsumed } from '../search/bind-logs.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
+import type { History } from '../logs/histories.ts';
 import type { Log } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { StepRunner } from '../search/step-runner.ts';
@@ -160,8 +161,15 @@ export function parameterNotes(
 }
 
 /** The spec starts from its initial state, so it cannot explain a process whose first log starts from stored data. */
-export function resumptionNotes({ lives }: BoundLogs): readonly string[] {
-  const first = [...lives.values()].find(([oldest]) => oldest?.start?.isResumed === true)?.[0];
+export function resumptionNotes({ lives, histories }: BoundLogs): readonly string[] {
+  // A process that first runs after a restart finds what its node has stored during the run.
+  const isLate = ({ node, context, start }: History): boolean =>
+    node !== undefined &&
+    (start?.isDurable !== true || start.isFresh === true) &&
+    histories.find((history) => history.node === node)?.context.boot !== context.boot;
+  const first = [...lives.values()].find(
+    ([oldest]) => oldest?.start?.isResumed === true && !isLate(oldest),
+  )?.[0];
   if (first === undefined) return [];
   return [
     `${first.context.name} started from data that was stored before these logs begin. Record a run that starts with empty data directories, and keep the logs of all its restarts.`,

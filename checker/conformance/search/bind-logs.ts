@@ -214,7 +214,7 @@ class Binder {
   }
 
   private bound(
-    { logged, process, position, causes, needs, restarted }: TimelineEvent,
+    { logged, process, position, causes, needs, restarted, isRerun }: TimelineEvent,
     draft: Draft,
   ): BoundEvent {
     const [owner, label] = splitName(logged.label);
@@ -262,6 +262,7 @@ class Binder {
       causes,
       needs,
       restarted,
+      isRerun,
       step: sections.steps[step ?? -1]?.owner === owner ? step : undefined,
       label,
       next: logged.next === undefined ? undefined : splitName(logged.next)[1],

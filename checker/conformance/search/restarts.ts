@@ -6,25 +6,24 @@ import { ExpressionProblem } from '../../model/index.ts';
 import type { ModelledCrash, SlotValues } from '../../model/internals.ts';
 import { afterModelledCrashes, modelledCrashes, recovered } from '../../model/internals.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
-import type { History } from '../logs/histories.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
 import { resumedMismatch } from './locals.ts';
 import { MessageFates } from './message-fates.ts';
+import type { ProcessFates } from './process-fates.ts';
+import { processFates } from './process-fates.ts';
 import { unseenWrites } from './seen-events.ts';
 import type { StepRunner } from './step-runner.ts';
 
 /** The effect of one restart. */
-interface Plan {
+interface Plan extends ProcessFates {
   /** The parts that only the restarted processes use, and that survive. */
   readonly durable: ReadonlySet<number>;
   /** Their other parts. */
   readonly volatile: readonly number[];
   /** The variables whose mapping macros define what a crash does. */
   readonly crashes: readonly ModelledCrash[];
-  /** The durable archetypes, each with the first event of its new life. */
-  readonly resumed: ReadonlyMap<number, BoundEvent | undefined>;
   /** The durable steps that the crash may have lost, newest first. */
   readonly losable: readonly BoundEvent[];
   /** The first of them, which nobody has seen. Only the assumption `rollback` allows others. */
@@ -36,6 +35,8 @@ interface Outcome {
   readonly state: SlotValues;
   /** See `Change.lost`. */
   readonly lost: number;
+  /** The processes that have yet to get their initial values. */
+  readonly starting: readonly number[];
 }
 
 /** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
@@ -64,23 +65,27 @@ export class Restarts {
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
     for (const [index, restart] of timeline.entries()) {
-      const node = restart.restarted;
-      if (node === undefined) continue;
-      const plan = this.planOf(restart, users, rules !== undefined);
+      if (restart.restarted === undefined) continue;
+      const node = new Set(restart.restarted);
+      const plan = this.planOf(restart, users, rules);
       const writes = timeline
         .slice(0, index)
         // The restart of another node also touches the mailboxes that only this node uses.
-        .filter(({ process, restarted = [process] }) => restarted.some((each) => node.includes(each)))
+        .filter(({ process, restarted = [process] }) => restarted.some((each) => node.has(each)))
         .filter(
           ({ touched, logged, process, restarted = [process] }) =>
             touched.some(({ part, isWritten }) => isWritten && plan.durable.has(part)) ||
             (!logged.isAborted && restarted.some((each) => plan.resumed.has(each))),
         );
-      const unseen = unseenWrites(writes, bound, plan.stored);
+      const unseen = unseenWrites(writes, restart, bound, plan.stored);
       const losable = rules?.rollback === true ? writes : unseen;
       for (const event of losable) this.before.set(event, []);
-      const modelled = plan.crashes.flatMap(({ slot }) => bound.parts.partsOf(slot));
-      const touched = new Set([...plan.durable, ...plan.volatile, ...modelled]);
+      const slots = [
+        ...plan.crashes.map(({ slot }) => slot),
+        ...restart.restarted.flatMap((each) => runner.localsOf(each)),
+      ];
+      const others = slots.flatMap((slot) => (bound.parts.isPart(slot) ? bound.parts.partsOf(slot) : []));
+      const touched = new Set([...plan.durable, ...plan.volatile, ...others]);
       restart.touched = [...touched].map((part) => ({ part, isWritten: true }));
       this.plans.set(restart, { ...plan, losable: losable.toReversed(), unseen: unseen.toReversed() });
     }
@@ -90,42 +95,41 @@ export class Restarts {
   private planOf(
     restart: BoundEvent,
     users: readonly ReadonlySet<number>[],
-    hasRules: boolean,
+    rules: RestartRules | undefined,
   ): Omit<Plan, 'losable' | 'unseen'> & { readonly stored: ReadonlySet<number> } {
     const { logged, restarted: node = [] } = restart;
     const { layout, program, population } = this.spec;
-    const { parts, lives, replicated } = this.bound;
-    const resumed = new Map<number, BoundEvent | undefined>();
-    const stored = new Set(this.listed);
-    for (const process of node) {
-      const own = lives.get(process) ?? [];
-      const index = own.findIndex(({ context }) => context.life === logged.context.life);
-      const { start, events } = own[index] as History;
-      if (start?.isDurable === true && own[index - 1]?.start?.isDurable === true)
-        resumed.set(
-          process,
-          this.bound.events[process]?.find((event) => event.logged === events[0]),
-        );
-      for (const name of start?.stored ?? [])
-        stored.add(this.runner.variables[process]?.get(name)?.slot ?? -1);
-    }
+    const { parts, replicated } = this.bound;
+    const fates = processFates(restart, this.bound, rules?.rollback === true);
+    const { resumed, histories, isRepeated } = fates;
+    const slotsCalled = (kind: 'stored' | 'volatile'): readonly number[] =>
+      histories.flatMap(({ context, start }) => {
+        const variables = this.runner.variables[this.spec.processOf(context)];
+        return start?.[kind]?.flatMap((name) => variables?.get(name)?.slot ?? []) ?? [];
+      });
+    const stored = new Set([...this.listed, ...slotsCalled('stored')]);
     const crashes = modelledCrashes({ layout, program, places: population.places }, node, [
       ...resumed.keys(),
     ]).map((crash) => this.fates.inform(crash, restart));
-    if (!hasRules && resumed.size + crashes.length === 0)
+    if (rules === undefined && isRepeated && resumed.size + crashes.length === 0)
       throw new LogProblem(
         logged.place,
         `${logged.context.name} starts a second time. Record each run into its own folder. If the process restarted, describe "restarts" in a file for --assumptions.`,
       );
-    const survives = (part: number): boolean =>
-      stored.has(parts.slotOf(part)) || crashes.some(({ slot }) => slot === parts.slotOf(part));
+    // Programs that only follow each other may share a database, and nothing has told us what it keeps.
+    const inMemory = isRepeated || rules !== undefined ? undefined : new Set(slotsCalled('volatile'));
+    const kept = new Set([...stored, ...crashes.map(({ slot }) => slot)]);
+    const survives = (part: number): boolean => kept.has(parts.slotOf(part));
+    // A local that a procedure uses by reference is a part too, but it shares the fate of its process.
+    const exempt = new Set([...replicated, ...node.flatMap((process) => this.runner.localsOf(process))]);
+    const members = new Set(node);
     const own = users.flatMap((processes, part) =>
-      [...processes].every((process) => node.includes(process)) && !replicated.has(parts.slotOf(part))
+      [...processes].every((process) => members.has(process)) && !exempt.has(parts.slotOf(part))
         ? [part]
         : [],
     );
-    const volatile = own.filter((part) => !survives(part));
-    return { durable: new Set(own.filter(survives)), volatile, crashes, resumed, stored };
+    const volatile = own.filter((part) => !survives(part) && inMemory?.has(parts.slotOf(part)) !== false);
+    return { ...fates, durable: new Set(own.filter(survives)), volatile, crashes, stored };
   }
 
   /** True if the assumptions call this parameter of a process durable. */
@@ -138,16 +142,11 @@ export class Restarts {
     if (this.before.has(event)) this.before.set(event, state.slice());
   }
 
-  /** The processes that begin again at their first label. */
-  startingAfresh(restart: BoundEvent): readonly number[] {
-    return (restart.restarted ?? []).filter(
-      (process) => this.plans.get(restart)?.resumed.has(process) !== true,
-    );
-  }
-
-  /** The possible states after a restart, those that lose the fewest steps first. It leaves `startingAfresh` alone. */
+  /** The possible states after a restart, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
-    const { durable, volatile, crashes, resumed, losable } = this.plans.get(restart) as Plan;
+    const { durable, volatile, crashes, resumed, starting, dropped, losable } = this.plans.get(
+      restart,
+    ) as Plan;
     const { parts } = this.bound;
     const disks = [present.slice()];
     for (const event of losable) {
@@ -160,21 +159,28 @@ export class Restarts {
           for (const slot of this.runner.slotsOf(process)) state[slot] = before[slot] as Value;
       disks.push(state);
     }
-    const fitting = disks.filter((state) =>
-      [...resumed.values()].every(
-        (next) =>
+    const outcomes = disks.map((state, lost) => {
+      const undone = new Set(losable.slice(0, lost));
+      const fresh = [...resumed].filter(([, { mustUndo }]) => mustUndo?.every((step) => undone.has(step)));
+      return { state, lost, starting: [...starting, ...fresh.map(([process]) => process)] };
+    });
+    const fitting = outcomes.filter(({ state, starting }) =>
+      [...resumed].every(
+        ([process, { next }]) =>
           next === undefined ||
-          (next.label === this.runner.labelOf(next.process, state) &&
-            resumedMismatch(next, state) === undefined),
+          starting.includes(process) ||
+          (next.label === this.runner.labelOf(process, state) && resumedMismatch(next, state) === undefined),
       ),
     );
     // If none fits, the next event shows the difference.
-    return (fitting.length > 0 ? fitting : disks.slice(0, 1)).flatMap((state) => {
+    return (fitting.length > 0 ? fitting : outcomes.slice(0, 1)).flatMap((outcome) => {
+      const { state } = outcome;
       for (const part of volatile) parts.copy(part, initial, state);
-      const lost = disks.indexOf(state);
+      for (const process of dropped)
+        for (const slot of this.runner.localsOf(process)) state[slot] = initial[slot] as Value;
       return afterModelledCrashes(this.runner.machine, state, crashes).map((after) => ({
+        ...outcome,
         state: this.withRecovery(after, volatile),
-        lost,
       }));
     });
   }

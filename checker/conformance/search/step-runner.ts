@@ -79,6 +79,12 @@ export class StepRunner {
     return this.ownSlots[process] as readonly number[];
   }
 
+  /** Those of `slotsOf` that hold no resource. */
+  localsOf(process: number): readonly number[] {
+    const resources = [...(this.variables[process]?.values() ?? [])].filter(({ kind }) => kind === 'shared');
+    return this.slotsOf(process).filter((slot) => resources.every((resource) => resource.slot !== slot));
+  }
+
   labelOf(process: number, state: readonly Value[]): string {
     return state[this.pcSlots[process] as number] as string;
   }
@@ -168,14 +174,14 @@ export class StepRunner {
     const { machine, sections, state } = this;
     const outcomes: Change[] = [];
     this.script.begin(undefined);
-    for (const { state: shared, lost } of restarts.statesAfter(event, state, this.initial)) {
+    for (const { state: shared, lost, starting } of restarts.statesAfter(event, state, this.initial)) {
       machine.choices.reset();
       do {
         const next = shared.slice();
         machine.state = next;
         machine.next = next;
         this.attempt(() => {
-          for (const process of restarts.startingAfresh(event)) sections.restart(process);
+          for (const process of starting) sections.restart(process);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
           add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)), lost });
           return true;

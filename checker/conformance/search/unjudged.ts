@@ -60,7 +60,7 @@ function initialCuts(histories: readonly History[]): ReadonlyMap<LoggedContext, 
     for (const { clock } of events)
       for (const entry of clock) {
         const cut = cuts.get(entry.context);
-        if (cut !== undefined && entry.context.life !== context.life)
+        if (cut !== undefined && entry.context.boot !== context.boot)
           cut.seen = Math.max(cut.seen, entry.count);
       }
   return cuts;
@@ -72,11 +72,17 @@ function isLost({ isBroken, seen, end }: Cut): boolean {
 
 /** Returns true if the cut changed. */
 function shorten(cut: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): boolean {
-  const { context, events } = cut.history;
-  const lost = [...cuts.values()].find(
-    ({ history, previous }) =>
-      history.context.life === context.life && previous !== undefined && isLost(previous),
-  )?.previous;
+  const { context, events, node, time } = cut.history;
+  const isEarlierBoot = ({ history }: Cut): boolean =>
+    node !== undefined &&
+    history.node === node &&
+    history.context.boot !== context.boot &&
+    history.time < time;
+  const lost = [...cuts.values()]
+    .map((other) =>
+      isEarlierBoot(other) ? other : other.history.context.life === context.life && other.previous,
+    )
+    .find((earlier): earlier is Cut => typeof earlier === 'object' && isLost(earlier));
   if (lost !== undefined && (cut.end > 0 || !cut.isBroken)) {
     Object.assign(cut, { end: 0, missing: lost.missing, isBroken: true });
     return true;
@@ -87,7 +93,7 @@ function shorten(cut: Cut, cuts: ReadonlyMap<LoggedContext, Cut>): boolean {
       if (entry.count <= (other?.end ?? 0)) continue;
       cut.end = position;
       cut.missing = other?.missing ?? entry.context;
-      cut.isBroken ||= other === undefined || entry.context.life !== context.life;
+      cut.isBroken ||= other === undefined || entry.context.boot !== context.boot;
       return true;
     }
   return false;

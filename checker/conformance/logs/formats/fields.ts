@@ -1,5 +1,6 @@
 import type { Value } from '../../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../../runtime/tla/index.ts';
+import { bootOf } from '../../../../runtime/tracing/index.ts';
 import { textIn, valueIn } from '../../../config/json-fields.ts';
 import type { LogPlace, LoggedContext } from '../log.ts';
 import { LogProblem } from '../log.ts';
@@ -35,7 +36,8 @@ export class Interner {
     const name = `${archetype}(${toTlaString(self)})`;
     const key = `${name}@${life}`;
     let context = this.contexts.get(key);
-    if (context === undefined) this.contexts.set(key, (context = { archetype, self, name, life }));
+    if (context === undefined)
+      this.contexts.set(key, (context = { archetype, self, name, life, boot: bootOf(life) }));
     return context;
   }
 

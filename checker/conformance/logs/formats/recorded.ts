@@ -18,6 +18,7 @@ export class RecordedLines {
     const {
       version,
       context,
+      node,
       origin,
       start,
       constants,
@@ -51,6 +52,8 @@ export class RecordedLines {
           : { name: textIn(spec, 'spec', place), digest: textIn(digest, 'digest', place) },
       isDurable: durable === true,
       isResumed: resumed === true,
+      isFresh: header['fresh'] === true,
+      node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
       stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
       volatile: listIn(volatile, 'volatile', place).map((name) => textIn(name, 'volatile', place)),

@@ -1,0 +1,71 @@
+import type { History } from '../logs/histories.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import type { BoundEvent } from './bound-event.ts';
+
+/** A durable archetype that keeps its label and its variables in a restart. */
+export interface Resumption {
+  /** Its next event, which shows the steps that were lost. */
+  readonly next: BoundEvent | undefined;
+  /** Set if it next finds no stored state. That is right only if the restart undoes these steps. */
+  readonly mustUndo: readonly BoundEvent[] | undefined;
+}
+
+/** What a restart does to each process of the node. One that has not run yet and does not start now is in no list. */
+export interface ProcessFates {
+  readonly resumed: ReadonlyMap<number, Resumption>;
+  /** The processes that begin at their first label. */
+  readonly starting: readonly number[];
+  /** The processes that lose their variables, and that the host does not start this time. */
+  readonly dropped: readonly number[];
+  /** The histories of the node's processes, up to those that the restart begins. */
+  readonly histories: readonly History[];
+  /** Some process starts that has run before. */
+  readonly isRepeated: boolean;
+}
+
+/** `mayRollBack` is true if a later restart may undo more steps, so that the events after it show nothing about this one. */
+export function processFates(
+  { logged: { context }, restarted = [] }: BoundEvent,
+  { lives, events, histories: all }: BoundLogs,
+  mayRollBack: boolean,
+): ProcessFates {
+  const order = [...new Set(all.map((history) => history.context.life))];
+  const earlier = new Set(order.slice(0, order.indexOf(context.life)));
+  const resumed = new Map<number, Resumption>();
+  const [starting, dropped]: [number[], number[]] = [[], []];
+  const histories: History[] = [];
+  let isRepeated = false;
+  for (const process of restarted) {
+    const own = lives.get(process) ?? [];
+    const past = own.filter((history) => earlier.has(history.context.life));
+    const coming = own[past.length];
+    const startsNow = coming?.context.boot === context.boot;
+    const eventsOf = (some: readonly History[]): readonly BoundEvent[] =>
+      events[process]?.filter(
+        ({ logged, restarted }) =>
+          restarted === undefined && some.some((history) => history.context === logged.context),
+      ) ?? [];
+    histories.push(...own.slice(0, past.length + Number(startsNow)));
+    isRepeated ||= startsNow && past.length > 0;
+    const isDurable = coming?.start?.isDurable === true;
+    if (past.at(-1)?.start?.isDurable === true && (isDurable || !startsNow)) {
+      const sinceFresh = past.slice(
+        Math.max(
+          past.findLastIndex(({ start }) => start?.isFresh === true),
+          0,
+        ),
+      );
+      const shown = own.slice(past.length, mayRollBack ? past.length + Number(startsNow) : undefined);
+      const end = shown.findIndex(({ start }) => start?.isDurable !== true);
+      resumed.set(process, {
+        next: eventsOf(end < 0 ? shown : shown.slice(0, end))[0],
+        mustUndo:
+          shown[0]?.start?.isFresh === true
+            ? eventsOf(sinceFresh).filter(({ logged }) => !logged.isAborted)
+            : undefined,
+      });
+    } else if (startsNow) starting.push(process);
+    else if (past.length > 0) dropped.push(process);
+  }
+  return { resumed, starting, dropped, histories, isRepeated };
+}
