@@ -46,7 +46,7 @@ export interface CheckOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: TimedProgress) => void;
   /** Saves the search, or resumes a saved search. */
-  readonly checkpoint?: Omit<Checkpoint, 'identity'>;
+  readonly checkpoint?: Omit<Checkpoint, 'identity' | 'inputs'>;
 }
 
 export interface Checked {
@@ -78,7 +78,11 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     keepGraph: options.keepGraph ?? false,
     signal: options.signal,
     onProgress: options.onProgress,
-    checkpoint: options.checkpoint && { identity: prepared.identity, ...options.checkpoint },
+    checkpoint: options.checkpoint && {
+      identity: prepared.identity,
+      inputs: prepared.inputs,
+      ...options.checkpoint,
+    },
   });
   const limited = qualifyVerdict(model, finding, outcome.statistics);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
@@ -95,6 +99,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     checked: hasPassed(shown) ? checkedFormulas(model, reach, finding.result === 'ok') : undefined,
     notes: [
       ...translationNotes(model),
+      ...(options.checkpoint?.resumed === undefined ? [] : prepared.inputs.notes),
       ...notes,
       ...limited.notes,
       ...(hasPassed(shown) ? propertyNotes(model) : []),

@@ -190,14 +190,15 @@ async function searchAlone(
     ...(maximumDepth === undefined ? {} : { maximumDepth }),
     ...(spill === undefined ? {} : { spill }),
   });
-  if (checkpoint?.resumed !== undefined) search.resume(checkpoint.resumed, checkpoint.identity);
+  if (checkpoint?.resumed !== undefined)
+    search.resume(checkpoint.resumed, checkpoint.identity, checkpoint.inputs);
   supplyStatistics(model, figuresDuring(search, order));
   const outcome = await supervise(search, supervisionOf(options), {
     intervalSeconds: checkpoint?.intervalSeconds,
-    save: async () => checkpoint?.save?.(search.save(checkpoint.identity), true),
+    save: async () => checkpoint?.save?.(search.save(checkpoint.identity, checkpoint.inputs), true),
   });
   if (outcome.verdict.kind === 'incomplete' && outcome.verdict.reason === 'stopped')
-    await checkpoint?.save?.(search.save(checkpoint.identity));
+    await checkpoint?.save?.(search.save(checkpoint.identity, checkpoint.inputs));
   return outcome;
 }
 

@@ -5,12 +5,12 @@ import type { Surroundings } from '../runtime/tla/index.ts';
 import type { Assumptions, Config } from './config/index.ts';
 import { emptyConfig, parseConfig } from './config/index.ts';
 import { CheckerError } from './errors.ts';
-import { identityOf } from './host.ts';
+import { hostSurroundings, identityOf } from './host.ts';
 import { buildModel, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
-import { surroundingsOfRun } from './run.ts';
+import { Inputs } from './search/index.ts';
 import { withTranslationHints, withoutAlgorithm } from './translation.ts';
 
 /** The source text of a spec and its configuration. */
@@ -55,6 +55,8 @@ export interface PreparedModel {
   /** Lets other threads build the same model. */
   readonly recipe: SpecRecipe;
   readonly surroundings?: Surroundings | undefined;
+  /** The files and environment variables that the spec has read. */
+  readonly inputs: Inputs;
 }
 
 const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouched: false };
@@ -75,12 +77,18 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     const file = texts.findModule(name);
     return file && read(file);
   });
+  const inputs = new Inputs(surroundings ?? hostSurroundings(), identityOf, () =>
+    [
+      ...[source, texts.config, ...recorder.found.values()].map((file) => file?.text),
+      ...[texts.invariants, texts.properties, texts.constants].flat(),
+    ].join('\n'),
+  );
   const { value: model, diagnostics } = buildModel({
     source,
     findModule: recorder.findModule,
     config,
     overrides,
-    context: new EvaluationContext({ surroundings: surroundingsOfRun(surroundings) }),
+    context: new EvaluationContext({ surroundings: inputs.surroundings() }),
     ...(texts.optimize === false ? { tuning: unoptimized } : {}),
   });
   const all = [...parsed.diagnostics, ...diagnostics];
@@ -97,6 +105,7 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     config,
     recipe,
     surroundings,
+    inputs,
     // Only checkpoints need the hash, and Node's crypto is slow to load.
     get identity() {
       return identityOf(JSON.stringify(recipe.spec));

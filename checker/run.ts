@@ -1,9 +1,10 @@
 /** Gives each check and simulation its own registers, files and output. */
 import type { Surroundings } from '../runtime/tla/index.ts';
-import { hostSurroundings } from './host.ts';
 import type { BuiltModel } from './model/index.ts';
+import type { Inputs } from './search/index.ts';
 
 interface Runnable {
+  readonly inputs: Inputs;
   readonly model: BuiltModel;
   readonly surroundings?: Surroundings | undefined;
 }
@@ -21,29 +22,17 @@ const latestRuns = new WeakMap<BuiltModel, Promise<unknown>>();
  * number of threads that can take part.
  */
 export function inOwnRun<T>(
-  { model, surroundings }: Runnable,
+  { model, surroundings, inputs }: Runnable,
   { workers = 1, onPrint }: RunOptions,
   run: (threads: number) => Promise<T>,
 ): Promise<T> {
   const start = (): Promise<T> => {
     model.context.registers.clear();
-    model.context.hooks = { surroundings: surroundingsOfRun(surroundings), output: onPrint };
+    model.context.hooks = { surroundings: inputs.surroundings(), output: onPrint };
     return run(surroundings === undefined ? workers : 1);
   };
   const result = (latestRuns.get(model) ?? Promise.resolve()).then(start);
   const forget = (): void => undefined;
   latestRuns.set(model, result.then(forget, forget));
   return result;
-}
-
-/** Always a new object, because the runtime caches parsed files for each one. */
-export function surroundingsOfRun(given: Surroundings | undefined): Surroundings {
-  if (given === undefined) return hostSurroundings();
-  return {
-    readText: (path) => given.readText(path),
-    writeText: (path, text, mode) => given.writeText(path, text, mode),
-    createFoldersFor: (path) => given.createFoldersFor?.(path),
-    environment: () => given.environment(),
-    milliseconds: () => given.milliseconds(),
-  };
 }

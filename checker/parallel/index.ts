@@ -15,4 +15,4 @@ export { automaticWorkers, hasSpareProcessors } from './starting.ts';
 export { parallelSimulation } from './parallel-simulation.ts';
 export { ModuleRecorder, specRecipe } from './recipe.ts';
 export { WorkerFailure } from './thread.ts';
-export { processSurroundings } from './process-surroundings.ts';
+export { digestOf, processSurroundings } from './process-surroundings.ts';

@@ -75,6 +75,7 @@ export type WorkerMessage =
   | DoneMessage
   | WorkerAnswer
   | { readonly kind: 'printed'; readonly line: string }
+  | { readonly kind: 'read'; readonly input: string; readonly digest: string }
   | { readonly kind: 'warned'; readonly message: string; readonly at: Site | undefined }
   | {
       readonly kind: 'failed';

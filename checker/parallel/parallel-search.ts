@@ -91,6 +91,7 @@ export async function parallelSearch(
   pool.assign({
     recipe,
     print: model.context?.hooks.output,
+    onRead: checkpoint?.inputs?.add,
     control: controlMemory,
     visited: visitedMemory,
     maximumDepth,
@@ -118,6 +119,7 @@ export async function parallelSearch(
     const saved = (members: Members): CheckpointPieces =>
       savedByMany({
         identity: checkpoint?.identity ?? '',
+        inputs: checkpoint?.inputs?.saved(),
         mode,
         hasGraph: recordsGraph,
         level: control.level,
@@ -155,13 +157,13 @@ export async function parallelSearch(
 
 /** Restores everything except the frontier. Returns undefined if there is no checkpoint to resume. */
 function restoreFirst(
-  { identity, resumed }: Checkpoint,
+  { identity, inputs, resumed }: Checkpoint,
   mode: string,
   visited: FingerprintSet,
   ancestry: Ancestry,
 ): CheckpointHead | undefined {
   if (resumed === undefined) return undefined;
-  const head = readHead(resumed, identity, mode);
+  const head = readHead(resumed, identity, mode, inputs);
   restoreFound(resumed, { visited, ancestry });
   return head;
 }

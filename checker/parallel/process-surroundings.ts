@@ -22,3 +22,8 @@ export function processSurroundings(): Surroundings {
     milliseconds: () => Date.now(),
   };
 }
+
+/** A collision-resistant hash of the text. Node's crypto is slow to load, and most searches need none. */
+export function digestOf(text: string): string {
+  return process.getBuiltinModule('node:crypto').createHash('sha256').update(text).digest('hex');
+}

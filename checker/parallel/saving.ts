@@ -1,4 +1,4 @@
-import type { Ancestry, CheckpointHead, CounterData, FingerprintSet } from '../search/index.ts';
+import type { Ancestry, CheckpointHead, CounterData, FingerprintSet, InputDigests } from '../search/index.ts';
 import { Counters, NumberList, foundPieces, lastPiece, wordsOf } from '../search/index.ts';
 import type { Numbering } from './numbering.ts';
 
@@ -20,6 +20,7 @@ export interface Member {
 /** A parallel search that was stopped. */
 export interface StoppedSearch {
   readonly identity: string;
+  readonly inputs?: InputDigests | undefined;
   readonly mode: string;
   readonly hasGraph?: boolean;
   readonly level: number;
@@ -76,11 +77,15 @@ export async function* edgesOf(
     yield wordsOf(piece).map((each, index) => (index % 2 === 0 ? renumber(each) : each));
 }
 
-function headOf({ identity, mode, level }: StoppedSearch, members: readonly Member[]): CheckpointHead {
+function headOf(
+  { identity, inputs, mode, level }: StoppedSearch,
+  members: readonly Member[],
+): CheckpointHead {
   const counters = new Counters(members[0]?.counters.taken.length ?? 0);
   for (const member of members) counters.add(member.counters);
   return {
     identity,
+    inputs,
     mode,
     depth: level,
     leftInLevel: members.reduce((sum, { leftInLevel }) => sum + leftInLevel, 0),

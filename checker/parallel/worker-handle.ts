@@ -1,6 +1,7 @@
 import type { Worker } from 'node:worker_threads';
 import { warn } from '../../runtime/tla/hooks.ts';
 import { printLine } from '../../runtime/tla/index.ts';
+import type { InputListener } from '../search/index.ts';
 import type {
   DoneMessage,
   TaskMessage,
@@ -30,6 +31,7 @@ export class WorkerHandle {
   readonly thread: Worker;
   failure: WorkerFailure | undefined;
   #print = printLine;
+  #onRead: InputListener | undefined;
   #searching: Pending<DoneMessage> | undefined;
   #asked: Pending<WorkerAnswer> | undefined;
 
@@ -49,6 +51,7 @@ export class WorkerHandle {
     this.thread.on('message', (message: WorkerMessage) => {
       if (message.kind === 'done') this.#searching?.resolve(message);
       else if (message.kind === 'printed') this.#print(message.line);
+      else if (message.kind === 'read') this.#onRead?.(message.input, message.digest);
       else if (message.kind === 'warned') warn(() => message.message, message.at);
       else if (message.kind === 'failed')
         fail(`${message.name}: ${message.message}`, { cause: message.stack, code: message.code });
@@ -73,7 +76,8 @@ export class WorkerHandle {
     this.thread.postMessage({ kind: 'restart' } satisfies WorkerQuestion);
   }
 
-  begin(task: WorkerTask, recipe: Uint8Array, print = printLine): void {
+  begin(task: WorkerTask, recipe: Uint8Array, print = printLine, onRead?: InputListener): void {
+    this.#onRead = onRead;
     this.#print = print;
     const ports = task.channels.filter((port) => port !== undefined);
     this.thread.postMessage({ kind: 'task', task, recipe } satisfies TaskMessage, ports);

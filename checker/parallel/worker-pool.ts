@@ -1,6 +1,6 @@
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import type { FingerprintMemory } from '../search/index.ts';
+import type { FingerprintMemory, InputListener } from '../search/index.ts';
 import type { Control, ControlMemory } from './control.ts';
 import type { DoneMessage, Origin, SpillPlan, WorkerTask } from './messages.ts';
 import type { ModelRecipe } from './recipe.ts';
@@ -11,6 +11,8 @@ import { WorkerHandle } from './worker-handle.ts';
 /** The parameters that all workers of a search share. */
 export interface PoolPlan {
   readonly recipe: ModelRecipe;
+  /** Receives the files and environment variables that workers read. */
+  readonly onRead?: InputListener | undefined;
   /** Receives the lines that workers print. */
   readonly print?: ((line: string) => void) | undefined;
   readonly control: ControlMemory;
@@ -83,11 +85,11 @@ export class WorkerPool {
 
   /** Sends out the tasks. Each thread joins the search as soon as its model is ready. */
   start(): void {
-    const { recipe, print } = this.#plan as PoolPlan;
+    const { recipe, print, onRead } = this.#plan as PoolPlan;
     const sent = encodeRecipe(recipe);
     this.spawn();
     this.#isStarted = true;
-    for (const handle of this.#handles) handle.begin(this.taskOf(handle.worker), sent, print);
+    for (const handle of this.#handles) handle.begin(this.taskOf(handle.worker), sent, print, onRead);
   }
 
   /** @throws WorkerFailure if a thread has reported a failure */

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
 import { listenToWarnings } from '../model/index.ts';
-import { isAllocationFailure } from '../search/index.ts';
+import { isAllocationFailure, watched } from '../search/index.ts';
 import { Control } from './control.ts';
 import { MemoryGuard } from './memory-guard.ts';
 import type { TaskMessage, WorkerMessage, WorkerQuestion, WorkerTask } from './messages.ts';
@@ -12,7 +12,7 @@ import type { SharePart } from './saving.ts';
 import { Searcher } from './searcher.ts';
 import { setSurroundings } from '../../runtime/tla/index.ts';
 import { CheckerError } from '../errors.ts';
-import { processSurroundings } from './process-surroundings.ts';
+import { digestOf, processSurroundings } from './process-surroundings.ts';
 
 /**
  * Entry point of a search thread. It waits for its task, builds its model and searches. Then it serves requests for its
@@ -31,7 +31,9 @@ const SLICE_GENERATED = 1024;
 
 const say = (message: WorkerMessage): void => parentPort?.postMessage(message);
 
-setSurroundings(processSurroundings());
+setSurroundings(
+  watched(processSurroundings(), digestOf, (input, digest) => say({ kind: 'read', input, digest })),
+);
 setHeapLimit(getHeapStatistics().heap_size_limit);
 
 /** The iterators of the checkpoint parts requested so far. */

@@ -17,10 +17,23 @@ const VERSION = 2;
 /** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
+/** A digest of each file and environment variable that the spec has read. */
+export type InputDigests = Readonly<Record<string, string>>;
+
+/** Keeps a saved search from being resumed on other inputs. */
+export interface CheckpointInputs {
+  saved(): InputDigests;
+  /** Throws CheckpointMismatch. Checkpoints of earlier versions have no digests. */
+  resume(saved: InputDigests | undefined): void;
+  /** Records a read of another thread. */
+  readonly add: (input: string, digest: string) => void;
+}
+
 /** Options for saving a search and resuming it. */
 export interface Checkpoint {
   /** Identifies the spec and its configuration. */
   readonly identity: string;
+  readonly inputs?: CheckpointInputs | undefined;
   /** Stores the checkpoint when the search is stopped. If `isPeriodic`, the search waits and then continues. */
   readonly save: ((pieces: CheckpointPieces, isPeriodic?: boolean) => Promise<void>) | undefined;
   /** Also saves this often, unless that would take more than a tenth of the time. Default: never. */
@@ -40,6 +53,7 @@ export class CheckpointMismatch extends CheckerError {
 export interface CheckpointHead {
   /** Identifies the source text of the spec and its configuration. */
   readonly identity: string;
+  readonly inputs?: InputDigests | undefined;
   /** The options that change which states are visited, or how they are kept. */
   readonly mode: string;
   readonly depth: number;
@@ -121,12 +135,18 @@ function headOf(piece: Uint8Array): CheckpointHead & { readonly version: number 
  * Reads the header of a checkpoint. `identity` and `mode` describe the search that resumes it.
  * @throws CheckpointMismatch if they differ from the header, DamagedCheckpoint if it is unreadable
  */
-export function readHead(pieces: Iterator<Uint8Array>, identity: string, mode: string): CheckpointHead {
+export function readHead(
+  pieces: Iterator<Uint8Array>,
+  identity: string,
+  mode: string,
+  inputs?: CheckpointInputs,
+): CheckpointHead {
   const head = headOf(nextPiece(pieces));
   if (head.version !== VERSION) throw new CheckpointMismatch('another version wrote it');
   if (head.identity !== identity)
     throw new CheckpointMismatch('the specification or its configuration was changed');
   if (head.mode !== mode) throw new CheckpointMismatch(`it is of a search ${head.mode}, this one is ${mode}`);
+  inputs?.resume(head.inputs);
   return head;
 }
 

@@ -4,7 +4,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { fail } from '../../runtime/tla/index.ts';
 import { readsStatistics, isExitRequested, setsRegisters } from '../model/tlc-statistics.ts';
 import { Ancestry, NumberList } from './ancestry.ts';
-import type { CheckpointHead, FoundParts } from './checkpoint.ts';
+import type { CheckpointHead, CheckpointInputs, FoundParts } from './checkpoint.ts';
 import {
   foundPieces,
   lastPiece,
@@ -160,9 +160,10 @@ export class Search {
   }
 
   /** Serialises the search between two calls of `advance`. `identity` identifies the spec and its configuration. */
-  *save(identity: string): Generator<Uint8Array> {
+  *save(identity: string, inputs?: CheckpointInputs): Generator<Uint8Array> {
     const head: CheckpointHead = {
       identity,
+      inputs: inputs?.saved(),
       mode: this.#mode,
       depth: this.#depth,
       leftInLevel: this.#leftInLevel,
@@ -183,9 +184,9 @@ export class Search {
    * Resumes a search that was saved with the same options. Call it before the first `advance`.
    * @throws CheckpointMismatch, DamagedCheckpoint
    */
-  resume(pieces: Iterator<Uint8Array>, identity: string): void {
+  resume(pieces: Iterator<Uint8Array>, identity: string, inputs?: CheckpointInputs): void {
     if (this.#begun) throw new Error('the search has begun');
-    const head = readHead(pieces, identity, this.#mode);
+    const head = readHead(pieces, identity, this.#mode, inputs);
     restoreFound(pieces, this.#found());
     restoreWaiting(pieces, this.model, this.#collecting, this.#queue);
     if (this.#graph !== undefined)

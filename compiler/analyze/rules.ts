@@ -1,4 +1,5 @@
 import type { ModuleAnalysis, Rule } from './analysis.ts';
+import { annotationsHaveEffect } from './rules/annotations-have-effect.ts';
 import { assignmentsAreSingle } from './rules/assignments-are-single.ts';
 import { assignmentsChangeVariables } from './rules/assignments-change-variables.ts';
 import { boundNamesAreFree } from './rules/bound-names-are-free.ts';
@@ -61,6 +62,7 @@ export const rules: readonly Rule[] = [
   labelsAreReachable,
   choicesHaveAlternatives,
   fairMarksHaveEffect,
+  annotationsHaveEffect,
   localsStayLocal,
   operatorsReadWhatStays,
   formulasNameOneLocal,

@@ -22,6 +22,10 @@ const otherSpellings: ReadonlyMap<string, string> = new Map([
   ['indexes', 'indices'],
 ]);
 
+const processCause = ({ text }: Name): string =>
+  `${text} is a process, and only archetypes and procedures have types`;
+const processHint = 'Check the type with an invariant, or write the process as an archetype.';
+
 type Body = Algorithm['archetypes' | 'procedures'][number];
 
 export class AnnotationResolver {
@@ -39,13 +43,25 @@ export class AnnotationResolver {
   /** `resolveSet` binds the names in an expression. */
   add(comment: AnnotationComment, resolveSet: (set: Expression) => void): void {
     const { tag, owner, set } = comment;
+    const { algorithm } = this;
+    const isForeign =
+      owner !== undefined &&
+      (algorithm?.archetypes.length ?? 0) === 0 &&
+      !this.bodies.some(({ name }) => name.text === owner.text);
+    const isProcess = algorithm?.processes.some(({ name }) => name.text === owner?.text) === true;
     // A module of types may be used without the module that has the archetypes.
-    const hasArchetypes = (this.algorithm?.archetypes.length ?? 0) > 0;
-    if (owner !== undefined && !hasArchetypes && !this.bodies.some(({ name }) => name.text === owner.text))
-      return;
+    if (isForeign && !isProcess && algorithm?.span.source !== comment.module.source) return;
     const roles = rolesOfTags.get(tag.text);
     if (roles === undefined) return this.reportTag(comment);
     if (!this.isMeant(comment) || set === undefined) return;
+    if (isForeign)
+      return this.ignore(
+        owner.span,
+        isProcess ? processCause(owner) : `there is no archetype or procedure ${owner.text}`,
+        {
+          hint: processHint,
+        },
+      );
     const target = owner === undefined ? this.constant(comment) : this.member(owner, comment.name);
     this.findings.report(...set.diagnostics);
     if (target !== undefined) this.findings.observer?.annotated(comment, target);
@@ -107,6 +123,13 @@ export class AnnotationResolver {
 
   private member(owner: Name, name: Name): AnnotationTarget | undefined {
     const body = this.bodies.find((one) => one.name.text === owner.text);
+    if (
+      body === undefined &&
+      this.algorithm?.processes.some((one) => one.name.text === owner.text) === true
+    ) {
+      this.error(owner.span, `${processCause(owner)}.`, { hint: processHint });
+      return undefined;
+    }
     if (body === undefined) {
       const names = this.bodies.map((one) => one.name.text);
       const hint = nameHint(closest(owner.text, names), `Name one of these: ${names.join(', ')}.`);

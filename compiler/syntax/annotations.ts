@@ -19,8 +19,8 @@ export interface AnnotationComment {
   readonly isProse: boolean;
 }
 
-const head = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
-const sentence = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
+export const head = /^@(\w+)[ \t]+(?:(\w+)\.)?(\w+)(?:\[_\])*[ \t]*(:)?[ \t]*/d;
+export const sentence = /^(?!SUBSET|UNION|DOMAIN|CHOOSE|CASE|LET|IF)[A-Za-z][\w'-]*,?[ \t]+[a-z]/;
 const continuation = /^\\(?:cup|union|cap|intersect|X|times)?[ \t]/;
 
 /** `comments` may include the one that holds the algorithm. Only its text outside `algorithm` counts. */
@@ -32,10 +32,7 @@ export function annotationsIn(
 ): readonly AnnotationComment[] {
   const { source } = module;
   if (!/@\w+[ \t]+\w/.test(source.text)) return [];
-  const lines = comments
-    .flatMap((comment) => partsOf(comment, algorithm))
-    .flatMap((part) => linesOf(source, part))
-    .sort((a, b) => a.start - b.start);
+  const lines = commentLines(source, comments, algorithm);
   return lines.flatMap((line, position): readonly AnnotationComment[] => {
     const match = head.exec(spanText(line));
     if (match === null) return [];
@@ -56,6 +53,18 @@ export function annotationsIn(
       },
     ];
   });
+}
+
+/** The text of each line of the comments, in source order. */
+export function commentLines(
+  source: Source,
+  comments: readonly Comment[],
+  algorithm: Span | undefined,
+): readonly Span[] {
+  return comments
+    .flatMap((comment) => partsOf(comment, algorithm))
+    .flatMap((part) => linesOf(source, part))
+    .sort((a, b) => a.start - b.start);
 }
 
 type Range = Pick<Span, 'start' | 'end'>;

@@ -4,6 +4,7 @@ import type { Source, Span } from '../source/index.ts';
 import { AlgorithmGrammar } from './algorithm-grammar.ts';
 import type { Algorithm } from './algorithms.ts';
 import { annotationsIn } from './annotations.ts';
+import { strayMarks } from './stray-marks.ts';
 import type { AnnotationComment } from './annotations.ts';
 import { allowancesIn } from './comments.ts';
 import type { Allowance } from './comments.ts';
@@ -144,7 +145,7 @@ function moduleAt(source: Source, start: number, translated = false): ParsedModu
     annotations: annotationsIn(value.span, comments, algorithm?.algorithm.span, (window) =>
       expressionIn(source, window),
     ),
-    diagnostics: withoutEchoes(own),
+    diagnostics: [...withoutEchoes(own), ...strayMarks(value.span, comments, algorithm?.algorithm.span)],
     broken: isObscure ? [wholeOf(source)] : [...reader.broken, ...(algorithm?.broken ?? [])],
   };
 }

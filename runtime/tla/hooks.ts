@@ -10,7 +10,8 @@ export interface Surroundings {
   writeText(path: string, text: string, mode: 'replace' | 'append'): void;
   /** Creates the missing folders above a file. A host without folders omits it. */
   createFoldersFor?(path: string): void;
-  environment(): Readonly<Record<string, string | undefined>>;
+  /** `name` is given if only that variable will be read. */
+  environment(name?: string): Readonly<Record<string, string | undefined>>;
   /** Milliseconds since the Unix epoch. */
   milliseconds(): number;
 }

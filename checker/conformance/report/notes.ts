@@ -43,7 +43,7 @@ export function fileNotes(logs: readonly Log[]): readonly string[] {
 
 /** Lists the events, values and processes that validation did not fully check. */
 export function scopeNotes(
-  { unjudged, absent, timeline }: BoundLogs,
+  { unjudged, absent, timeline, idleInputs }: BoundLogs,
   rules: RestartRules | undefined,
 ): readonly string[] {
   const notes = unjudged.map(
@@ -54,6 +54,8 @@ export function scopeNotes(
   const accesses = timeline.flatMap(({ shared }) => shared);
   const inputs = accesses.filter(({ isInput }) => isInput).length;
   if (inputs > 0) notes.push(`Accepted as logged: ${counted(inputs, 'read')} of inputs.`);
+  if (idleInputs.length > 0)
+    notes.push(`No event reads these inputs, so naming them had no effect: ${idleInputs.join(', ')}.`);
   const digests = accesses.filter(({ value }) => value instanceof Digest).length;
   if (digests > 0) notes.push(`Compared by digest: ${counted(digests, 'long value')}.`);
   const restarts = timeline.filter(({ restarted }) => restarted !== undefined).length;

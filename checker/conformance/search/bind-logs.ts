@@ -33,6 +33,8 @@ export interface BoundLogs {
   readonly lives: ReadonlyMap<number, readonly History[]>;
   /** The names of the processes without a log. */
   readonly absent: readonly string[];
+  /** The names under `inputs` that no judged event reads. */
+  readonly idleInputs: readonly string[];
   /** The slots of replicated variables. No crash of one node changes them. */
   readonly replicated: ReadonlySet<number>;
 }
@@ -108,6 +110,7 @@ class Binder {
       histories,
       lives,
       absent: this.runner.names.filter((_, process) => !present.has(process)),
+      idleInputs: [...this.exemptions.idleInputs],
       replicated: this.replicated,
     };
   }

@@ -7,6 +7,8 @@ import { LogProblem } from '../logs/log.ts';
 /** Looks up the inputs and known differences that apply to an access. A variable may go by several names. */
 export class Exemptions {
   private readonly inputs: readonly string[];
+  /** The inputs that no read has used so far. */
+  readonly idleInputs: Set<string>;
   private readonly known: readonly { readonly entry: KnownDifference; readonly value: Value | undefined }[];
 
   /** Throws LogProblem for a name that the spec does not have. */
@@ -21,6 +23,7 @@ export class Exemptions {
     };
     for (const name of inputs) check('inputs', 'shared variable', name, variables);
     this.inputs = inputs;
+    this.idleInputs = new Set(inputs);
     this.known = knownDifferences.map((entry, index) => {
       const where = `knownDifferences[${index}]`;
       check(where, 'shared variable', entry.variable, variables);
@@ -34,6 +37,7 @@ export class Exemptions {
   }
 
   isInput(names: readonly string[]): boolean {
+    if (this.idleInputs.size > 0) for (const name of names) this.idleInputs.delete(name);
     return names.some((name) => this.inputs.includes(name));
   }
 

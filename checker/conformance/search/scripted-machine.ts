@@ -71,11 +71,10 @@ export class ScriptedMachine extends Machine {
   }
 
   /** The reference behind a procedure's parameter, under the archetype's name for it. */
-  override reference(variable: number): Reference {
-    const value = this.referenceValue(variable);
+  protected override referenceTo(value: Value): Reference {
     const [frame] = value instanceof TlaTuple ? value.toArray() : [];
     const name = typeof frame === 'number' ? this.names.get(frame) : `${this.archetype}.${String(value)}`;
-    return this.scripted(super.reference(variable), name ?? '');
+    return this.scripted(super.referenceTo(value), name ?? '');
   }
 
   override choose(_site: number, ceiling: number): number {

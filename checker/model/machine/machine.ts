@@ -25,6 +25,7 @@ import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
 import type { Initialisation, MappingBodies } from './program.ts';
 import type { Reference, Target } from './reference.ts';
+import { partsOfArgument, passedThrough } from './reference.ts';
 import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
 import { TypeChecks } from './type-checks.ts';
@@ -329,14 +330,23 @@ export class Machine {
     return value;
   }
 
+  passedThrough(parameter: string, argument: Value): Value {
+    return passedThrough(parameter, argument);
+  }
+
   /** The argument passed for a procedure's ref parameter. */
-  protected referenceValue(variable: number): Value {
+  private argumentFor(variable: number): Value {
     return this.next[slotOf(this.layout.variables[variable] as ModelVariable, this.base)] as Value;
   }
 
   /** The target of a procedure's ref parameter. */
   reference(variable: number): Reference {
-    const value = this.referenceValue(variable);
+    const { target, through } = partsOfArgument(this.argumentFor(variable));
+    const found = this.referenceTo(target);
+    return through.length === 0 ? found : Object.assign(Object.create(found) as Reference, { through });
+  }
+
+  protected referenceTo(value: Value): Reference {
     const known = this.referencesByName.get(value);
     if (known !== undefined) return known;
     if (value instanceof TlaTuple) return this.calls.frameVariable(value, this.layout);

@@ -1,5 +1,15 @@
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { applyFunction, except, exceptPath, toTlaString } from '../../../runtime/tla/index.ts';
+import {
+  TlaTuple,
+  applyFunction,
+  elements,
+  except,
+  exceptPath,
+  fieldOf,
+  makeRecordFromObject,
+  makeSet,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
 import type { Machine } from './machine.ts';
 import type { MappingBodies } from './program.ts';
 
@@ -7,12 +17,35 @@ import type { MappingBodies } from './program.ts';
 export interface Reference {
   /** The name under which annotations know it, such as `ABroker.net`. */
   parameter?: string;
+  /** The annotated parameters of procedures that have passed it on. */
+  through?: readonly string[] | undefined;
   /** Returns undefined if the read blocks. */
   read(machine: Machine, indices: readonly Value[]): Value | undefined;
   /** Returns false if the write blocks. A warning about an index outside the domain points to `site`. */
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean;
   /** The value of the variable behind it. This is no access: it runs no mapping macro. */
   whole(machine: Machine): Value;
+}
+
+/**
+ * The argument for a procedure's annotated ref parameter that is passed on. It carries the parameter's name, because that
+ * type still applies, also after a tail call.
+ */
+export function passedThrough(parameter: string, argument: Value): Value {
+  const { target, through } = partsOfArgument(argument);
+  return makeRecordFromObject({ target, through: makeSet([...through, parameter]) });
+}
+
+const direct: readonly string[] = [];
+
+/** `target` is a name in the archetype, or the tuple of `Calls.frameReference`. */
+export function partsOfArgument(argument: Value): {
+  readonly target: Value;
+  readonly through: readonly string[];
+} {
+  if (typeof argument !== 'object' || argument instanceof TlaTuple)
+    return { target: argument, through: direct };
+  return { target: fieldOf(argument, 'target'), through: elements(fieldOf(argument, 'through')).map(String) };
 }
 
 /** A location that can be read and written, as a whole or at nested indices. */

@@ -110,13 +110,14 @@ export class TypeChecks {
   /** The types that apply to an access. Tests its indices. */
   private setsOf(
     name: string,
-    { parameter }: Reference,
+    { parameter, through }: Reference,
     indices: readonly Value[],
     site: Site,
   ): readonly AccessTypes[] {
     const outer = this.ofReferences.get(parameter) ?? [];
     const own = name === parameter ? undefined : this.ofReferences.get(name);
-    const all = own === undefined ? outer : [...own, ...outer];
+    const between = through?.flatMap((each) => this.ofReferences.get(each) ?? []) ?? [];
+    const all = own === undefined && through === undefined ? outer : [...(own ?? []), ...between, ...outer];
     for (const sets of all)
       if (sets.indices !== undefined)
         required(

@@ -26,7 +26,7 @@ import {
 } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import { AT_SIGN, SELF } from './scope.ts';
-import { callRuntime, equalPrefixes, standardApplication } from './standard.ts';
+import { callRuntime, environmentVariable, equalPrefixes, standardApplication } from './standard.ts';
 import { variableOf } from './subject.ts';
 import { read } from './variables.ts';
 
@@ -58,12 +58,16 @@ export function compileExpression(core: Core, scope: Scope): Operand {
           ? (core.args[0] as Core)
           : { kind: 'tuple', elements: core.args, span: core.span };
       return (
+        environmentVariable(core.function, key, scope) ??
         recursiveElement(core.function, key, scope) ??
         elementOf(compileExpression(core.function, scope), wordOf(key, scope), scope)
       );
     }
     case 'field':
-      return elementOf(compileExpression(core.record, scope), literal(core.name, scope).text, scope);
+      return (
+        environmentVariable(core.record, { kind: 'string', value: core.name, span: core.span }, scope) ??
+        elementOf(compileExpression(core.record, scope), literal(core.name, scope).text, scope)
+      );
     case 'except':
       return except(core, scope);
     case 'if':

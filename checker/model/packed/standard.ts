@@ -156,6 +156,14 @@ export function standardApplication(core: Application, scope: Scope): Operand {
   return isHigherOrder || fastPath === undefined ? cached(core, scope, compile) : compile();
 }
 
+/** `IOEnv[name]` reads one variable, so that a saved search depends on no other. Undefined for any other record. */
+export function environmentVariable(record: Core, name: Core, scope: Scope): Operand | undefined {
+  const { analysis, runtime } = scope.subject;
+  if (record.kind !== 'apply' || analysis.standardOperator(record.operator)?.function !== 'ioEnv')
+    return undefined;
+  return callRuntime((text) => runtime.environmentVariable(text), [name], scope);
+}
+
 /** Calls a pure function of the runtime, and caches the result. */
 export function callRuntime(call: RuntimeOperator['call'], args: readonly Core[], scope: Scope): Scalar {
   const operator: RuntimeOperator = { computation: scope.subject.rows.heap.newComputation(), call };

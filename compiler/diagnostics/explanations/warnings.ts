@@ -118,7 +118,7 @@ Few == cooked <= 5 /\\ washed <= 1
   },
   MP912: {
     meaning:
-      'This comment looks like an annotation, but it may be prose, so it has no effect. An annotation is @values, @reads, @writes or @indices, then a constant or Archetype.parameter, a colon and a set.',
+      'This comment looks like an annotation, but it has no effect: it may be prose, or it is about something that has no such type. An annotation is @values, @reads, @writes or @indices, then a constant or Archetype.parameter, a colon and a set.',
     examples: {
       kind: 'mpcal',
       wrong: '\\* @value Node.n: Nat\narchetype Node(ref n) { a: n := 1 }',
@@ -127,7 +127,7 @@ Few == cooked <= 5 /\\ washed <= 1
   },
   MP913: {
     meaning:
-      'The comment `\\* @fair` makes the `either` directly below it fair. It may also precede a statement that reads or writes a resource. It does not reach into a loop or a block.',
+      'The comment `\\* @fair` makes the `either` directly below it fair. It may also precede a statement that reads or writes a resource. It does not reach into a loop or a block, nor back to the code on its line.',
     examples: {
       kind: 'mpcal',
       wrong:

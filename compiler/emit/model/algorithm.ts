@@ -151,10 +151,14 @@ export class AlgorithmEmitter {
           throw new Error(`emitting: ${symbol.name} is not a variable of ${body.name}`);
         return slotAccess(variable, 'next', block);
       },
-      handOn: (parameter, block) =>
-        isProcedure
-          ? slotAccess(layout.bySymbol.get(parameter) as ModelVariable, 'state', block)
-          : quote(parameter.name),
+      handOn: (parameter, block) => {
+        if (!isProcedure) return quote(parameter.name);
+        const value = slotAccess(layout.bySymbol.get(parameter) as ModelVariable, 'state', block);
+        const name = `${body.name}.${parameter.name}`;
+        return this.module.checked.get(parameter) === name
+          ? [`${block.use('iface')}.passedThrough(${quote(name)}, `, value, ')']
+          : value;
+      },
       referenceTo: (symbol, block) =>
         isProcedure
           ? `${block.use('iface')}.frameReference(${String(layout.bySymbol.get(symbol)?.index)}, ${layout.procedures.indexOf(body)})`

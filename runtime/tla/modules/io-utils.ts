@@ -27,7 +27,7 @@ export function ioEnv(at?: Site): Value {
 /** `IOEnv.NAME`. A missing field of a record would be reported with the whole record, and an environment may hold secrets. */
 export function environmentVariable(name: Value, at?: Site): Value {
   const key = asString(name, at);
-  const value = surroundingsAt(at).environment()[key];
+  const value = surroundingsAt(at).environment(key)[key];
   if (typeof value === 'string') return value;
   const remedy = `Set it, or test for it first: "${key}" \\in DOMAIN IOEnv.`;
   return fail('not-in-domain', `The environment variable ${key} is not set.\n  ${remedy}`, [], at);

@@ -192,6 +192,12 @@ describe('the comment @fair', () => {
     ['above a read', `l: ${fair} with (m = x) { print m }`, []],
     ['above a loop', `${fair} l: while (TRUE) { either { x := 1 } or { x := 2 } }`, ['MP913']],
     ['above a choice from a set', tla`l: ${fair} with (m \in x) { print m }`, ['MP913']],
+    ['after a label', `l: \\* @fair\n either { x := 1 } or { x := 2 }`, []],
+    ['at the end of the line of its either', `l: either { \\* @fair\n x := 1 } or { x := 2 }`, ['MP913']],
+    ['after its either', `l: either { x := 1 } or { x := 2 }; \\* @fair\n m: x := 3`, ['MP913']],
+    ['at the end of a comment', `\\* Take turns. @fair\n l: either { x := 1 } or { x := 2 }`, ['MP913']],
+    ['on a later line of a comment', `(* Turns\n @fair *) l: either { x := 1 } or { x := 2 }`, ['MP913']],
+    ['misspelt', `\\* @Fair\n l: either { x := 1 } or { x := 2 }`, ['MP913']],
     ['above a branch', `l: either { x := 1 } ${fair} or { x := 2 }`, ['MP913']],
   ])('%s gives the warnings', (_, body, codes) => {
     const { diagnostics } = compileText(spec(`archetype A(ref x) { ${body} }`));

@@ -140,6 +140,22 @@ process (Q = 1) == instance A();`;
     expect(await outcomeWith([type])).toContain(`Wrong type in ${problem}`);
   });
 
+  it.each([
+    ['a call', 'call Mid(ref p[_]); back: return', 'writes Top.p: {1}', 'a write to Top.p: the value is 2'],
+    ['a tail call', 'call Mid(ref p[_]); return', 'reads Top.p: {1}', 'a read of Top.p: the value is 0'],
+    ['two calls', 'call Mid(ref p[_]); return', 'indices Mid.q: {2}', 'an index of Mid.q: the value is 1'],
+    ['a fitting call', 'call Mid(ref p[_]); return', 'values Top.p: 0..2', 'ok'],
+    ['no call', 'p[1] := 1; return', 'writes Top.p: {1}', 'ok'],
+  ])('follow a ref parameter through %s', async (_, body, annotation, expected) => {
+    const text = `procedure Top(ref p[_]) { top: ${body} }
+procedure Mid(ref q[_]) { mid: call Low(ref q[_]); return }
+procedure Low(ref r[_]) { low: r[1] := r[1] + 2; return }
+archetype A(ref m[_]) { a: call Top(ref m[_]); b: call Mid(ref m[_]) }
+variables row = <<0>>;
+process (Q = 1) == instance A(ref row[_]);`;
+    expect(await outcome(specWith([annotation], text), 'CONSTANTS Ids = 1 Nil = 1')).toContain(expected);
+  });
+
   it('hold in a procedure of plain PlusCal', async () => {
     const plain =
       'procedure P() variables n = 0; { p: n := n - 1; q: return }\nprocess (Q = 1) { a: call P() }';

@@ -74,6 +74,8 @@ describe('an annotation', () => {
     ['@values A.seats Nat', 'MP912', 'seats', 'Write @values A.seats: Set.'],
     ['@values seats: Nat', 'MP912', 'seats', 'Did you mean A.seats?'],
     ['@writes A.out: sends the sum', 'MP912', 'out', 'or remove the @'],
+    ['@values: Nat', 'MP912', '@values: Nat', 'Write @values Archetype.name: Set.'],
+    ['Free. @values A.seats: Nat', 'MP912', 'Free. @values A.seats: Nat', 'Start a line'],
     ['@values B.seats: Nat', 'MP214', 'B', 'Name one of these: A, P.'],
     ['@values P.self: Nat', 'MP214', 'self', 'Name one of these: r, own.'],
     ['@reads P.own: Nat', 'MP214', 'reads', 'Write @values instead.'],
@@ -100,5 +102,32 @@ describe('an annotation', () => {
       [code, place, expect.stringContaining(hint)],
     ]);
     expect(value !== undefined).toBe(code === 'MP912');
+  });
+});
+
+describe('an annotation without effect', () => {
+  const messagesOn = (annotation: string, algorithm: string): readonly string[] =>
+    compiled(
+      `---- MODULE Spec ----\nEXTENDS Naturals\n\\* ${annotation}\n(* ${algorithm} *)\n====`,
+    ).diagnostics.map(({ message }) => message);
+  const modular = `--mpcal Spec {
+    procedure Put(ref to) { put: to := 1; return }
+    archetype A(ref source, ref out) { a: await source > 0; call Put(ref out) }
+    process (W = 1) variables n = 0; { w: n := n + 1 } }`;
+  const plain = '--algorithm Spec { process (W = 1) variables n = 0; { w: n := n + 1 } }';
+
+  it.each([
+    ['@values W.n: Nat', plain, 'W is a process'],
+    ['@values W.n: Nat', modular, 'W is a process'],
+    ['@values Spec.n: Nat', plain, 'there is no archetype or procedure Spec'],
+    ['@reads A.out: Nat', modular, 'A.out is never read'],
+    ['@writes A.source: Nat', modular, 'A.source is never written'],
+    ['@fair', plain, 'makes nothing fair'],
+  ])('%s is reported', (annotation, algorithm, message) => {
+    expect(messagesOn(annotation, algorithm)).toContainEqual(expect.stringContaining(message));
+  });
+
+  it('is not one that a procedure uses', () => {
+    expect(messagesOn('@writes A.out: Nat', modular).join()).not.toContain('no effect');
   });
 });

@@ -80,6 +80,9 @@ it('a program that waits although its spec is enabled is rejected', async () => 
   const validated = (spec: string): ConformanceReport =>
     validateRun(specOf('counter', spec), logs, { inputs: ['wire'] });
   expect(validated(text).result).toBe('conforms');
+  expect(validateRun(specOf('counter', text), logs, { inputs: ['wire', 'stored'] }).notes).toContain(
+    'No event reads these inputs, so naming them had no effect: stored.',
+  );
   expect(validated(text.replace('out > 0', 'out >= 0')).differences[0]?.reasons[0]?.message).toContain(
     'enabled in the spec',
   );
