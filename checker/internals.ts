@@ -31,3 +31,4 @@ export { transitionGraphOf } from './test-against-model.ts';
 export { minimize, plainPainter, TraceFormatError, traceOf, writtenBy } from './trace/index.ts';
 export type { Path, WritableTrace } from './trace/index.ts';
 export { loadValidation } from './validate-trace.ts';
+export type { ReadLogsOptions } from './log-files.ts';

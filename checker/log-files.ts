@@ -155,7 +155,7 @@ export function readSources(
     if (!hasSteps && log.steps.length > 0 && maxMegabytes === undefined)
       budget = Math.min(budget, keptMegabytes * 2 ** 20);
     hasSteps ||= log.steps.length > 0;
-    file.time = log.events.at(-1)?.time ?? log.steps.at(-1)?.sequence ?? parser.lines;
+    file.time = log.events.at(-1)?.time ?? Number(log.steps.at(-1)?.sequence ?? parser.lines);
   }
   return files.map(({ parser }) => parser.log);
 }

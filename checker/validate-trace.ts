@@ -75,7 +75,7 @@ function recordedConstants(logs: readonly Log[], { values, replacements }: Confi
 }
 
 export interface ValidateTraceOptions
-  extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps'> {
+  extends ValidationOptions, Pick<ReadLogsOptions, 'maxMegabytes' | 'toSteps' | 'ignoredKeys' | 'stepKey'> {
   /** The path of the .tla file. The modules that it extends must be beside it. */
   readonly spec: string;
   /** The path of the configuration. Default: `<spec>.cfg`, `models/<spec>.cfg` or `models/MC.cfg`. */

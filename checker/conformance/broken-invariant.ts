@@ -1,3 +1,5 @@
+import type { Value } from '../../runtime/tla/index.ts';
+import type { SlotValues } from '../model/internals.ts';
 import type { Invariants } from './invariants.ts';
 import type { LoggedSpec } from './logged-spec.ts';
 import type { Log } from './logs/log.ts';
@@ -9,7 +11,7 @@ import type { Explanation } from './search/explanation.ts';
 import { explanationOf } from './search/explanation.ts';
 
 /**
- * The first violation of an invariant in an explained run.
+ * The first violation of an invariant or a property in an explained run.
  *
  * A restart undoes lost steps only on their own node. Their messages and outputs never left it, but they stay in the
  * state, where a later receive may even take one for an equal message. In the spec, such a run is one that crashed
@@ -37,16 +39,31 @@ function firstViolation(
 ): { readonly violation: Violation; readonly lost: readonly BoundEvent[] } | undefined {
   const [first] = moves;
   if (start === undefined || first === undefined) return undefined;
-  const states = invariants.hold(start)
-    ? statesOf(start, moves, bound.parts, layout.sharedSize)
-    : [[first, start, 0] as const];
+  const violationAt = (
+    { logged, label }: BoundEvent,
+    explained: number,
+    state: SlotValues,
+    before?: SlotValues,
+  ): Violation => ({
+    ...logged.place,
+    process: logged.context.name,
+    label,
+    explained,
+    ...invariants.failure(state, before),
+  });
   const lost: BoundEvent[] = [];
-  for (const [{ event, change }, state, explained] of states) {
+  if (!invariants.hold(start, undefined)) return { violation: violationAt(first.event, 0, start), lost };
+  const before = start.slice();
+  for (const [{ event, change }, state, explained] of statesOf(
+    start,
+    moves,
+    bound.parts,
+    layout.sharedSize,
+  )) {
     if (event.restarted !== undefined) lost.push(...restarts.firstLost(event, change));
-    if (invariants.hold(state)) continue;
-    const { logged, label } = event;
-    const place = { ...logged.place, process: logged.context.name, label, explained };
-    return { violation: { ...place, ...invariants.failure(state) }, lost };
+    if (!invariants.hold(state, before))
+      return { violation: violationAt(event, explained, state, before), lost };
+    for (const slot of change.slots) before[slot] = state[slot] as Value;
   }
   return undefined;
 }

@@ -10,6 +10,7 @@ export { parseAssumptions } from '../config/assumptions.ts';
 export type { Assumptions, KnownDifference, RestartRules } from '../config/assumptions.ts';
 export { SpecCompiler, compileSpec } from './logged-spec.ts';
 export type { LoggedSpec } from './logged-spec.ts';
+export { compareDecimals } from './logs/decimals.ts';
 export { historiesOf } from './logs/histories.ts';
 export { LogProblem, accessName, loggedText, placeText, splitName, stepsOf } from './logs/log.ts';
 export type { Log, LogPlace, LoggedAccess, LoggedStep } from './logs/log.ts';
@@ -29,7 +30,7 @@ export type {
   LabelEvents,
   Reason,
 } from './report/report.ts';
-export { elementAt, entriesOf, entryFor, keyText, matchesJson, pathOf } from './steps/json-values.ts';
+export { elementAt, entryFor, keyText, matchesJson, pathOf } from './steps/json-values.ts';
 export { validateSteps } from './steps/validate-steps.ts';
 export { timelineOf } from './logs/timeline.ts';
 export type { TimelineEvent } from './logs/timeline.ts';

@@ -1,80 +1,117 @@
 import type { Value } from '../../runtime/tla/index.ts';
-import { TlaEvaluationError, toTlaString } from '../../runtime/tla/index.ts';
+import { TlaEvaluationError, asBoolean, toTlaString } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import { ExpressionProblem } from '../model/index.ts';
-import type { CompiledSpec, SlotValues } from '../model/internals.ts';
+import type { CompiledSafety, CompiledSpec, SlotValues } from '../model/internals.ts';
 import { Reasons } from '../model/internals.ts';
 import { quoted, shortened } from './report/reasons.ts';
 import type { Reason } from './report/report.ts';
 import type { Violation, Warnings } from './report/warnings.ts';
 
-/** Compiles a state function. Throws ExpressionProblem. */
-type Compile = (text: string) => (state: SlotValues) => Value;
+/** Its methods throw ExpressionProblem. */
+interface Compiler {
+  expression(text: string): (state: SlotValues) => Value;
+  safety(text: string): CompiledSafety;
+}
+
+/** A formula that is false, or that cannot be evaluated. */
+interface Fault {
+  /** `the invariant Safe` */
+  readonly subject: string;
+  readonly name: string;
+  readonly place: Parameters<Reasons['whyFalse']>[0];
+  readonly error?: TlaEvaluationError;
+}
 
 /** Invariants that scan a growing state can take far longer than the search. A mere warning is not worth that. */
 const lenientSeconds = 5;
 
-/** The invariants of a configuration, for the states of a behaviour that explains a run. */
+/**
+ * The invariants of a configuration, and the parts of its properties that hold in each state or step, for a behaviour that
+ * explains a run. Its methods take a state with the one before it, which an initial state lacks.
+ */
 export class Invariants {
   private readonly names: readonly string[];
   private readonly spec: CompiledSpec;
   /** Gives the index of the first false invariant, or "none". */
-  private readonly evaluate: (state: SlotValues) => Value;
+  private readonly evaluate: ((state: SlotValues) => Value) | undefined;
+  private readonly properties: readonly (CompiledSafety & { readonly name: string })[];
+  private readonly config: Config;
   private readonly warnings: Warnings;
   private millisecondsLeft: number;
 
-  private constructor(names: readonly string[], spec: CompiledSpec, compile: Compile, warnings: Warnings) {
+  /** Throws LogProblem. */
+  constructor(config: Config, spec: CompiledSpec, compiler: Compiler, warnings: Warnings) {
+    this.config = config;
     this.warnings = warnings;
     this.millisecondsLeft = warnings.isStrict ? Infinity : 1000 * lenientSeconds;
-    this.names = names;
     this.spec = spec;
+    const names = config.invariants.map(({ text }) => text);
     // Each expression costs a compilation of the spec, so there is only one.
     const arms = names.map((name, index) => `~${name} -> ${index}`);
-    this.evaluate = compile(`CASE ${arms.join(' [] ')} [] OTHER -> "none"`);
+    this.evaluate =
+      names.length === 0
+        ? undefined
+        : this.compiled('The invariants', () =>
+            compiler.expression(`CASE ${arms.join(' [] ')} [] OTHER -> "none"`),
+          );
+    this.names = this.evaluate === undefined ? [] : names;
+    this.properties = config.properties.flatMap(
+      ({ text: name }) =>
+        this.compiled(`The property ${name}`, () => ({ ...compiler.safety(name), name })) ?? [],
+    );
   }
 
-  /** Undefined if there are none to check. Throws LogProblem. */
-  static of(
-    config: Config,
-    spec: CompiledSpec,
-    compile: Compile,
-    warnings: Warnings,
-  ): Invariants | undefined {
-    const names = config.invariants.map(({ text }) => text);
-    try {
-      return names.length === 0 ? undefined : new Invariants(names, spec, compile, warnings);
-    } catch (error) {
-      if (!(error instanceof ExpressionProblem)) throw error;
-      const causes = error.diagnostics.map(({ message }) => message).join(' ');
-      warnings.add(config.source?.name ?? 'INVARIANTS', `The invariants cannot be checked. ${causes}`);
-      return undefined;
-    }
+  /** True if there is nothing to check. */
+  get isEmpty(): boolean {
+    return this.judged.length === 0;
   }
 
-  hold(state: SlotValues): boolean {
+  private get judged(): readonly string[] {
+    return [...this.names, ...this.properties.flatMap(({ name, parts }) => (parts.length > 0 ? name : []))];
+  }
+
+  /** Names the formulas of the configuration that are not judged, and those that a behaviour has kept. */
+  notes(wereKept: boolean): readonly string[] {
+    const { constraints, actionConstraints, postconditions, possible } = this.config;
+    const open = this.properties.filter(({ isWhole }) => !isWhole);
+    const whole = this.judged.filter((name) => open.every((property) => property.name !== name));
+    const unjudged = open.map(({ name, parts }) => (parts.length > 0 ? `a part of ${name}` : name));
+    const ignored = [...constraints, ...actionConstraints, ...postconditions, ...possible].map(
+      ({ text }) => text,
+    );
+    return [
+      wereKept && this.millisecondsLeft > 0 && whole.length > 0 && `The run satisfies ${whole.join(', ')}.`,
+      unjudged.length > 0 &&
+        `Not judged: ${unjudged.join(', ')}. Validation tests only properties of the forms P, []P and [][A]_v.`,
+      ignored.length > 0 && `Ignored, because only a search of the model uses them: ${ignored.join(', ')}.`,
+    ].filter((note) => note !== false);
+  }
+
+  hold(state: SlotValues, before: SlotValues | undefined): boolean {
     if (this.millisecondsLeft <= 0) return true;
     const begin = performance.now();
-    if (this.outcome(state) !== 'none') return false;
+    if (this.faultIn(state, before) !== undefined) return false;
     this.millisecondsLeft -= performance.now() - begin;
     if (this.millisecondsLeft <= 0)
       this.warnings.add(
-        this.names.join(', '),
+        this.judged.join(', '),
         `The invariants were checked only for ${lenientSeconds} seconds. --strict checks them on the whole run.`,
       );
     return true;
   }
 
-  /** Explains a state in which the invariants do not hold. */
-  failure(state: SlotValues): Pick<Violation, 'summary' | 'reasons'> {
-    const outcome = this.outcome(state);
+  /** Explains a state or a step for which `hold` is false. */
+  failure(state: SlotValues, before: SlotValues | undefined): Pick<Violation, 'summary' | 'reasons'> {
+    const { subject, name, place: when, error } = this.faultIn(state, before) as Fault;
     const base = { place: undefined, condition: undefined, choices: [] };
-    if (outcome instanceof TlaEvaluationError)
+    if (error !== undefined)
       return {
-        summary: 'an invariant cannot be evaluated after this event',
-        reasons: [{ ...base, message: outcome.message.replace(/\s+/g, ' ') }],
+        summary: `${subject} cannot be evaluated after this event`,
+        reasons: [{ ...base, message: error.message.replace(/\s+/g, ' ') }],
       };
-    const name = this.names[outcome as number] as string;
-    const part = Reasons.of(this.spec, { formula: name })?.whyFalse('initial', state);
+    const from = when === 'step' ? (before as SlotValues) : state;
+    const part = Reasons.of(this.spec, { formula: name })?.whyFalse(when, from, state);
     let reason: Reason = { ...base, message: `${name} is FALSE` };
     if (part !== undefined) {
       const { text, place } = quoted(part.span);
@@ -82,15 +119,44 @@ export class Invariants {
       const where = values.length === 0 ? '' : ` where ${values.join(', ')}`;
       reason = { ...base, place, message: `${text} is ${toTlaString(part.value)}${where}` };
     }
-    return { summary: `the run violates the invariant ${name}`, reasons: [reason] };
+    return { summary: `the run violates ${subject}`, reasons: [reason] };
   }
 
-  private outcome(state: SlotValues): Value | TlaEvaluationError {
+  private faultIn(state: SlotValues, before: SlotValues | undefined): Fault | undefined {
+    let subject = 'an invariant';
     try {
-      return this.evaluate(state);
+      const name = this.names[this.evaluate?.(state) as number];
+      if (name !== undefined) return { subject: `the invariant ${name}`, name, place: 'initial' };
+      for (const { name, parts } of this.properties) {
+        subject = `the property ${name}`;
+        for (const { kind, evaluate } of parts) {
+          if (kind === (before === undefined ? 'step' : 'initially')) continue;
+          if (asBoolean(evaluate(kind === 'step' ? (before as SlotValues) : state, state))) continue;
+          return {
+            subject,
+            name,
+            place: kind === 'step' ? kind : before === undefined ? 'initial' : 'later',
+          };
+        }
+      }
+      return undefined;
     } catch (error) {
-      if (error instanceof TlaEvaluationError) return error;
+      if (error instanceof TlaEvaluationError) return { subject, name: '', place: 'initial', error };
       throw error;
+    }
+  }
+
+  private compiled<T>(subject: string, compile: () => T): T | undefined {
+    try {
+      return compile();
+    } catch (error) {
+      if (!(error instanceof ExpressionProblem)) throw error;
+      const causes = error.diagnostics.map(({ message }) => message).join(' ');
+      this.warnings.add(
+        this.config.source?.name ?? 'configuration',
+        `${subject} cannot be checked. ${causes}`,
+      );
+      return undefined;
     }
   }
 }

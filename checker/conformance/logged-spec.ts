@@ -3,7 +3,14 @@ import { checkWithUnits, errorAt, specDigest } from '../../compiler/internals.ts
 import type { Value } from '../../runtime/tla/index.ts';
 import { makeSet, sameValue, toTlaString } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
-import type { LoadedProgram, MachineSpec, Population, ProcessPlace, Program } from '../model/internals.ts';
+import type {
+  CompiledSafety,
+  LoadedProgram,
+  MachineSpec,
+  Population,
+  ProcessPlace,
+  Program,
+} from '../model/internals.ts';
 import { CompiledSpec, FrontEnd, populationOf } from '../model/internals.ts';
 import type { LoggedContext } from './logs/log.ts';
 import { withNarrowedReads, withRangeMacros, withValidateOperators } from './search/yielded-choices.ts';
@@ -25,6 +32,8 @@ export interface LoggedSpec extends MachineSpec {
   readonly constantsByName: ReadonlyMap<string, Value>;
   /** Compiles a state function. Throws ExpressionProblem. */
   expression(text: string): (state: readonly Value[]) => Value;
+  /** See `CompiledSpec.safety`. */
+  safety(text: string): CompiledSafety;
   /** Compiles the sections again, to report their choices, their false conditions and their blocked accesses. */
   detailed(): LoadedProgram;
 }
@@ -84,6 +93,7 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
   const wrongTypes = population === undefined ? [] : compiled.wrongTypes(program);
   if (wrongTypes.length > 0) return { value: undefined, diagnostics: [...diagnostics, ...wrongTypes] };
   const expressions = new Map<string, ReturnType<CompiledSpec['expression']>>();
+  const properties = new Map<string, CompiledSafety>();
   let digest: string | undefined;
   const processes = (population?.places ?? []).map(({ declaration, self = false }) => ({
     archetype: layout.declarations[declaration]?.body.name ?? '',
@@ -101,6 +111,11 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
         const evaluate = expressions.get(text) ?? compiled.expression(text, { program, population });
         expressions.set(text, evaluate);
         return (state) => evaluate(state, state);
+      },
+      safety: (text) => {
+        const safety = properties.get(text) ?? compiled.safety(text, { program, population });
+        properties.set(text, safety);
+        return safety;
       },
       detailed: () => {
         const { value } = compiled.program({ notesChoices: true, notesRefusals: true });

@@ -2,7 +2,7 @@ import type { Assumptions } from '../config/assumptions.ts';
 import { LogProblem } from './logs/log.ts';
 
 export interface ValidationOptions extends Assumptions {
-  /** Also fails on a violated invariant, on an inferred step that `unlogged` does not name, and on a key that names a variable. */
+  /** Also fails on a violated invariant or property, on an inferred step that `unlogged` does not name, and on a key that names a variable. */
   readonly strict?: boolean | undefined;
   /** Accepts a run of which only a part can be judged, for example because a log is missing. */
   readonly partial?: boolean | undefined;

@@ -127,7 +127,7 @@ export function validateLogs(
 ): ConformanceReport {
   const begin = performance.now();
   const warnings = new Warnings(options.strict);
-  const invariants = Invariants.of(spec.config, spec.compiled, (text) => spec.expression(text), warnings);
+  const invariants = new Invariants(spec.config, spec.compiled, spec, warnings);
   const explanation = explanationOf(spec, logs, options);
   const { runner, bound, restarts, initial, judged, limit } = explanation;
   const { result, moves, start, prefixes, blamed, gaveUpAssuming = false } = explanation;
@@ -163,7 +163,7 @@ export function validateLogs(
         : []),
     ],
   }[result];
-  const broken = invariants && brokenInvariant(invariants, spec, explanation, options);
+  const broken = invariants.isEmpty ? undefined : brokenInvariant(invariants, spec, explanation, options);
   const violation = unsafe ?? failureInSpec(bound.histories, tally.events) ?? warnings.fatal(broken);
   const assumed = moves.filter(({ event }) => event.isAssumed);
   const report = reportOf({
@@ -191,6 +191,7 @@ export function validateLogs(
         ({ event: { logged } }) =>
           `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
       ),
+      ...invariants.notes(result === 'conforms' && judged > 0 && broken === undefined),
       ...(gaveUpAssuming ? [assumedStepsNote] : []),
       ...doubts,
     ],

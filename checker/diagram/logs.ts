@@ -9,6 +9,7 @@ import {
   rotatedTogether,
   splitName,
   stepsOf,
+  compareDecimals,
   timelineOf,
 } from '../conformance/index.ts';
 import type { ConformanceReport, Difference, Log, LoggedAccess, LoggedStep } from '../conformance/index.ts';
@@ -147,7 +148,7 @@ function drawSteps(logs: readonly Log[], failure: Difference | undefined, spec: 
         return { step, order: sequence ?? position };
       });
     })
-    .sort((a, b) => a.order - b.order)
+    .sort((a, b) => compareDecimals(a.order, b.order))
     .map(({ step }) => {
       const { process = step.place.file } = step;
       return { ...step, name: typeof process === 'string' ? process : JSON.stringify(process) };

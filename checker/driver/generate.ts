@@ -1,4 +1,4 @@
-import { toItf, traceOf, traceToItf } from '../trace/index.ts';
+import { itfWith, toItf, traceOf, uniformWriters, withTextMeta } from '../trace/index.ts';
 import { Coverage } from './coverage.ts';
 import type { Run } from './driver.ts';
 import type { Outcome, SpecState, Transition, TransitionGraph } from './graph.ts';
@@ -50,23 +50,39 @@ export function* stepLogFiles(graph: TransitionGraph, paths: readonly GeneratedP
 
 const [actionTaken, nondetPicks] = ['mbt::actionTaken', 'mbt::nondetPicks'];
 
-/** Yields the text of each path in ITF. Actions and arguments are two more variables, as in `quint run --mbt`. */
-export function* itfFiles({ model }: TransitionGraph, paths: readonly GeneratedPath[]): Generator<string> {
-  const names = new Set(paths.flatMap(({ moves }) => moves.flatMap(({ call }) => [...call.args.keys()])));
+/**
+ * Yields the text of each path in ITF. Actions and arguments are two more variables, as in `quint run --mbt`. With
+ * `isUniform`, each variable and each argument keeps one form in all paths.
+ */
+export function* itfFiles(
+  graph: TransitionGraph,
+  paths: readonly GeneratedPath[],
+  isUniform = false,
+): Generator<string> {
+  const { model } = graph;
+  const allMoves = paths.flatMap(({ moves }) => moves);
+  const allStates = new Set<Outcome>([...paths.map(({ start }) => start), ...allMoves.map(targetOf)]);
+  const variables = isUniform
+    ? uniformWriters([...allStates].map((state) => graph.variablesIn(state)))
+    : undefined;
+  const args = isUniform ? uniformWriters(allMoves.map(({ call }) => call.args)) : undefined;
+  const names = new Set(allMoves.flatMap(({ call }) => [...call.args.keys()]));
   const picksOf = (move: Transition | undefined): unknown =>
     Object.fromEntries(
       [...names].sort().map((name) => {
         const value = move?.call.args.get(name);
         return [
           name,
-          value === undefined ? { tag: 'None', value: { '#tup': [] } } : { tag: 'Some', value: toItf(value) },
+          value === undefined
+            ? { tag: 'None', value: { '#tup': [] } }
+            : { tag: 'Some', value: (args?.get(name) ?? toItf)(value) },
         ];
       }),
     );
   for (const { start, moves } of paths) {
     const states = [start, ...moves.map(targetOf)].map(({ values }) => model.stateOf(values));
     const path = { states, steps: moves.map(({ step }) => step), end: undefined };
-    const itf = traceToItf(traceOf(model, path, { result: 'walk', violated: undefined }));
+    const itf = itfWith(traceOf(model, path, { result: 'walk', violated: undefined }), variables);
     const withActions = itf.states.map((state, index) => {
       const move = moves[index - 1];
       return {
@@ -77,7 +93,7 @@ export function* itfFiles({ model }: TransitionGraph, paths: readonly GeneratedP
       };
     });
     const vars = [...itf.vars, actionTaken, nondetPicks];
-    yield `${JSON.stringify({ ...itf, vars, states: withActions }, modelValuesAsStrings)}\n`;
+    yield `${JSON.stringify(withTextMeta({ ...itf, vars, states: withActions }), modelValuesAsStrings)}\n`;
   }
 }
 

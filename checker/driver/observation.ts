@@ -3,18 +3,10 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { TlaObject, TlaRecord, TlaTuple, isFunctionLike, toTlaString } from '../../runtime/tla/index.ts';
 import { suggestion } from '../config/assumptions.ts';
 import type { LogPlace } from '../conformance/index.ts';
-import {
-  LogProblem,
-  elementAt,
-  entriesOf,
-  entryFor,
-  keyText,
-  matchesJson,
-  pathOf,
-} from '../conformance/index.ts';
+import { LogProblem, elementAt, entryFor, keyText, matchesJson, pathOf } from '../conformance/index.ts';
 import { CheckerError } from '../errors.ts';
 import type { SlotValues } from '../model/internals.ts';
-import { argument } from '../trace/index.ts';
+import { argument, entriesOf } from '../trace/index.ts';
 import type { Outcome, TransitionGraph } from './graph.ts';
 import { dataOf } from './plain-data.ts';
 

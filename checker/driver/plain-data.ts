@@ -9,7 +9,8 @@ import {
   isFunctionLike,
   toTlaString,
 } from '../../runtime/tla/index.ts';
-import { entriesOf, keyText } from '../conformance/index.ts';
+import { keyText } from '../conformance/index.ts';
+import { entriesOf } from '../trace/index.ts';
 
 /** `json` has arrays for Sets and objects for Maps, as step logs do. */
 export type Notation = 'plain' | 'json';

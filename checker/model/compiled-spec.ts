@@ -37,6 +37,8 @@ import type { SlotValues } from './model.ts';
 import type { BoundSpec, FrontEnd } from './plan/front-end.ts';
 import type { NotedActions } from './plan/noted-calls.ts';
 import { bodyOf } from './plan/plan.ts';
+import type { SafetyParts } from './plan/safety-parts.ts';
+import { safetyParts } from './plan/safety-parts.ts';
 import { tlcIntegers } from './plan/tlc-integers.ts';
 import { Unfolding } from './plan/unfold.ts';
 
@@ -77,6 +79,15 @@ export interface LoadedProgram extends ModelProgram {
 export interface Processes {
   readonly population: Population;
   readonly program: Program;
+}
+
+type Evaluate = (before: SlotValues, after: SlotValues) => Value;
+
+export interface CompiledSafety extends Pick<SafetyParts, 'isWhole'> {
+  readonly parts: readonly {
+    readonly kind: SafetyParts['parts'][number]['kind'];
+    readonly evaluate: Evaluate;
+  }[];
 }
 
 /** A spec whose constants have values. */
@@ -198,7 +209,7 @@ export class CompiledSpec implements MachineSpec {
   }
 
   /** Compiles a state function or an action. Throws ExpressionProblem. */
-  expression(text: string, processes: Processes): (before: SlotValues, after: SlotValues) => Value {
+  expression(text: string, processes: Processes): Evaluate {
     const { spec, core } = this.withExpression(text);
     if (spec.levels.of(core) > levelOf.action)
       throw new ExpressionProblem(text, [
@@ -206,11 +217,31 @@ export class CompiledSpec implements MachineSpec {
           hint: 'Use a state function or an action.',
         }),
       ]);
-    const expressions = [{ core: spec.unfolding.actions(core), bound: [] }];
-    const [code] = taken(text, spec.program({ expressions, withBodies: false })).program.expressions;
-    if (code === undefined) throw new Error('model: an expression without code');
+    return this.evaluators(text, spec, [core], processes)[0] as Evaluate;
+  }
+
+  /** Compiles the parts of a property that a finite behaviour can be tested for. Throws ExpressionProblem. */
+  safety(text: string, processes: Processes): CompiledSafety {
+    const { spec, core } = this.withExpression(text);
+    const { parts, isWhole } = safetyParts(core, spec.levels, spec.unfolding);
+    const cores = parts.map((part) => part.core);
+    const evaluators = parts.length === 0 ? [] : this.evaluators(text, spec, cores, processes);
+    return {
+      parts: parts.map(({ kind }, index) => ({ kind, evaluate: evaluators[index] as Evaluate })),
+      isWhole,
+    };
+  }
+
+  private evaluators(
+    text: string,
+    spec: CompiledSpec,
+    cores: readonly Core[],
+    processes: Processes,
+  ): readonly Evaluate[] {
+    const expressions = cores.map((core) => ({ core: spec.unfolding.actions(core), bound: [] }));
+    const { program } = taken(text, spec.program({ expressions, withBodies: false }));
     const machine = spec.newMachine(processes, this.newOracle(processes));
-    return (before, after) => machine.evaluate(code, before, after);
+    return program.expressions.map((code) => (before, after) => machine.evaluate(code, before, after));
   }
 }
 

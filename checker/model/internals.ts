@@ -1,6 +1,6 @@
 /** The model's machinery, for log validation, which runs single sections instead of whole steps. */
 export { CompiledSpec } from './compiled-spec.ts';
-export type { LoadedProgram } from './compiled-spec.ts';
+export type { CompiledSafety, LoadedProgram } from './compiled-spec.ts';
 export type { SlotValues } from './model.ts';
 export { Machine, force, noInitialState } from './machine/machine.ts';
 export type { MachineSpec, ProcessPlace } from './machine/machine.ts';

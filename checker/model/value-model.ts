@@ -1,6 +1,7 @@
 import type { NotedChoice, Span } from '../../compiler/internals.ts';
 import type { TlaTuple, Value } from '../../runtime/tla/index.ts';
 import { asBoolean } from '../../runtime/tla/index.ts';
+import type { CompiledSafety } from './compiled-spec.ts';
 import type { Engine } from './engine.ts';
 import { recorderOf } from './engine.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
@@ -132,5 +133,10 @@ export class ValueModel {
   expression(text: string): (state: SlotValues) => Value {
     const evaluate = this.parts.spec.expression(text, this.parts);
     return (state) => evaluate(state, state);
+  }
+
+  /** See `CompiledSpec.safety`. */
+  safety(text: string): CompiledSafety {
+    return this.parts.spec.safety(text, this.parts);
   }
 }

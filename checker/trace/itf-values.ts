@@ -18,6 +18,7 @@ import { readNotation } from './notation.ts';
 export type ItfValue =
   | boolean
   | string
+  | readonly ItfValue[]
   | { readonly '#bigint': string }
   | { readonly '#tup': readonly ItfValue[] }
   | { readonly '#set': readonly ItfValue[] }
@@ -26,7 +27,7 @@ export type ItfValue =
   | { readonly [field: string]: ItfValue };
 
 /** Larger sets and functions are written in TLA+ notation, as `#unserializable`. */
-const mostElements = 100_000;
+export const mostElements = 100_000;
 
 /**
  * Converts a value to ITF. Sequences become `#tup`, and all integers `#bigint`, as the format recommends. Model values
@@ -51,9 +52,11 @@ function functionToItf(f: TlaFunctionLike): ItfValue {
   if (f instanceof TlaRecord && f.shape.names.every((name) => !name.startsWith('#'))) {
     return Object.fromEntries(f.shape.names.map((name, i) => [name, toItf(f.valueAt(i))]));
   }
-  const entries: (readonly [ItfValue, ItfValue])[] = [];
-  for (let i = 0; i < f.size; i++) entries.push([toItf(f.keyAt(i)), toItf(f.valueAt(i))]);
-  return { '#map': entries };
+  return { '#map': entriesOf(f).map(([key, value]) => [toItf(key), toItf(value)] as const) };
+}
+
+export function entriesOf(f: TlaFunctionLike): readonly (readonly [Value, Value])[] {
+  return Array.from({ length: f.size }, (_, index) => [f.keyAt(index), f.valueAt(index)]);
 }
 
 /** Reads any ITF value, including integers written as plain JSON numbers. Throws TraceFormatError. */

@@ -4,6 +4,8 @@ import type { ItfValue } from './itf-values.ts';
 import { fromItf, toItf } from './itf-values.ts';
 import { jsonFault, readEnd, readStep } from './json.ts';
 import type { JsonReader } from './json-reader.ts';
+import type { ItfWriter } from './quint-values.ts';
+import { uniformWriter } from './quint-values.ts';
 import type { RecordedState, RecordedTrace } from './recorded.ts';
 import type { WritableTrace, TraceState, TraceStep } from './trace.ts';
 import { violationKinds } from './trace.ts';
@@ -17,7 +19,42 @@ export interface ItfTrace {
   readonly states: readonly Readonly<Record<string, unknown>>[];
 }
 
-export function traceToItf(trace: WritableTrace): ItfTrace {
+type Variables = ReadonlyMap<string, Value>;
+
+/** With `quint`, Quint's tools can read the result: `#meta` has only strings, and each variable keeps one form. */
+export function traceToItf(
+  trace: WritableTrace,
+  { quint = false }: { readonly quint?: boolean | undefined } = {},
+): ItfTrace {
+  if (!quint) return itfWith(trace);
+  const shown = trace.states.map(hasAliasThroughout(trace) ? aliasValues : ({ values }) => values);
+  return withTextMeta(itfWith(trace, uniformWriters(shown as Variables[])));
+}
+
+/** A writer for each name that keeps one form in all these states. */
+export function uniformWriters(states: readonly Variables[]): ReadonlyMap<string, ItfWriter> {
+  const names = new Set(states.flatMap((state) => [...state.keys()]));
+  return new Map(
+    [...names].map((name) => [name, uniformWriter(states.flatMap((state) => state.get(name) ?? []))]),
+  );
+}
+
+/** The Rust crate `itf` refuses a file whose `#meta` has other values than strings, except for a state's `index`. */
+export function withTextMeta(itf: ItfTrace): ItfTrace {
+  const textsOf = (meta: object): ItfTrace['#meta'] =>
+    Object.fromEntries(
+      Object.entries(meta)
+        .filter(([, value]) => value !== null)
+        .map(([key, value]) => [
+          key,
+          key === 'index' || typeof value === 'string' ? value : JSON.stringify(value),
+        ]),
+    );
+  const states = itf.states.map((state) => ({ ...state, '#meta': textsOf(state['#meta'] as object) }));
+  return { ...itf, '#meta': textsOf(itf['#meta']), states };
+}
+
+export function itfWith(trace: WritableTrace, writers?: ReadonlyMap<string, ItfWriter>): ItfTrace {
   const { end } = trace;
   const last = trace.states.length - 1;
   const loop = end?.kind === 'lasso' ? end.backTo : end?.kind === 'stuttering' ? last : undefined;
@@ -37,20 +74,31 @@ export function traceToItf(trace: WritableTrace): ItfTrace {
     states: trace.states.map((state, index) => {
       const alias = aliasValues(state);
       const step = metaOf(state.step);
-      // Replay needs the real variables.
-      if (isAliased && alias !== undefined)
-        return { '#meta': { index, step, variables: itfValues(state.values) }, ...itfValues(alias) };
-      const besides = alias === undefined ? {} : { alias: itfValues(alias) };
-      return { '#meta': { index, step, ...besides }, ...itfValues(state.values) };
+      const exact = itfValues(state.values);
+      // Replay needs the real variables, and the `writers` turn model values into strings.
+      const isInexact =
+        isAliased || (writers !== undefined && JSON.stringify(exact).includes('"#unserializable"'));
+      const besides = {
+        ...(isInexact && { variables: exact }),
+        ...(!isAliased && alias !== undefined && { alias: itfValues(alias) }),
+      };
+      const shown = isAliased && alias !== undefined ? alias : state.values;
+      return {
+        '#meta': { index, step, ...besides },
+        ...(isAliased || writers ? itfValues(shown, writers) : exact),
+      };
     }),
   };
 }
 
-function itfValues(values: ReadonlyMap<string, Value>): Readonly<Record<string, ItfValue>> {
-  return Object.fromEntries([...values].map(([name, value]) => [name, toItf(value)]));
+function itfValues(
+  values: Variables,
+  writers?: ReadonlyMap<string, ItfWriter>,
+): Readonly<Record<string, ItfValue>> {
+  return Object.fromEntries([...values].map(([name, value]) => [name, (writers?.get(name) ?? toItf)(value)]));
 }
 
-function aliasValues({ alias }: TraceState): ReadonlyMap<string, Value> | undefined {
+function aliasValues({ alias }: TraceState): Variables | undefined {
   return alias === undefined || 'error' in alias ? undefined : alias.values;
 }
 
@@ -75,7 +123,7 @@ function metaOf(step: TraceStep | undefined): Readonly<Record<string, unknown>> 
 }
 
 /**
- * The inverse of traceToItf. Traces from other tools are rejected, because they name no steps and no violation. Throws
+ * The inverse of traceToItf, in both forms. Traces from other tools are rejected, because they name no steps and no violation. Throws
  * TraceFormatError.
  */
 export function traceFromItf(root: JsonReader): RecordedTrace {
@@ -93,15 +141,15 @@ export function traceFromItf(root: JsonReader): RecordedTrace {
     result: meta.field('result').oneOf(violationKinds),
     violated: meta.field('violated').textIfThere(),
     states,
-    end: readEnd(meta.field('end'), states.length),
+    end: readEnd(meta.field('end').unquoted(), states.length),
   };
 }
 
 function readState(state: JsonReader, variables: readonly string[]): RecordedState {
   const meta = state.field('#meta');
-  const hidden = meta.isAbsent ? meta : meta.field('variables');
+  const hidden = meta.isAbsent ? meta : meta.field('variables').unquoted();
   return {
-    step: meta.isAbsent ? undefined : readStep(meta.field('step')),
+    step: meta.isAbsent ? undefined : readStep(meta.field('step').unquoted()),
     values: new Map(
       hidden.isAbsent
         ? variables.map((name) => [name, fromItf(state.field(name))])

@@ -26,6 +26,15 @@ export class JsonReader {
     return this.isAbsent ? undefined : this.text();
   }
 
+  /** The JSON inside a string, or any other value as it is. */
+  unquoted(): JsonReader {
+    try {
+      return typeof this.value === 'string' ? new JsonReader(JSON.parse(this.value), this.path) : this;
+    } catch {
+      return this.fail('an object, or its JSON in a string');
+    }
+  }
+
   oneOf<T extends string>(allowed: readonly T[]): T {
     return allowed.find((value) => value === this.value) ?? this.fail(`one of ${allowed.join(', ')}`);
   }

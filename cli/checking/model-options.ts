@@ -35,6 +35,7 @@ export interface ModelArguments extends ClaimArguments {
   readonly warnings: boolean | undefined;
   readonly json: boolean;
   readonly itf: string | undefined;
+  readonly quint: boolean | undefined;
   readonly 'trace-tla': string | undefined;
   readonly html: string | undefined;
 }
@@ -99,10 +100,11 @@ export function withModelOptions<T>(yargs: Argv<T>): Argv<T & ModelArguments> {
     .group(['trace-expr', 'minimize', 'statistics', 'coverage', 'warnings', 'json'], 'What to print:');
   return checked
     .option('itf', textOption("Write the trace to this file, in Apalache's Informal Trace Format"))
+    .option('quint', flag("With --itf: write the form that Quint's tools read"))
     .option(
       'trace-tla',
       textOption('Write the trace to this .tla file, as a module, with a .cfg file beside it'),
     )
     .option('html', textOption('Write the trace to this file, as an HTML page'))
-    .group(['itf', 'trace-tla', 'html'], 'Files to write:');
+    .group(['itf', 'quint', 'trace-tla', 'html'], 'Files to write:');
 }

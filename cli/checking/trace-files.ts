@@ -13,12 +13,14 @@ import { refusePageFile, writePage } from './page-file.ts';
 /** Output files for a trace. */
 export interface TraceFiles {
   readonly itf: string | undefined;
+  readonly quint?: boolean | undefined;
   readonly traceTla: string | undefined;
   readonly html: string | undefined;
 }
 
 /** Rejects output files that cannot or must not be written, before the search starts. Throws InputProblem and UsageError. */
-export function refuseTraceFiles({ itf, traceTla, html }: TraceFiles, terminal: Terminal): void {
+export function refuseTraceFiles({ itf, quint, traceTla, html }: TraceFiles, terminal: Terminal): void {
+  if (quint === true && itf === undefined) throw new UsageError('--quint needs --itf FILE');
   if (itf !== undefined) refuseOutput(resolve(terminal.workingDirectory, itf), itf);
   if (html !== undefined) refusePageFile(html, terminal);
   if (traceTla === undefined) return;
@@ -39,7 +41,7 @@ export function writeTraceFiles(
   trace: WritableTrace | undefined,
   { message, explanation, notes }: CheckReport,
   { recipe }: PreparedModel,
-  { itf, traceTla, html }: TraceFiles,
+  { itf, quint, traceTla, html }: TraceFiles,
   terminal: Terminal,
 ): void {
   if (trace === undefined) {
@@ -54,7 +56,7 @@ export function writeTraceFiles(
   }
   if (itf !== undefined) {
     const path = resolve(terminal.workingDirectory, itf);
-    writeAtomically(path, `${JSON.stringify(traceToItf(trace), undefined, 1)}\n`);
+    writeAtomically(path, `${JSON.stringify(traceToItf(trace, { quint }), undefined, 1)}\n`);
   }
   if (traceTla !== undefined) {
     const path = resolve(terminal.workingDirectory, traceTla);

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { counterConfig, counterSpec, folderWith, jsonOf } from './check-spec.ts';
@@ -22,6 +22,25 @@ describe('mpcal-ts check --replay', () => {
       'The trace is a behaviour of the spec and reproduces the violation: invariant InRange',
     );
     expect((await jsonOf(folder, ...args)).report).toMatchObject({ result: 'invariant', traceLength: 9 });
+  });
+
+  it('reads the form for Quint, which has strings for model values and in #meta', async () => {
+    const body = "CONSTANTS a, b\nVARIABLE x\nInit == x = a\nNext == x' \\in {a, b}\nSettles == <>[](x = a)";
+    const folder = folderWith({
+      'M.tla': `---- MODULE M ----\n${body}\n====`,
+      'M.cfg': 'INIT Init NEXT Next CONSTANTS a = a b = b PROPERTY Settles',
+    });
+    const { code } = await runIn(folder, 'check', 'M.tla', '--itf', 'trace.json', '--quint');
+    const text = expect.any(String) as unknown;
+    expect(JSON.parse(readFileSync(join(folder, 'trace.json'), 'utf8'))).toMatchObject({
+      '#meta': { end: text },
+      states: [{ x: 'a' }, { x: 'b', '#meta': { index: 1, step: text } }],
+    });
+    const replayed = await runIn(folder, 'check', 'M.tla', '--replay', 'trace.json');
+    expect([replayed.code, replayed.out]).toEqual([
+      code,
+      expect.stringContaining('reproduces the violation'),
+    ]);
   });
 
   it('reports a trace that the spec no longer allows', async () => {

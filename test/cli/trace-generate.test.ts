@@ -110,6 +110,39 @@ describe('trace generate', () => {
     });
   });
 
+  it('ITF has only strings in #meta, and with --quint one form for a variable in all paths', async () => {
+    const body =
+      "EXTENDS TLC\nVARIABLE f\nInit == f = <<>>\nNext == \\E k \\in {1, 2} : f' \\in {k :> TRUE, k :> FALSE}";
+    const folder = folderWith({ 'M.tla': `---- MODULE M ----\n${body}\n====` });
+    await runIn(folder, 'trace', 'generate', 'M.tla', '--format', 'itf', '--quint');
+    const texts = readdirSync(join(folder, 'paths')).map((name) =>
+      readFileSync(join(folder, 'paths', name), 'utf8'),
+    );
+    expect(texts.join()).toContain('"outcomes":"');
+    expect(texts.join()).not.toContain('null');
+    expect(new Set(texts.join().match(/"f":.{8}/g))).toEqual(new Set(['"f":{"#map":']));
+  });
+
+  it('validate reads a path that a logger has wrapped, with --step-key and --ignore-key', async () => {
+    const { texts } = await generate(poolSpec, '--const', 'Workers={a}');
+    const lines = texts.join().trim().split('\n');
+    const wrapped = lines.map((line) => `{"event": ${line.replace('{', '{"params": [1], ')}}`).join('\n');
+    const folder = folderWith({ 'M.tla': moduleOf(poolSpec), 'run.log': wrapped });
+    const args = [
+      'trace',
+      'validate',
+      'M.tla',
+      'run.log',
+      '--const',
+      'Workers={a}',
+      '--strict',
+      '--step-key',
+      'event',
+    ];
+    expect((await runIn(folder, ...args)).error).toContain('--ignore-key params');
+    expect((await runIn(folder, ...args, '--ignore-key', 'params')).out).toContain('explains all 3 events');
+  });
+
   it('a folder with files is left alone', async () => {
     const folder = folderWith({ 'M.tla': moduleOf(queueSpec) });
     const { code, error } = await runIn(folder, 'trace', 'generate', 'M.tla', '-o', '.');
@@ -119,6 +152,7 @@ describe('trace generate', () => {
 
   it.each([
     [['--format', 'json'], '--format: expected steps or itf, not json'],
+    [['--quint'], '--quint needs --format itf'],
     [['--seed', '2'], '--seed needs --walks N'],
     [['--step', 'Psuh'], '--step: M has no action or label Psuh. Did you mean Push?'],
     [['--max-transitions', '27'], 'M has more than 27 transitions.'],

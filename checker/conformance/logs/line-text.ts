@@ -1,3 +1,4 @@
+import { decimalOf } from './decimals.ts';
 import type { Fields } from './formats/fields.ts';
 import { isFields } from './formats/fields.ts';
 
@@ -5,18 +6,29 @@ import { isFields } from './formats/fields.ts';
 const stepKey = /(?:[{,]\s*['"\\]*|^['"])(?:action|label|vars)['"\\]*\s*:/;
 const mostBraces = 8;
 
+/** A string, a number, or a bracket of JSON. A colon after a string makes it a key. */
+const token = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*|[{}[\]]/g;
+const mayBeRounded = /[:,[]\s*-?(?:[\d.]{16}|[\d.]+[eE])/;
+
+/** A JSON object with its text. */
+export interface JsonObject {
+  readonly fields: Fields;
+  readonly text: string;
+}
+
 /** The JSON object on a line. Other text may surround it, such as a time and a level. */
-export function objectIn(text: string): Fields | undefined {
-  const end = text.lastIndexOf('}') + 1;
-  let start = text.indexOf('{');
+export function objectIn(line: string): JsonObject | undefined {
+  const end = line.lastIndexOf('}') + 1;
+  let start = line.indexOf('{');
   for (let tried = 0; tried < mostBraces && start >= 0 && start < end; tried += 1) {
-    const fields = parsed(text.slice(start, end));
+    const text = line.slice(start, end);
+    const fields = parsed(text);
     if (isFields(fields)) {
-      const around = text.slice(0, start) + text.slice(end);
+      const around = line.slice(0, start) + line.slice(end);
       // Otherwise the object is only a part of a damaged line.
-      return around === '' || !(around.includes('{"') || stepKey.test(around)) ? fields : undefined;
+      return around === '' || !(around.includes('{"') || stepKey.test(around)) ? { fields, text } : undefined;
     }
-    start = text.indexOf('{', start + 1);
+    start = line.indexOf('{', start + 1);
   }
   return undefined;
 }
@@ -27,6 +39,45 @@ function parsed(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** The fields, with a string for each number that `JSON.parse` has rounded. */
+export function exactFields({ fields, text }: JsonObject): Fields {
+  if (!mayBeRounded.test(text)) return fields;
+  const exact = text.replace(token, (own) => (/^[-\d]/.test(own) ? JSON.stringify(decimalOf(own)) : own));
+  return JSON.parse(exact) as Fields;
+}
+
+/** The keys that an object of the text has twice, each with the outermost key above it. `JSON.parse` keeps only the last. */
+export function repeatedKeys({ fields, text }: JsonObject): readonly (readonly [key: string, top: string])[] {
+  let written = 0;
+  for (const keyEnd = /"\s*:/g; keyEnd.test(text);) written += 1;
+  const objects: object[] = [fields];
+  for (const object of objects)
+    for (const part of Object.values(object) as unknown[]) {
+      if (!Array.isArray(object)) written -= 1;
+      if (typeof part === 'object' && part !== null) objects.push(part);
+    }
+  if (written === 0) return [];
+  const repeated: [string, string][] = [];
+  const open: Set<string>[] = [];
+  let top = '';
+  for (const [own, string = '', colon] of text.matchAll(token)) {
+    if (own === '{') open.push(new Set());
+    else if (own === '}') open.pop();
+    if (colon === undefined) continue;
+    const key = JSON.parse(string) as string;
+    if (open.length === 1) top = key;
+    if (open.at(-1)?.has(key) === true) repeated.push([key, top]);
+    open.at(-1)?.add(key);
+  }
+  return repeated;
+}
+
+/** The actions and variables in whatever looks like a step inside a JSON text, however often that was quoted. */
+export function namesOfSteps(text: string): readonly string[] {
+  const names = /\b(?:(?:action|label)['"\\]*\s*:\s*['"\\]+|vars['"\\]*\s*:\s*\{\s*['"\\]*)([\w.!]+)/g;
+  return [...new Set(Array.from(text.matchAll(names), ([, name = '']) => name))];
 }
 
 /** True if a line without an object may have been meant as an event, so that it must not be skipped. */

@@ -2,6 +2,7 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf, fullDigestOf } from '../../../runtime/tracing/index.ts';
 import type { LogPlace } from '../../config/json-fields.ts';
+import type { Decimal } from './decimals.ts';
 
 export { LogProblem, placeText } from '../../config/json-fields.ts';
 export type { LogPlace };
@@ -147,7 +148,7 @@ export interface LoggedStep {
   /** Values after the step, by variable or element. */
   readonly variables: Readonly<Record<string, unknown>>;
   /** Orders steps across files. */
-  readonly sequence: number | undefined;
+  readonly sequence: Decimal | undefined;
 }
 
 /** A key of a step log that validation ignores. The program may have meant it to be compared. */
@@ -155,6 +156,8 @@ export interface OtherKey {
   readonly key: string;
   /** The keys of its value, if that is an object. */
   readonly inner: readonly string[];
+  /** If its line is no step: the actions and variables that something like a step in its value names. */
+  readonly mentioned: readonly string[];
   /** The action of its line, if that has no `args`. */
   readonly action: string | undefined;
   /** The first such line. */

@@ -1,11 +1,14 @@
 import { traceFormat } from '../../../runtime/tracing/index.ts';
+import { decimalOf } from './decimals.ts';
 import type { Fields } from './formats/fields.ts';
 import { Interner, isFields } from './formats/fields.ts';
+import { printedLine } from './formats/envelopes.ts';
 import { pgoEvent } from './formats/pgo.ts';
 import { RecordedLines } from './formats/recorded.ts';
 import type { StepLine } from './formats/steps.ts';
-import { StepLines } from './formats/steps.ts';
-import { isCutOff, objectIn, resemblesEvent } from './line-text.ts';
+import { StepLines, isStepKey, refuseRepeatedKeys } from './formats/steps.ts';
+import type { JsonObject } from './line-text.ts';
+import { exactFields, isCutOff, objectIn, resemblesEvent } from './line-text.ts';
 import type { Log, LogPlace, LoggedStep } from './log.ts';
 import { LogProblem } from './log.ts';
 
@@ -16,6 +19,10 @@ export interface LogReaderOptions {
    */
   readonly toSteps?:
     ((line: string, place: LogPlace) => StepLine | readonly StepLine[] | undefined) | undefined;
+  /** For step logs: keys of the logger that are never read, even if they look like keys of a step or name a variable. */
+  readonly ignoredKeys?: readonly string[] | undefined;
+  /** For step logs: the key under which the logger puts each step, as an object or in a string. Dots lead inside. */
+  readonly stepKey?: string | undefined;
 }
 
 /** Reads the logs of one run: ours, PGo's, or step logs. Use one reader for all files of the run. Pure. */
@@ -104,9 +111,12 @@ export class LineParser {
     };
   }
 
-  private addText(text: string, place: LogPlace): void {
-    const fields = objectIn(text);
-    if (fields !== undefined) this.addFields(fields, place);
+  private addText(text: string, place: LogPlace, { stepKey } = this.options): void {
+    const object = objectIn(text);
+    const printed = object && printedLine(object.fields, place);
+    if (printed !== undefined) this.addText(printed.trim(), place, { stepKey });
+    else if (object !== undefined && stepKey !== undefined) this.addWrapped(object, stepKey, place);
+    else if (object !== undefined) this.addObject(object, place);
     else if (isCutOff(text)) {
       this.log.torn = place;
       this.isEventTorn = resemblesEvent(text);
@@ -114,7 +124,19 @@ export class LineParser {
     else this.skip(place);
   }
 
-  private addFields(fields: Fields, place: LogPlace): void {
+  private addWrapped(object: JsonObject, stepKey: string, place: LogPlace): void {
+    const fields = exactFields(object);
+    const path = Object.hasOwn(fields, stepKey) ? [stepKey] : stepKey.split('.');
+    const inner = path.reduce<unknown>((json, key) => (isFields(json) ? json[key] : undefined), fields);
+    const count = this.log.steps.length;
+    if (typeof inner === 'string') this.addText(inner.trim(), place, {});
+    else if (isFields(inner)) this.addStep(inner, place);
+    else this.addObject(object, place);
+    if (this.log.steps.length > count) refuseRepeatedKeys(object, (key) => key === path[0], place);
+  }
+
+  private addObject(object: JsonObject, place: LogPlace): void {
+    const { fields } = object;
     const { log, interner, recorded } = this;
     if (fields['format'] === traceFormat.format) {
       this.recorded = new RecordedLines(fields, place, interner);
@@ -134,11 +156,25 @@ export class LineParser {
         place,
         'The header of the recording is missing. Use the whole file, in its original order.',
       );
-    } else {
-      const step = this.stepLines.step(fields, place);
-      if (step === undefined) this.skip(place);
-      else log.steps.push(step);
-    }
+    } else if (this.addStep(exactFields(object), place))
+      refuseRepeatedKeys(
+        object,
+        (key) => isStepKey(key) && this.options.ignoredKeys?.includes(key) !== true,
+        place,
+      );
+  }
+
+  /** Returns false if the fields are no step. */
+  private addStep(fields: Fields, place: LogPlace): boolean {
+    const { ignoredKeys = [] } = this.options;
+    const read =
+      ignoredKeys.length === 0
+        ? fields
+        : Object.fromEntries(Object.entries(fields).filter(([key]) => !ignoredKeys.includes(key)));
+    const step = this.stepLines.step(read, place);
+    if (step === undefined) this.skip(place);
+    else this.log.steps.push(step);
+    return step !== undefined;
   }
 
   private addConverted(line: string, place: LogPlace): void {
@@ -158,6 +194,11 @@ export class LineParser {
           place,
           'toSteps must return steps with "label", "action" or "vars", or undefined.',
         );
+      if (typeof step.sequence === 'number' && Math.abs(step.sequence) > Number.MAX_SAFE_INTEGER)
+        throw new LogProblem(
+          place,
+          'toSteps gave a "seq" beyond 2^53, which has lost digits. Give a BigInt.',
+        );
       this.log.steps.push(step);
     }
   }
@@ -169,6 +210,7 @@ export class LineParser {
 }
 
 function asJson(_key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return decimalOf(String(value));
   if (value instanceof Map) return Object.fromEntries(value);
   return value instanceof Set ? [...value] : value;
 }

@@ -1,3 +1,5 @@
+import type { Decimal } from './decimals.ts';
+import { compareDecimals } from './decimals.ts';
 import type { Log } from './log.ts';
 import { LogProblem } from './log.ts';
 
@@ -34,7 +36,8 @@ export function rotatedTogether(logs: readonly Log[]): readonly (readonly Log[])
         throw new LogProblem(log.file, `${base}.${number + 1} is missing. Pass all parts of the log.`);
     }
     const files = group.map(({ log }) => log);
-    const first = ({ steps }: Log): number => steps[0]?.sequence ?? NaN;
-    return files.some((log) => Number.isNaN(first(log))) ? files : files.sort((a, b) => first(a) - first(b));
+    const first = ({ steps }: Log): Decimal | undefined => steps[0]?.sequence;
+    if (files.some((log) => first(log) === undefined)) return files;
+    return files.sort((a, b) => compareDecimals(first(a) as Decimal, first(b) as Decimal));
   });
 }

@@ -1,5 +1,5 @@
 import { isPlainMap, isPlainSet } from '../../../runtime/tla/host/plain.ts';
-import type { TlaFunctionLike, Value } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
 import {
   ModelValue,
   TlaObject,
@@ -11,6 +11,7 @@ import {
   sameValue,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { entriesOf } from '../../trace/index.ts';
 import { isFields, valueIn } from '../logs/formats/fields.ts';
 import type { LogPlace } from '../logs/log.ts';
 import { LogProblem } from '../logs/log.ts';
@@ -22,45 +23,59 @@ import { LogProblem } from '../logs/log.ts';
 export function matchesJson(value: Value, json: unknown, place: LogPlace): boolean {
   if (json === null) return value === defaultInitValue;
   if (Array.isArray(json)) {
-    if (value instanceof TlaSet) {
-      if (value.size > json.length) return false;
-      const elements = [...value];
+    if (value instanceof TlaSet)
       return (
-        elements.every((element) => json.some((item) => matchesJson(element, item, place))) &&
-        json.every((item) => elements.some((element) => matchesJson(element, item, place)))
+        value.size === json.length &&
+        pairUp([...value], json, (element, item) => matchesJson(element, item, place))
       );
-    }
     const tuple = isFunctionLike(value) ? value.evaluated() : undefined;
     return (
       tuple instanceof TlaTuple &&
       tuple.size === json.length &&
-      json.every((item, index) => matchesJson(tuple.valueAt(index), item, place))
+      // Unlike `every`, this visits the holes of a sparse array.
+      json.findIndex((item, index) => !matchesJson(tuple.valueAt(index), item, place)) < 0
     );
   }
   if (!isFields(json)) return value instanceof ModelValue ? toTlaString(value) === json : value === json;
   if (json instanceof TlaObject) return sameValue(value, json);
-  if (isPlainSet(json))
-    return value instanceof TlaSet && value.size === json.size && matchesJson(value, [...json], place);
+  if (isPlainSet(json)) return value instanceof TlaSet && matchesJson(value, [...json], place);
   if (isPlainMap(json))
     return (
       isFunctionLike(value) &&
       value.size === json.size &&
-      entriesOf(value).every(([key, part]) => {
-        const entry = entryFor(key, json, place);
-        return entry !== undefined && matchesJson(part, entry[1], place);
-      })
+      (entriesOf(value).every(([key]) => json.has(key))
+        ? entriesOf(value).every(([key, part]) => matchesJson(part, json.get(key), place))
+        : pairUp(entriesOf(value), [...json], (own, entry) =>
+            own.every((part, at) => matchesJson(part, entry[at], place)),
+          ))
     );
   if ('#tla' in json) return sameValue(value, valueIn(json['#tla'], '#tla', place));
   if (!isFunctionLike(value) || value.size !== Object.keys(json).length) return false;
   let byValue: ReadonlyMap<string, string> | undefined;
+  // The keys 1 and "1" are written alike, and must not share one entry.
+  const taken = new Set<string>();
   for (let index = 0; index < value.size; index += 1) {
     const own = value.keyAt(index);
     let key: string | undefined = keyText(own);
     if (!Object.hasOwn(json, key))
       key = typeof own === 'object' ? (byValue ??= keysByValue(json, place)).get(unquoted(own)) : undefined;
     if (key === undefined || !matchesJson(value.valueAt(index), json[key], place)) return false;
+    taken.add(key);
   }
-  return true;
+  return taken.size === value.size;
+}
+
+/** True if each value finds an item of its own. */
+function pairUp<T, Item>(
+  values: readonly T[],
+  items: readonly Item[],
+  matches: (value: T, item: Item) => boolean,
+): boolean {
+  const free = Array.from(items);
+  return values.every((value) => {
+    const index = free.findIndex((item) => matches(value, item));
+    return index >= 0 && free.splice(index, 1).length > 0;
+  });
 }
 
 /** The keys of an object that are in TLA+ notation, by our spelling of their values: `<<"a",b>>` by `<<a, b>>`. */
@@ -73,10 +88,6 @@ function keysByValue(json: object, place: LogPlace): ReadonlyMap<string, string>
       if (!(error instanceof LogProblem)) throw error;
     }
   return keys;
-}
-
-export function entriesOf(f: TlaFunctionLike): readonly (readonly [Value, Value])[] {
-  return Array.from({ length: f.size }, (_, index) => [f.keyAt(index), f.valueAt(index)]);
 }
 
 /** The entry of a Map whose key matches a value. */

@@ -1,3 +1,5 @@
+import type { Decimal } from '../logs/decimals.ts';
+import { compareDecimals } from '../logs/decimals.ts';
 import type { Log, LoggedStep } from '../logs/log.ts';
 import { LogProblem, stepsOf } from '../logs/log.ts';
 import { rotatedTogether } from '../logs/rotation.ts';
@@ -35,7 +37,8 @@ export function surveyOf(logs: readonly Log[]): Survey {
     // The files after one that was not read to its end do not continue it.
     const cut = group.findIndex(({ unread }) => unread !== undefined);
     const own = cut < 0 ? group : group.slice(0, cut + 1);
-    let [length, sequenced, previous] = [0, 0, -Infinity];
+    let [length, sequenced] = [0, 0];
+    let previous: Decimal = -Infinity;
     for (const step of stepsIn(own)) {
       const { label, args, sequence, place } = step;
       const isNew = label !== undefined && !labels.has(label);
@@ -43,7 +46,7 @@ export function surveyOf(logs: readonly Log[]): Survey {
       if ((isNew || kinds.size < mostKinds) && !kinds.has(kindOf(step))) kinds.set(kindOf(step), step);
       length += 1;
       if (sequence === undefined) continue;
-      if (sequence < previous)
+      if (compareDecimals(sequence, previous) < 0)
         throw new LogProblem(
           place,
           `"seq" goes backwards, from ${previous} to ${sequence}. Sort the lines by it.`,
@@ -71,7 +74,7 @@ export class LaneWindow<T extends { readonly logged: LoggedStep }> {
   private readonly steps: Iterator<LoggedStep>;
   private readonly lines: T[] = [];
   /** `sequenceFrom` for the first lines. */
-  private readonly sequences: number[] = [];
+  private readonly sequences: Decimal[] = [];
   private start = 0;
 
   constructor(lane: Lane, bind: (step: LoggedStep) => T) {
@@ -96,7 +99,7 @@ export class LaneWindow<T extends { readonly logged: LoggedStep }> {
   }
 
   /** The first sequence number from a line on, or Infinity if there is none. */
-  sequenceFrom(position: number): number {
+  sequenceFrom(position: number): Decimal {
     if (position >= this.lane.sequenced) return Infinity;
     const { sequences, start } = this;
     for (let ahead = start + sequences.length; position >= start + sequences.length; ahead += 1) {
@@ -104,7 +107,7 @@ export class LaneWindow<T extends { readonly logged: LoggedStep }> {
       const sequence = line === undefined ? Infinity : line.logged.sequence;
       while (sequence !== undefined && start + sequences.length <= ahead) sequences.push(sequence);
     }
-    return sequences[position - start] as number;
+    return sequences[position - start] as Decimal;
   }
 
   forgetBefore(position: number): void {

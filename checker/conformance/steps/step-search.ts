@@ -3,6 +3,8 @@ import { hashOf, secondHashOf } from '../../../runtime/tla/index.ts';
 import { StepFailure } from '../../model/index.ts';
 import type { Branch, SlotValues } from '../../model/internals.ts';
 import type { Invariants } from '../invariants.ts';
+import type { Decimal } from '../logs/decimals.ts';
+import { compareDecimals } from '../logs/decimals.ts';
 import type { ExplainedEvent } from '../report/tally.ts';
 import { Tally } from '../report/tally.ts';
 import type { StuckPrefix } from '../search/furthest-prefixes.ts';
@@ -20,9 +22,14 @@ export interface Point extends StuckPrefix {
   past: Point | Tally;
   /** No step has been taken yet. */
   readonly isInitial: boolean;
-  /** The first state on the way that violates an invariant, with the line that led to it. */
-  readonly violation:
-    { readonly state: SlotValues; readonly line: BoundStep; readonly count: number } | undefined;
+  /** The first state on the way that violates an invariant or a property, with the line that led to it. */
+  readonly violation: (Arrival & { readonly line: BoundStep; readonly count: number }) | undefined;
+}
+
+/** A state with the one before it, which an initial state lacks. */
+interface Arrival {
+  readonly state: SlotValues;
+  readonly before: SlotValues | undefined;
 }
 
 /** A point that the search could not leave, with the lines that may come next. */
@@ -41,7 +48,7 @@ export interface StepProblem {
   readonly binder: StepBinder;
   readonly survey: Survey;
   readonly unlogged: Unlogged;
-  readonly invariants: Invariants | undefined;
+  readonly invariants: Invariants;
 }
 
 export interface StepSearchSettings {
@@ -50,7 +57,7 @@ export interface StepSearchSettings {
   /** The most attempts without getting further in the logs. It bounds the memory. */
   readonly maxStalled: number;
   readonly acceptsKnownDifferences?: boolean;
-  /** Looks only for behaviours that satisfy the invariants. */
+  /** Looks only for behaviours that satisfy the invariants and the properties. */
   readonly keepsInvariants?: boolean;
 }
 
@@ -115,7 +122,10 @@ export class StepSearch {
     this.furthest = { count: 0, attempts: this.attempts };
     const explained = new Int32Array(survey.lanes.length);
     const start = { explained, count: 0, event: undefined, isInitial: true, violation: undefined };
-    return binder.values.initialStates().map((state) => ({ ...start, state, past: new Tally() }));
+    return binder.values
+      .initialStates()
+      .filter((state) => this.isAdmitted(state, undefined))
+      .map((state) => ({ ...start, state, past: new Tally() }));
   }
 
   private depthFirst(): Point | undefined {
@@ -169,19 +179,20 @@ export class StepSearch {
   /** The lines that may come next, with their lanes. */
   private ready({ explained }: Point): readonly (readonly [lane: number, line: BoundStep])[] {
     const heads: (readonly [number, BoundStep])[] = [];
-    let least = Infinity;
+    let least: Decimal = Infinity;
     this.windows.forEach((window, lane) => {
       const line = window.at(explained[lane] as number);
       if (line === undefined) this.finishedLanes.add(lane);
       else heads.push([lane, line]);
-      if (this.windows.length > 1) least = Math.min(least, window.sequenceFrom(explained[lane] as number));
+      const next = this.windows.length > 1 ? window.sequenceFrom(explained[lane] as number) : least;
+      if (compareDecimals(next, least) < 0) least = next;
     });
     if (heads.length <= 1) return heads;
     const share = (lane: number): number =>
       (explained[lane] as number) / (this.windows[lane]?.lane.length ?? 1);
     // The files cover the same time, so the one that lags is most likely next.
     return heads
-      .filter(([, { logged }]) => (logged.sequence ?? least) === least)
+      .filter(([, { logged }]) => compareDecimals(logged.sequence ?? least, least) === 0)
       .sort(([a], [b]) => share(a) - share(b));
   }
 
@@ -195,7 +206,8 @@ export class StepSearch {
     const visit = (reached: Reached): void => {
       const key = fingerprintOf(reached.state) + positions;
       const depth = reached.inferred.length;
-      if ((visited.get(key) ?? Infinity) <= depth || !this.isAdmitted(reached.state)) return;
+      if ((visited.get(key) ?? Infinity) <= depth) return;
+      if (reached.previous !== undefined && !this.isAdmitted(reached.state, reached.previous.state)) return;
       if (depth > this.settings.maxUnlogged) {
         this.wasBounded = true;
         return;
@@ -229,8 +241,8 @@ export class StepSearch {
     return found;
   }
 
-  private isAdmitted(state: SlotValues): boolean {
-    return this.settings.keepsInvariants !== true || this.problem.invariants?.hold(state) !== false;
+  private isAdmitted(state: SlotValues, before: SlotValues | undefined): boolean {
+    return this.settings.keepsInvariants !== true || this.problem.invariants.hold(state, before);
   }
 
   private *continuations(point: Point): Generator<Point> {
@@ -243,7 +255,7 @@ export class StepSearch {
           const wrong = contradicted(line, state);
           const known =
             this.settings.acceptsKnownDifferences === true ? wrong.flatMap(({ known }) => known ?? []) : [];
-          if (known.length < wrong.length || !this.isAdmitted(state)) continue;
+          if (known.length < wrong.length || !this.isAdmitted(state, reached.state)) continue;
           const { inferred } = reached;
           const next: Point = {
             explained: point.explained.with(lane, (point.explained[lane] as number) + 1),
@@ -282,12 +294,13 @@ export class StepSearch {
     last: SlotValues,
   ): Point['violation'] {
     const { invariants } = this.problem;
-    if (invariants === undefined || this.settings.keepsInvariants === true) return undefined;
-    const states = [last];
+    if (invariants.isEmpty || this.settings.keepsInvariants === true) return undefined;
+    const arrivals: Arrival[] = [{ state: last, before: reached.state }];
     for (let at: Reached | undefined = reached; at !== undefined; at = at.previous)
-      if (at.previous !== undefined || count === 0) states.unshift(at.state);
-    const state = states.find((each) => !invariants.hold(each));
-    return state && { state, line, count };
+      if (at.previous !== undefined || count === 0)
+        arrivals.unshift({ state: at.state, before: at.previous?.state });
+    const wrong = arrivals.find(({ state, before }) => !invariants.hold(state, before));
+    return wrong && { ...wrong, line, count };
   }
 }
 

@@ -1,5 +1,6 @@
 import type { BuiltModel } from '../../model/index.ts';
 import type { Log, OtherKey } from '../logs/log.ts';
+import { splitName } from '../logs/log.ts';
 import type { Warnings } from '../report/warnings.ts';
 
 /** Warns of the values that a program logs for the spec, but under keys that validation ignores. */
@@ -9,22 +10,33 @@ export function warnOfStrayKeys(logs: readonly Log[], model: BuiltModel, warning
     const problem = problemOf(use, model);
     if (problem === undefined || seen.has(nameIn(use.key))) continue;
     seen.add(nameIn(use.key));
-    warnings.add(use.place, `${JSON.stringify(use.key)} ${problem}`);
+    warnings.add(
+      use.place,
+      `${JSON.stringify(use.key)} ${problem} If it is not meant for the spec, pass --ignore-key ${use.key}.`,
+    );
   }
 }
 
-function problemOf({ key, inner, action }: OtherKey, { variables, spec }: BuiltModel): string | undefined {
+function problemOf(
+  { key, inner, mentioned, action }: OtherKey,
+  { variables, spec, steps }: BuiltModel,
+): string | undefined {
   const isVariable = (name: string): boolean => variables.includes(nameIn(name));
   const parameters = spec.operators.find(({ symbol }) => symbol.name === action)?.params ?? [];
   const isParameter = (name: string): boolean => parameters.some((parameter) => parameter.name === name);
   // One name is not enough: a logger's error has a `stack`, and so has an algorithm with procedures.
   const holds = (test: (name: string) => boolean): boolean => inner.length > 0 && inner.every(test);
+  const isAction = (name: string): boolean =>
+    steps.some(({ label }) => label === splitName(name)[1]) ||
+    spec.operators.some(({ symbol }) => symbol.name === name);
+  if (mentioned.some((name) => isAction(name) || isVariable(name)))
+    return `holds a step, but the line was skipped. To read such steps, pass --step-key ${key}.`;
   if (isVariable(key))
-    return 'names a variable of the spec, but only values inside "vars" are compared. Move it there, or rename it.';
+    return 'names a variable of the spec, but only values inside "vars" are compared. Move it there.';
   if (holds(isVariable))
     return 'holds variables of the spec, but only values inside "vars" are compared. Move them there.';
   if (isParameter(key))
-    return `names a parameter of ${action}, but only values inside "args" are compared. Move it there, or rename it.`;
+    return `names a parameter of ${action}, but only values inside "args" are compared. Move it there.`;
   return holds(isParameter)
     ? `holds parameters of ${action}, but only values inside "args" are compared. Move them there.`
     : undefined;

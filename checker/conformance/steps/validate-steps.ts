@@ -80,7 +80,7 @@ function validate(
   warnOfStrayKeys(logs, model, warnings);
   const binder = new StepBinder(model, config.init?.text ?? 'Init', options);
   const unlogged = new Unlogged(binder, survey, options);
-  const invariants = Invariants.of(config, model.spec, (text) => binder.values.expression(text), warnings);
+  const invariants = new Invariants(config, model.spec, binder.values, warnings);
   const problem = { binder, survey, unlogged, invariants };
   const { end, best, last } = decide(problem, options);
   const prefixes = end === undefined ? best.prefixes.furthest : [];
@@ -110,6 +110,7 @@ function validate(
         parts.length > 1 ? [`Read as one log: ${parts.map(({ file }) => file).join(', ')}.`] : [],
       ),
       ...(judged > 0 ? inferenceNotes(problem, tally, last, options, end === undefined) : []),
+      ...invariants.notes(judged > 0 && end !== undefined && end.violation === undefined),
       ...limits,
     ],
   });
@@ -143,9 +144,9 @@ function decide(problem: StepProblem, options: ValidationOptions): Outcome {
 }
 
 function violationOf({ binder, invariants }: StepProblem, end: Point | undefined): Violation | undefined {
-  if (invariants === undefined || end?.violation === undefined) return undefined;
-  const { state, line, count } = end.violation;
-  return { ...lineOf(binder, line), explained: count, ...invariants.failure(state) };
+  if (end?.violation === undefined) return undefined;
+  const { state, before, line, count } = end.violation;
+  return { ...lineOf(binder, line), explained: count, ...invariants.failure(state, before) };
 }
 
 function warnOfInferredSteps({ inferred }: Tally, unlogged: Unlogged, warnings: Warnings): void {

@@ -1,5 +1,6 @@
 import type { ArgumentsCamelCase } from 'yargs';
 import { CheckerError, SpecProblem } from '../../../checker/index.ts';
+import type { ReadLogsOptions } from '../../../checker/internals.ts';
 import { countOf, seedOf } from '../../checking/amounts.ts';
 import type { Command } from '../../command.ts';
 import { InputProblem, UsageError } from '../../failures.ts';
@@ -51,14 +52,18 @@ function validate(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   if (!Number.isSafeInteger(maxUnlogged) || maxUnlogged < 0)
     throw new UsageError('--max-unlogged: expected a non-negative integer');
   const maxAttempts = countOf('--max-attempts', args.maxAttempts);
-  const maxMegabytes = countOf('--max-megabytes', args.maxMegabytes);
-  return runValidate({ ...args, spec, logs, inputs: args.input, maxAttempts, maxMegabytes }, terminal);
+  return runValidate(
+    { ...args, spec, logs, inputs: args.input, maxAttempts, reading: readingOf(args) },
+    terminal,
+  );
 }
 
-function show(
-  { files, output, html, maxMegabytes, modulePath }: Arguments,
-  terminal: Terminal,
-): Promise<ExitCode> {
+function readingOf({ maxMegabytes, ignoreKey, stepKey }: Arguments): ReadLogsOptions {
+  return { maxMegabytes: countOf('--max-megabytes', maxMegabytes), ignoredKeys: ignoreKey, stepKey };
+}
+
+function show(args: Arguments, terminal: Terminal): Promise<ExitCode> {
+  const { files, output, html, modulePath } = args;
   const spec = files[0]?.endsWith('.tla') === true ? files[0] : undefined;
   const logs = files.slice(spec === undefined ? 0 : 1);
   if (logs.length === 0 || logs.some((name) => name.endsWith('.tla')))
@@ -71,7 +76,7 @@ function show(
       modulePath,
       logs,
       output: output ?? html ?? 'trace.html',
-      maxMegabytes: countOf('--max-megabytes', maxMegabytes),
+      reading: readingOf(args),
     },
     terminal,
   );
@@ -107,6 +112,7 @@ function generate(args: Arguments, terminal: Terminal): ExitCode {
     throw new UsageError('generate needs one spec: mpcal-ts trace generate Cache.tla -o paths');
   if (format !== 'steps' && format !== 'itf')
     throw new UsageError(`--format: expected steps or itf, not ${format}`);
+  if (args.quint === true && format !== 'itf') throw new UsageError('--quint needs --format itf');
   if (args.seed !== undefined && args.walks === undefined) throw new UsageError('--seed needs --walks N');
   const limits = {
     walks: countOf('--walks', args.walks),

@@ -1,4 +1,5 @@
 import type { Log } from '../../../checker/index.ts';
+import type { ReadLogsOptions } from '../../../checker/internals.ts';
 import { logSourcesIn, megabytesOfKeptSteps, readSources } from '../../../checker/internals.ts';
 import { InputProblem, causeOf } from '../../failures.ts';
 import { pathOf, shownPath } from '../../inputs.ts';
@@ -8,20 +9,20 @@ import type { Terminal } from '../../terminal.ts';
 /** Reads the logs that the user named; `-` is the standard input. Throws InputProblem and LogProblem. */
 export async function readNamedLogs(
   names: readonly string[],
-  maxMegabytes: number | undefined,
+  options: ReadLogsOptions,
   terminal: Terminal,
 ): Promise<readonly Log[]> {
   const nameOf = (path: string): string => shownPath(path, terminal);
   const paths = names.filter((name) => withoutProtection(name) !== '-').map((name) => pathOf(name, terminal));
   try {
-    const sources = [...logSourcesIn(paths, { nameOf })];
+    const sources = [...logSourcesIn(paths, { ...options, nameOf })];
     if (paths.length < names.length) {
       const chunks: Buffer[] = [];
       for await (const chunk of terminal.keyboard?.input ?? [])
         chunks.push(typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Buffer));
       sources.push({ name: 'stdin', chunks: () => chunks });
     }
-    if (sources.length > 0) return readSources(sources, { maxMegabytes }, megabytesOfKeptSteps);
+    if (sources.length > 0) return readSources(sources, options, megabytesOfKeptSteps);
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new InputProblem(

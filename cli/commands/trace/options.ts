@@ -22,7 +22,7 @@ const validateOptions = {
   strict: {
     type: 'boolean',
     describe:
-      'Fail on warnings: a violated invariant, an unlogged step that is not allowed, a variable outside "vars"',
+      'Fail on warnings: a violated invariant or property, an unlogged step that is not allowed, a variable outside "vars"',
   },
   partial: { type: 'boolean', describe: 'Accept a run of which only a part can be judged' },
   input: {
@@ -47,6 +47,11 @@ const readingOptions = {
   'max-megabytes': numberOption(
     'Read only this much of the logs; by default all steps, and the recordings that fit into memory',
   ),
+  'ignore-key': {
+    ...severalValues,
+    describe: "Step logs: never read this key of the logger's; can be repeated",
+  },
+  'step-key': textOption('Step logs: the key under which the logger puts each step, such as message'),
 } as const;
 
 const writingOptions = {
@@ -62,6 +67,10 @@ const seedOptions = { seed: numberOption('Seed of the first run, or of the walks
 
 const generateOptions = {
   format: textOption('steps for step logs (the default), or itf'),
+  quint: {
+    type: 'boolean',
+    describe: "With --format itf: keep one form for each variable, as Quint's tools need",
+  },
   walks: numberOption('Take this many random walks, instead of covering every transition'),
   'max-steps': numberOption('Length of a path, unless a transition lies deeper; 50 by default'),
   'max-transitions': numberOption('Refuse to cover a larger model; 100000 by default'),

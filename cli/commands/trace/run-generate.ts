@@ -21,6 +21,7 @@ export interface GenerateRequest {
   readonly modulePath: readonly string[];
   readonly output: string;
   readonly format: 'steps' | 'itf';
+  readonly quint: boolean | undefined;
   readonly actions: readonly string[];
   readonly walks: number | undefined;
   readonly seed: number | undefined;
@@ -47,7 +48,7 @@ export function runGenerate(request: GenerateRequest, terminal: Terminal): ExitC
   const nameOf = (number: number): string =>
     join(output, `path-${String(number).padStart(String(paths.length).length, '0')}.${ending}`);
   let written = 0;
-  for (const text of files(graph, paths)) {
+  for (const text of files(graph, paths, request.quint)) {
     const name = nameOf((written += 1));
     writing(name, () => writeFileSync(pathOf(name, terminal), text, { flag: 'wx' }));
   }

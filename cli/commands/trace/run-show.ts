@@ -1,4 +1,5 @@
 import { SpecProblem, diagramOfLogs } from '../../../checker/index.ts';
+import type { ReadLogsOptions } from '../../../checker/internals.ts';
 import type { TraceSpec } from '../../../checker/index.ts';
 import { counted } from '../../../checker/internals.ts';
 import { check } from '../../../compiler/index.ts';
@@ -14,17 +15,17 @@ export interface ShowRequest {
   readonly modulePath: readonly string[];
   readonly logs: readonly string[];
   readonly output: string;
-  readonly maxMegabytes: number | undefined;
+  readonly reading: ReadLogsOptions;
 }
 
 /** `trace show`. Throws InputProblem, SpecProblem and LogProblem. */
 export async function runShow(
-  { spec, modulePath, logs, output, maxMegabytes }: ShowRequest,
+  { spec, modulePath, logs, output, reading }: ShowRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
   const title = logs.length === 1 ? logs.join() : `${logs[0]} and ${logs.length - 1} more`;
   const files = spec === undefined ? undefined : specFiles(spec, modulePath, terminal);
-  const diagram = diagramOfLogs(title, await readNamedLogs(logs, maxMegabytes, terminal), undefined, files);
+  const diagram = diagramOfLogs(title, await readNamedLogs(logs, reading, terminal), undefined, files);
   for (const note of diagram.notes) terminal.out(`Note: ${note}\n`);
   if (diagram.boxes.length === 0) throw new InputProblem('the logs have no event to show');
   writePage(output, diagram, terminal);

@@ -5,6 +5,7 @@ import {
   validateRun,
   withAssumptions,
 } from '../../../checker/index.ts';
+import type { ReadLogsOptions } from '../../../checker/internals.ts';
 import type { ValidationOptions } from '../../../checker/index.ts';
 import { refusePageFile, writePage } from '../../checking/page-file.ts';
 import { painterFor } from '../../checking/painter.ts';
@@ -22,7 +23,7 @@ export interface ValidateRequest extends ValidationOptions {
   readonly const: readonly string[];
   readonly modulePath: readonly string[];
   readonly assumptions: string | undefined;
-  readonly maxMegabytes: number | undefined;
+  readonly reading: ReadLogsOptions;
   readonly coverage: boolean | undefined;
   readonly json: boolean | undefined;
   readonly html: string | undefined;
@@ -38,7 +39,7 @@ export async function runValidate(request: ValidateRequest, terminal: Terminal):
   );
   const listed =
     assumptions === undefined ? {} : parseAssumptions(assumptions, readText(pathOf(assumptions, terminal)));
-  const logs = await readNamedLogs(request.logs, request.maxMegabytes, terminal);
+  const logs = await readNamedLogs(request.logs, request.reading, terminal);
   const report = validateRun(texts, logs, withAssumptions(request, listed));
   const painter = painterFor(terminal.outColor === true);
   terminal.out(json ? jsonText(report) : conformanceText(report, { coverage, painter }));

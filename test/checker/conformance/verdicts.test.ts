@@ -129,6 +129,7 @@ describe('a run that follows the spec', () => {
     const waiting = customers.map((customer) => ({ ...customer, lines: customer.lines.slice(0, 1) }));
     expect(validated([desk, ...waiting]).notes).toEqual([
       'Sent, but never received: 3 messages (1 to net[1], 1 to net[2], 1 to net[3]).',
+      'The run satisfies NotOversold.',
     ]);
   });
 
@@ -136,7 +137,10 @@ describe('a run that follows the spec', () => {
     const run = sale(['"host:1"', '"host:2"'], '"host:0"');
     expect(validated(run)).toMatchObject({
       result: 'conforms',
-      notes: ['Ids from the logs: Desk = "host:0", Customers = {"host:1", "host:2"}.'],
+      notes: [
+        'Ids from the logs: Desk = "host:0", Customers = {"host:1", "host:2"}.',
+        'The run satisfies NotOversold.',
+      ],
     });
     expect(() => validated(sale([1, 7]))).toThrow('--ids');
     expect(validated(sale([1, 7]), { ids: ['Customers'] }).result).toBe('conforms');

@@ -1,4 +1,7 @@
 import { closest } from '../../../../compiler/internals.ts';
+import { isDecimal } from '../decimals.ts';
+import type { JsonObject } from '../line-text.ts';
+import { namesOfSteps, repeatedKeys } from '../line-text.ts';
 import type { LogPlace, LoggedStep, OtherKey } from '../log.ts';
 import { LogProblem } from '../log.ts';
 import type { Fields } from './fields.ts';
@@ -11,7 +14,7 @@ export interface StepLine {
   readonly action?: string | undefined;
   readonly args?: readonly unknown[] | Readonly<Record<string, unknown>> | undefined;
   readonly vars?: Readonly<Record<string, unknown>> | undefined;
-  readonly seq?: number | undefined;
+  readonly seq?: number | bigint | string | undefined;
 }
 
 /** The keys that may be misspelt, with the types that their values usually have. */
@@ -44,9 +47,9 @@ export class StepLines {
     const isStep = label !== undefined || vars !== undefined;
     const action = typeof label === 'string' && (args ?? undefined) === undefined ? label : undefined;
     for (const key in fields) {
-      if (key === 'args' || Object.hasOwn(keys, key)) continue;
+      if (isStepKey(key)) continue;
       this.checkSpelling(key, fields, isStep, place);
-      this.noteOtherKey(key, fields, action, place);
+      this.noteOtherKey(key, fields, isStep, action, place);
     }
     if (!isStep) return undefined;
     const variables = vars ?? {};
@@ -54,7 +57,7 @@ export class StepLines {
     for (const key of ['process', 'vars', 'args'])
       if (isNestedDeeper(fields[key], maxNesting))
         throw badField(key, `nested at most ${maxNesting} levels deep`, place);
-    if (seq !== undefined && typeof seq !== 'number') throw badField('seq', 'a number', place);
+    if (seq !== undefined && !isDecimal(seq)) throw badField('seq', 'a number', place);
     return {
       place,
       process: process ?? undefined,
@@ -65,16 +68,26 @@ export class StepLines {
     };
   }
 
-  private noteOtherKey(key: string, fields: Fields, action: string | undefined, place: LogPlace): void {
+  private noteOtherKey(
+    key: string,
+    fields: Fields,
+    isStep: boolean,
+    action: string | undefined,
+    place: LogPlace,
+  ): void {
     const { [key]: value, vars } = fields;
     const isCompared = (name: string): boolean => isFields(vars) && name in vars;
-    const count = this.useCounts.get(key) ?? 0;
+    const isRich =
+      typeof value === 'string' || (typeof value === 'object' && !isNestedDeeper(value, maxNesting));
+    const mentioned = isStep || !isRich ? [] : namesOfSteps(JSON.stringify(value));
+    const counter = mentioned.length > 0 ? `${key} with steps` : key;
+    const count = this.useCounts.get(counter) ?? 0;
     if (count >= mostUsesOfKey || this.otherKeys.size >= mostOtherKeys || isCompared(key)) return;
     const inner = isFields(value) ? Object.keys(value).filter((name) => !isCompared(name)) : [];
-    const use = `${key} ${action ?? ''} ${inner.join(' ')}`;
+    const use = `${key} ${action ?? ''} ${inner.join(' ')} ${mentioned.join(' ')}`;
     if (this.otherKeys.has(use)) return;
-    this.otherKeys.set(use, { key, inner, action, place });
-    this.useCounts.set(key, count + 1);
+    this.otherKeys.set(use, { key, inner, mentioned, action, place });
+    this.useCounts.set(counter, count + 1);
   }
 
   /** A misspelt key would silently weaken the check. The type must fit too: a logger's `labels` object is not `label`. */
@@ -88,8 +101,29 @@ export class StepLines {
     const isMessage = 'msg' in fields || 'message' in fields;
     const matters = isStep || meant === 'label' || meant === 'action' || (meant === 'vars' && !isMessage);
     if (matters && (meant === 'args' ? Array.isArray(value) : keys[meant]?.includes(typeof value) === true))
-      throw new LogProblem(place, `"${key}" is not a key of a step log. Did you mean "${meant}"?`);
+      throw new LogProblem(
+        place,
+        `"${key}" is not a key of a step log. Did you mean "${meant}"? If not, pass --ignore-key ${key}.`,
+      );
   }
+}
+
+/** A function with a key twice is no value of the spec. Loggers may repeat their own keys. Throws LogProblem. */
+export function refuseRepeatedKeys(
+  object: JsonObject,
+  isRead: (key: string) => boolean,
+  place: LogPlace,
+): void {
+  const [key, top] = repeatedKeys(object).find(([, above]) => isRead(above)) ?? [];
+  if (key !== undefined)
+    throw new LogProblem(
+      place,
+      `${key === top ? 'The line' : JSON.stringify(top)} has the key ${JSON.stringify(key)} twice. Log each key once.`,
+    );
+}
+
+export function isStepKey(key: string): boolean {
+  return key === 'args' || Object.hasOwn(keys, key);
 }
 
 /** Common words are no misspellings. Two edits would take `section` for `action`, and `progress` for `process`. */
