@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import { Gzip } from 'node:zlib';
 import type { Patches } from './patches.ts';
 import type { Tenant } from './tenant.ts';
-import { isAdopted } from './thread-pool.ts';
+import { adoptImmediate, isAdopted } from './thread-pool.ts';
 
 // cspell:ignore FSREQ FSEVENT STATWATCHER PIPECONNECT PIPESERVER GETNAMEINFO QUERYWRAP PROCESSWRAP
 /** Node's names for the resources that wait for the real world. */
@@ -20,9 +20,15 @@ const escapes: readonly (readonly [types: RegExp, what: string])[] = [
 export function noticeEscape(tenant: Tenant, type: string, resource: { unref?(): void }): void {
   const what = escapes.find(([types]) => types.test(type))?.[1];
   if (what === undefined) return;
+  const evidence = evidenceOf(what);
+  // Since Node 24, the stream of a Blob, as for a CompressionStream, yields to the event loop between chunks.
+  if (/ setImmediate .*\n.*node:internal\/blob:/u.test(evidence.stack ?? '')) {
+    adoptImmediate(tenant, resource);
+    return;
+  }
   // The run fails now. An interval or a server must not keep the test's process alive.
   queueMicrotask(() => resource.unref?.());
-  report(tenant, what);
+  tenant.escaped(what, evidence);
 }
 
 /** Something that was opened before the run, such as a connection in a pool, creates no resource when it is used. */
@@ -34,7 +40,7 @@ export function watchOpenHandles(patches: Patches): void {
     isFine?: (self: Self) => boolean,
   ) =>
     patches.replace(prototype, key, (tenant, args, real, self) => {
-      if (isFine?.(self as Self) !== true) report(tenant, what);
+      if (isFine?.(self as Self) !== true) tenant.escaped(what, evidenceOf(what));
       return real(...args);
     });
   const isOutput = (socket: object): boolean => 'fd' in socket && (socket.fd === 1 || socket.fd === 2);
@@ -48,12 +54,12 @@ export function watchOpenHandles(patches: Patches): void {
   );
 }
 
-function report(tenant: Tenant, what: string): void {
+function evidenceOf(what: string): Error {
   // Node's own frames alone may fill the usual limit.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 40;
   const evidence = new Error(what);
-  Error.captureStackTrace(evidence, report);
+  Error.captureStackTrace(evidence, evidenceOf);
   Error.stackTraceLimit = stackTraceLimit;
-  tenant.escaped(what, evidence);
+  return evidence;
 }

@@ -1,4 +1,4 @@
-import { syncBuiltinESMExports } from 'node:module';
+import modules from 'node:module';
 import { runInThisContext } from 'node:vm';
 import { currentTenant } from './tenant.ts';
 import type { Tenant } from './tenant.ts';
@@ -45,10 +45,12 @@ export class Patches {
 
   /** Updates named imports, such as `import { randomUUID } from 'node:crypto'`. */
   publish(): void {
-    syncBuiltinESMExports();
+    // Deno has no such export, and must still load this file to hear our refusal.
+    modules.syncBuiltinESMExports();
   }
 
   undo(): void {
+    if (this.originals.length === 0) return;
     for (const [owner, key, original] of this.originals.splice(0).reverse()) {
       if (original === undefined) Reflect.deleteProperty(owner, key);
       else Object.defineProperty(owner, key, original);

@@ -2,7 +2,8 @@ import { createHook } from 'node:async_hooks';
 import { simulated } from '../runtime/simulated.ts';
 import { SimulationError } from './errors.ts';
 import { noticeEscape, watchOpenHandles } from './escapes.ts';
-import { inEachRealm, mainRealm, Patches } from './patches.ts';
+import { guardListeners } from './listeners.ts';
+import { mainRealm, Patches } from './patches.ts';
 import type { Callback } from './patches.ts';
 import { guardPromises } from './promises.ts';
 import { currentTenant, forgetTenants } from './tenant.ts';
@@ -17,6 +18,7 @@ export const asyncActivity = { count: 0 };
 const creator = Symbol('creator');
 interface Resource {
   [creator]?: () => Tenant;
+  callback?: unknown;
   unref?(): void;
 }
 
@@ -28,6 +30,8 @@ const watcher = createHook({
     if (tenant === undefined) return;
     // A function keeps the whole run out of a printed promise.
     if (type === 'PROMISE') resource[creator] = () => tenant;
+    // Test runners replace `process.nextTick` at will, so a patch of it would not last.
+    else if (type === 'TickObject') resource.callback = catching(tenant, resource.callback);
     else {
       adopt(tenant, type, resource);
       noticeEscape(tenant, type, resource);
@@ -48,17 +52,15 @@ function onRejection(reason: unknown, promise: Promise<unknown>): void {
 }
 
 /** An exception in a tick ends the simulated process, and not the test's. A stream's `error` event comes that way. */
-function catchInTicks(owner: object, key: string): void {
-  patches.replace(owner, key, (tenant, [callback, ...args], real) => {
-    if (typeof callback !== 'function') return real(callback);
-    return real(() => {
-      try {
-        (callback as Callback)(...args);
-      } catch (error) {
-        tenant.died(error);
-      }
-    });
-  });
+function catching(tenant: Tenant, callback: unknown): unknown {
+  if (typeof callback !== 'function') return callback;
+  return (...args: unknown[]) => {
+    try {
+      (callback as Callback)(...args);
+    } catch (error) {
+      tenant.died(error);
+    }
+  };
 }
 
 function enter(): void {
@@ -74,9 +76,11 @@ function enter(): void {
       'simulate cannot follow promises here, because createHook of node:async_hooks does not report them, as in Bun and Deno. Run this test with Node.',
     );
   simulated.find = currentTenant;
-  for (const install of [guardPromises, simulateClocks, simulateChance, watchOpenHandles]) install(patches);
-  for (const owner of inEachRealm('process')) catchInTicks(owner, 'nextTick');
-  catchInTicks(globalThis, 'queueMicrotask');
+  for (const install of [guardPromises, guardListeners, simulateClocks, simulateChance, watchOpenHandles])
+    install(patches);
+  patches.replace(globalThis, 'queueMicrotask', (tenant, [callback], real) =>
+    real(catching(tenant, callback)),
+  );
   patches.publish();
 }
 

@@ -31,6 +31,14 @@ export function isAdopted(zlibHandle: object): boolean {
   return adopted.has(zlibHandle);
 }
 
+/** Turns an immediate that nobody will clear into an event of the process. */
+export function adoptImmediate(tenant: Tenant, resource: object): void {
+  const immediate = resource as { _onImmediate: Callback; _argv?: unknown[] };
+  const { _onImmediate: callback, _argv: args = [] } = immediate;
+  immediate._onImmediate = () => undefined;
+  tenant.beginJob()(() => callback(...args));
+}
+
 /** A job reports to `ondone`, or returns a promise, or is synchronous. */
 function adoptJob(tenant: Tenant, job: CryptoJob): void {
   const { run } = job;

@@ -9,6 +9,7 @@ import type { Tenant } from './tenant.ts';
 
 export function simulateClocks(patches: Patches): void {
   simulateDates(patches);
+  simulateTemporal(patches);
   for (const owner of new Set([performance, globalThis.performance])) {
     const { timeOrigin } = owner;
     patches.replace(owner, 'now', ({ clock }) => clock.uptimeMilliseconds());
@@ -56,6 +57,27 @@ function simulateDates(patches: Patches): void {
       return (date: unknown = now()) => format(date);
     },
   });
+}
+
+interface Temporal {
+  readonly Now: object;
+  readonly Instant: {
+    fromEpochMilliseconds(time: number): { toZonedDateTimeISO(zone: unknown): Record<string, Callback> };
+  };
+}
+
+/** Only some builds of Node have `Temporal`. */
+function simulateTemporal(patches: Patches): void {
+  const temporal = Reflect.get(globalThis, 'Temporal') as Temporal | undefined;
+  if (temporal === undefined) return;
+  const { Now, Instant } = temporal;
+  const instantOf = ({ clock }: Tenant) => Instant.fromEpochMilliseconds(clock.unixMilliseconds());
+  const zonedOf = (tenant: Tenant, [zone = Intl.DateTimeFormat().resolvedOptions().timeZone]: unknown[]) =>
+    instantOf(tenant).toZonedDateTimeISO(zone);
+  patches.replace(Now, 'instant', instantOf);
+  patches.replace(Now, 'zonedDateTimeISO', zonedOf);
+  for (const part of ['DateTime', 'Date', 'Time'])
+    patches.replace(Now, `plain${part}ISO`, (tenant, args) => zonedOf(tenant, args)[`toPlain${part}`]?.());
 }
 
 /** Each real function runs first where it has arguments to check. */

@@ -19,7 +19,11 @@ test('the spec satisfies its properties, also with a restart', async () => {
 
 test('each seat is sold once, whatever fails', () =>
   simulate({ spec, constants, seeds: 200 }, async (world) => {
-    world.start('desk', () => openDesk('desk:7400', 'data'));
+    let starts = 0;
+    world.start('desk', () => {
+      starts += 1;
+      return openDesk('desk:7400', 'data');
+    });
     const customers = [];
     for (const name of ['ada', 'bob', 'eve']) {
       customers.push(world.start(name, () => buySeat(name, 'desk:7400')));
@@ -27,6 +31,7 @@ test('each seat is sold once, whatever fails', () =>
     }
     const answers = await Promise.all(customers.map((one) => one.result()));
     assert.deepEqual(answers.sort(), ['Seat 1', 'Seat 2', 'Sold out']);
+    world.sometimes('the desk restarts', starts > 1);
   }));
 
 test('a real run over TCP follows the spec', async (t) => {

@@ -64,12 +64,27 @@ export async function twoJobs(world: World, worker = () => runWorker('w1'), dura
   for (const id of ['a', 'b']) await world.until(isDone(broker, id));
 }
 
-/** The seeds that COUNT and SEED ask for, and a test's time limit for them. */
-export function campaign(defaultCount: number): { seeds: number[]; limit: { timeout: number } } {
+/** Runs `scenario` after the one step that a simulation needs. No random fault hits the node that takes it. */
+export const afterOneStep =
+  (scenario: (world: World) => unknown) =>
+  async (world: World): Promise<void> => {
+    await world.start('broker', openBroker, { faults: [] }).call(({ status }) => status('a'));
+    await scenario(world);
+  };
+
+export const quiet = { spec: false, seeds: 1, faults: [] } as const;
+
+/** The seeds that COUNT and SEED ask for, a test's time limit for them, and the faults that a full campaign must meet. */
+export function campaign(defaultCount: number): {
+  seeds: number[];
+  limit: { timeout: number };
+  sometimes: readonly string[];
+} {
   const [first, length] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? defaultCount)];
   return {
     seeds: Array.from({ length }, (_, index) => first + index),
     limit: { timeout: 60_000 + 5000 * length },
+    sometimes: length < defaultCount ? [] : ['crash', 'partition'],
   };
 }
 

@@ -1,5 +1,7 @@
+import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { setTimeout as realSleep } from 'node:timers/promises';
 import { nodeEnvironment } from 'mpcal-ts/runtime';
@@ -8,9 +10,7 @@ import type { SimulatedRun, SimulationOptions, World } from 'mpcal-ts/testing';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { interval } from '../../runtime/tla/index.ts';
 import { randomElement } from '../../runtime/tla/modules/tlc.ts';
-import { failureOf, isDone, jobQueue, openBroker, runWorker, twoJobs } from './hosts.ts';
-
-const quiet = { spec: false, seeds: 1, faults: [] } as const;
+import { afterOneStep, failureOf, isDone, jobQueue, openBroker, quiet, runWorker, twoJobs } from './hosts.ts';
 
 async function runsOf(
   options: SimulationOptions,
@@ -68,9 +68,25 @@ describe('a simulation', () => {
   });
 
   it('leaves the process as it found it', async () => {
-    const listeners = process.listeners('unhandledRejection');
+    const owners = [
+      Promise.prototype,
+      Date,
+      Date.prototype,
+      Math,
+      performance,
+      process.hrtime,
+      Socket.prototype,
+    ];
+    const state = (): unknown[] => [
+      ...process.listeners('unhandledRejection'),
+      ...[Date, randomUUID, queueMicrotask, process.nextTick],
+      ...owners.flatMap((owner) =>
+        Object.values(Object.getOwnPropertyDescriptors(owner)).flatMap(Object.values),
+      ),
+    ];
+    const before = state();
     await simulate(quiet, twoJobs);
-    expect(process.listeners('unhandledRejection')).toEqual(listeners);
+    expect(state()).toEqual(before);
     expect(nodeEnvironment().simulation).toBeUndefined();
   });
 
@@ -80,6 +96,7 @@ describe('a simulation', () => {
     [{ seeds: 0 }, 'seeds must be a count from 1'],
     [{ faults: ['crashes'] }, 'crashes is not a fault'],
     [{ faults: { crash: 0.1 } }, "faults must be 'all', or a list"],
+    [{ sometimes: 'crash' }, 'sometimes must be a list'],
     [{ maxSteps: '9' }, 'maxSteps is "9"'],
     [{}, 'before any archetype took a step'],
   ])('refuses the options %j with an empty scenario', async (options, words) => {
@@ -145,6 +162,14 @@ describe('a failure', () => {
   ])('names a host that %s', async (_, host, code, words) => {
     const failure = await failureOf(quiet, (world) => twoJobs(world, async () => void (await host())));
     expect(failure).toMatchObject({ code, seed: 0, message: expect.stringContaining(words) });
+  });
+
+  it.each([
+    ['the spec rejects the run', 'SPEC_VIOLATED', twoJobs],
+    ['the scenario throws', 'SCENARIO_FAILED', afterOneStep(() => expect.fail())],
+  ])('names a constant that differs from the configuration when %s', async (_, code, scenario) => {
+    const failure = await failureOf({ ...quiet, ...jobQueue, constants: ['LeaseTime = 0'] }, scenario);
+    expect(failure).toMatchObject({ code, message: expect.stringMatching(/ran with \S*leaseTime = 300/iu) });
   });
 
   it("keeps the scenario's own error as its cause", async () => {

@@ -7,10 +7,11 @@ import { campaign, runDemo } from '../../simulation/hosts.ts';
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const devices = ['phone', 'laptop', 'tablet'];
+const { seeds, sometimes } = campaign(8);
 const model = { spec: pathOf('specs/cart/cart.tla'), config: pathOf('specs/cart/models/MC.cfg') };
 
 it('all devices show the same cart in the end, with every item that nobody removed', () =>
-  simulate({ ...model, ids: ['Devices'], seeds: campaign(8).seeds }, async (world) => {
+  simulate({ ...model, ids: ['Devices'], seeds, sometimes }, async (world) => {
     const screens = new Map<string, string>();
     const shopping = devices.map(async (self) => {
       const device = world.start(self, async () => {

@@ -8,10 +8,10 @@ import { campaign, runDemo } from '../../simulation/hosts.ts';
 const spec = fileURLToPath(new URL('../../../specs/counter/counter.tla', import.meta.url));
 const config = spec.replace('counter.tla', 'models/MC.cfg');
 const ids = ['a', 'b', 'c'];
-const { seeds, limit } = campaign(20);
+const { seeds, limit, sometimes } = campaign(20);
 
 it('counts each addition once, whatever fails', limit, () =>
-  simulate({ spec, config, constants: ['Times = 4'], seeds }, async (world) => {
+  simulate({ spec, config, constants: ['Times = 4'], seeds, sometimes }, async (world) => {
     const host = async (self: string): Promise<number> =>
       count(
         await openNode({

@@ -10,7 +10,7 @@ import { campaign, runDemo } from '../../simulation/hosts.ts';
 const spec = fileURLToPath(new URL('../../../specs/pbstore/pbstore.tla', import.meta.url));
 const options = { spec, config: spec.replace('pbstore.tla', 'models/MC.cfg') };
 const ids = ['a', 'b', 'c'];
-const { seeds, limit } = campaign(8);
+const { seeds, limit, sometimes } = campaign(8);
 
 async function host(self: string) {
   const peers = (id: unknown): string => `${String(id)}:7700`;
@@ -46,7 +46,7 @@ function startStore(world: World) {
 }
 
 it('answers linearizably, whatever fails', limit, () =>
-  simulate({ ...options, seeds }, async (world) => {
+  simulate({ ...options, seeds, sometimes }, async (world) => {
     const { call, assertLinearizable } = startStore(world);
     const client = async (first: number): Promise<void> => {
       for (const op of ['put', 'get', 'put', 'get'] as const) await call(op, first);

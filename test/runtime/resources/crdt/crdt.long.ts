@@ -46,13 +46,13 @@ const anySetCommand = (world: World) => () =>
 const optionsOf = ({ seed }: World) => ({ durable: seed % 2 === 1 });
 
 describe('under crashes and partitions', () => {
-  const { seeds } = campaign(8);
+  const { seeds, sometimes } = campaign(8);
 
   it.each([
     ['a grow-only counter', rt.growOnlyCounter(), validated('Counter')],
     ["a user's counter", upAndDown, { spec: false }],
   ] as const)('%s converges, and a durable one keeps each answered write', (_, type, options) =>
-    simulate({ ...options, seeds }, async (world) => {
+    simulate({ ...options, seeds, sometimes }, async (world) => {
       const members = startCluster(world, type as rt.CrdtType<Plain, number, number>, optionsOf(world));
       const answered = await work(world, members, () => 1);
       const values = await Promise.all(members.map((member) => member.read()));
@@ -66,7 +66,7 @@ describe('under crashes and partitions', () => {
     ['AddWins', rt.addWinsSet()],
     ['LastWriterWins', rt.lastWriterWinsSet()],
   ])('the set %s converges, and each read fits its model', (initial, type) =>
-    simulate({ ...validated(initial), seeds }, async (world) => {
+    simulate({ ...validated(initial), seeds, sometimes }, async (world) => {
       const members = startCluster(world, type, optionsOf(world));
       await work(world, members, anySetCommand(world));
       expect(new Set(await Promise.all(members.map((member) => member.read()))).size).toBe(1);

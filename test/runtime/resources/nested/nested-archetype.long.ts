@@ -46,7 +46,13 @@ it('a nested CRDT over TCP mailboxes counts to 6 through partitions, and its log
 });
 
 it('a nested register on disk behaves as a persistent variable through crashes', async () => {
-  await simulate({ spec: pathOf('registers'), seeds: campaign(8).seeds }, async (world) => {
+  const { seeds, sometimes } = campaign(8);
+  const options = {
+    spec: pathOf('registers'),
+    seeds,
+    sometimes: sometimes.filter((kind) => kind === 'crash'),
+  };
+  await simulate(options, async (world) => {
     const machine = world.start('a', async () => {
       const node = await rt.openNode({ self: 1, directory: 'data' });
       const stored = await node.persistent('stored', 0);

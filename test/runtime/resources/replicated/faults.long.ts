@@ -50,9 +50,9 @@ async function scripted(
   scenario: (world: World, a: Replica, b: Replica, c: Replica) => Promise<void>,
 ): Promise<string> {
   let output = '';
-  const options = { spec: false, seeds: 3, maxFaults: 1 } as const;
+  const options = { spec: false, seeds: 3, faults: [] } as const;
   await simulate({ ...options, onRun: (run) => (output = run.output.join('\n')) }, async (world) => {
-    const start = (self: number) => world.start(`n${self}`, () => openReplica(self, setup), { faults: [] });
+    const start = (self: number) => world.start(`n${self}`, () => openReplica(self, setup));
     const [a, b, c] = [start(1), start(2), start(3)];
     await world.sleep(1000);
     await scenario(world, a, b, c);
