@@ -209,6 +209,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     try {
       if (this.keeper !== undefined) this.joinStore([['the state of the archetype', this.keeper.variable]]);
       this.joinStore(this.refParams);
+      if (this.store !== undefined) for (const resource of this.refParams.values()) resource.onStarting(this);
     } catch (error) {
       this.end(error);
       return;

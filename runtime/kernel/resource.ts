@@ -19,6 +19,8 @@ export interface Attempt {
   readonly currentLabel?: string | undefined;
   /** The line of that label, such as `cart.tla:12`. */
   readonly currentPlace?: string | undefined;
+  /** The databases that the context's effects wait for so far. */
+  readonly dependsOnStores?: readonly DurableStore[] | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
   /** Calls `listener` once, when the section has committed or the context has ended, whichever resources it used. */
@@ -217,6 +219,11 @@ export abstract class Resource {
    */
   doubtsReads(): boolean {
     return false;
+  }
+
+  /** Called when a context with a store starts, even one that has finished before. Complete here what a crash cut off. */
+  onStarting(scope: CommitScope): void {
+    for (const inner of this.innerResources()) inner.onStarting(scope);
   }
 
   /** Called when the context stops during an asynchronous commit. A slow `preCommit` should then veto. */

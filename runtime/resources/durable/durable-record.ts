@@ -35,7 +35,7 @@ export async function storedEntries(domain: DurableDomain, prefix: string): Prom
 }
 
 /** The keys of each kind of persistent resource begin with these. */
-export const keyPrefixes = { value: 'value:', log: 'log:', structure: 'structure:' } as const;
+export const keyPrefixes = { value: 'value:', log: 'log:', structure: 'structure:', file: 'file:' } as const;
 
 /**
  * Escapes a name for use in a storage key. Anything but letters, digits and `_` becomes `%` and its UTF-16 code. A name

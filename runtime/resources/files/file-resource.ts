@@ -7,16 +7,19 @@ import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';
 import { fileError } from './file-access.ts';
 import type { FileAccess, StagedFile } from './file-access.ts';
+import type { Recovery } from './recovery.ts';
+import { RedoLog } from './redo-log.ts';
 import { abbreviated } from '../variables/function-value.ts';
 
 /**
  * One file, as a string. A read blocks until the content is loaded. A write is synced to a temporary file before the
- * commit, and atomically replaces the file when the section's effects are released. A parked reader wakes when the file
- * changes, even if another program changed it.
+ * commit, and atomically replaces the file when the section's effects are released. If they wait for a store, the write is
+ * logged there too. A parked reader wakes when the file changes, even if another program changed it.
  */
 export class FileResource extends Resource implements Outlet {
   private readonly path: string;
   private readonly files: FileAccess;
+  private readonly recovery: Recovery;
   /** The content read from disk. Cached until a section that read it commits, or the file changes. */
   private content: string | undefined = undefined;
   private loading = false;
@@ -35,10 +38,11 @@ export class FileResource extends Resource implements Outlet {
   private readonly broken = new FailureSignal<ResourceError>();
   private closed = false;
 
-  constructor(path: string, files: FileAccess) {
+  constructor(path: string, files: FileAccess, recovery: Recovery) {
     super();
     this.path = path;
     this.files = files;
+    this.recovery = recovery;
   }
 
   override get mayVeto(): boolean {
@@ -60,7 +64,9 @@ export class FileResource extends Resource implements Outlet {
     this.publishing += 1;
     this.dependsOnStores = scope.dependsOnStores;
     scope.follow?.(this);
-    scope.release(() => this.publish(staged));
+    const store = scope.dependsOnStores?.[0];
+    const onPublished = store && RedoLog.of(store).add(this.recovery.home, this.path, written);
+    scope.release(() => this.publish(staged, onPublished));
     this.wake();
   }
 
@@ -89,8 +95,8 @@ export class FileResource extends Resource implements Outlet {
     return this.broken.onFailure(listener);
   }
 
-  protected override readValue(_attempt: Attempt): Value | undefined {
-    this.requireUsable();
+  protected override readValue(attempt: Attempt): Value | undefined {
+    if (!this.isUsable(attempt)) return undefined;
     const known = this.written ?? this.unpublished ?? this.content;
     if (known !== undefined) return known;
     const failure = this.loadFailure;
@@ -102,8 +108,8 @@ export class FileResource extends Resource implements Outlet {
     return undefined;
   }
 
-  protected override writeValue(value: Value, _attempt: Attempt): boolean {
-    this.requireUsable();
+  protected override writeValue(value: Value, attempt: Attempt): boolean {
+    if (!this.isUsable(attempt)) return false;
     if (!isString(value)) {
       throw new ResourceError(
         'RESOURCE_BAD_VALUE',
@@ -147,9 +153,10 @@ export class FileResource extends Resource implements Outlet {
     );
   }
 
-  private requireUsable(): void {
+  private isUsable(attempt: Attempt): boolean {
     if (this.closed) throw closedError(`file ${this.path}`);
     if (this.broken.failure !== undefined) throw this.broken.failure;
+    return this.recovery.isDone(attempt.dependsOnStores);
   }
 
   private load(): void {
@@ -186,9 +193,10 @@ export class FileResource extends Resource implements Outlet {
     return true;
   }
 
-  private publish(staged: StagedFile): void {
+  private publish(staged: StagedFile, onPublished: (() => void) | undefined): void {
     try {
       staged.publish();
+      onPublished?.();
     } catch (error) {
       this.broken.fail(fileError(this.path, 'written', error));
       this.wake();

@@ -1,12 +1,13 @@
 import { resolve, sep } from 'node:path';
 import type { Readable, Writable } from '../../kernel/directions.ts';
-import type { Attempt, Resource } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope, Resource } from '../../kernel/resource.ts';
 import { isString } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { closedError, ResourceError } from '../errors.ts';
 import { nodeFileAccess } from './file-access.ts';
 import type { FileAccess } from './file-access.ts';
 import { FileResource } from './file-resource.ts';
+import { Recovery } from './recovery.ts';
 import { abbreviated } from '../variables/function-value.ts';
 import { ResourceMap } from '../variables/resource-map.ts';
 
@@ -15,11 +16,25 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
   private readonly root: string;
   private readonly access: FileAccess;
   private readonly files = new Map<string, FileResource>();
+  private readonly recovery: Recovery;
 
-  constructor(root: string, access: FileAccess) {
+  constructor(directory: string, access?: FileAccess) {
     super();
-    this.root = root;
-    this.access = access;
+    this.root = resolve(directory);
+    this.access = access ?? nodeFileAccess(this.root);
+    this.recovery = new Recovery({ directory, isReal: access === undefined }, this.access, () => {
+      for (const file of this.files.values()) file.wake();
+    });
+  }
+
+  override onStarting(scope: CommitScope): void {
+    this.recovery.start(scope.dependsOnStores);
+    scope.follow?.(this.recovery);
+  }
+
+  override async close(): Promise<void> {
+    // The contexts have reported a failure.
+    await Promise.all([super.close(), this.recovery.whenIdle().catch(() => undefined)]);
   }
 
   override get mayVeto(): boolean {
@@ -31,7 +46,7 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
     const known = this.files.get(path);
     if (known !== undefined) return known;
     if (this.isClosed) throw closedError(`file system ${this.root}`);
-    const file = new FileResource(path, this.access);
+    const file = new FileResource(path, this.access, this.recovery);
     this.files.set(path, file);
     return file;
   }
@@ -61,6 +76,5 @@ export class FileSystem extends ResourceMap<Readable<string> & Writable<string>>
 
 /** The files under `root`, as strings. A path outside `root` is an error, and so is reading a missing file. */
 export function newFileSystem(root: string, access?: FileAccess): FileSystem {
-  const absolute = resolve(root);
-  return new FileSystem(absolute, access ?? nodeFileAccess(absolute));
+  return new FileSystem(root, access);
 }

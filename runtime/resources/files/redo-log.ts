@@ -1,0 +1,130 @@
+import { relative, resolve } from 'node:path';
+import type { DurableStore } from '../../kernel/durable-store.ts';
+import type { DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
+import { makeTupleFrom } from '../../tla/index.ts';
+import type { TlaTuple } from '../../tla/index.ts';
+import {
+  escapedName,
+  keyPrefixes,
+  openRecord,
+  sealRecord,
+  storedEntries,
+} from '../durable/durable-record.ts';
+import { fileError, nodeFileAccess } from './file-access.ts';
+import type { FileAccess } from './file-access.ts';
+
+/** The directory of a file system. */
+export interface FileHome {
+  /** As the host gave it. A relative one still fits after the program has moved with its data. */
+  readonly directory: string;
+  /** False if the host supplies its own `FileAccess`. */
+  readonly isReal: boolean;
+}
+
+interface LoggedWrite extends FileHome {
+  /** Relative to the directory. */
+  readonly path: string;
+  readonly content: string;
+}
+
+const logs = new WeakMap<DurableStore, RedoLog>();
+
+/**
+ * The committed writes to files that have not replaced their files yet. A write joins the batch of its section, and is
+ * deleted once the file has it. So after a crash, the log has what the files lack of the stored sections.
+ */
+export class RedoLog implements DurableParticipant {
+  private readonly store: DurableStore;
+  /** The records for the next batch. Undefined deletes one. */
+  private readonly changes = new Map<string, LoggedWrite | undefined>();
+  /** The latest write to each file that is still waiting for its sync. */
+  private readonly waiting = new Map<string, LoggedWrite>();
+  /** The writes that an earlier process has left. */
+  private readonly left: Promise<Map<string, LoggedWrite>>;
+  private redoing: Promise<unknown> = Promise.resolve();
+
+  private constructor(store: DurableStore) {
+    this.store = store;
+    this.left = storedEntries(store, keyPrefixes.file).then(
+      (entries) => new Map(entries.map(([key, record]) => [key, writeIn(key, record)])),
+    );
+  }
+
+  static of(store: DurableStore): RedoLog {
+    const log = logs.get(store) ?? new RedoLog(store);
+    logs.set(store, log);
+    return log;
+  }
+
+  /** Logs a write to an absolute path. Call the result once the file has the content. */
+  add(home: FileHome, path: string, content: string): () => void {
+    const key = keyPrefixes.file + escapedName(path);
+    const write = { ...home, path: relative(home.directory, path), content };
+    this.waiting.set(key, write);
+    this.change(key, write);
+    // `redo` reports a log that cannot be read.
+    this.left.then((left) => left.delete(key)).catch(() => undefined);
+    return () => {
+      if (this.waiting.get(key) !== write) return;
+      this.waiting.delete(key);
+      this.change(key, undefined);
+    };
+  }
+
+  /** Repeats the left writes for which `accessOf` gives a way. Rejects with RESOURCE_FILE or STORAGE_CORRUPT. */
+  redo(accessOf: (home: FileHome) => FileAccess | undefined): Promise<void> {
+    const done = this.redoing.then(async () => {
+      const left = await this.left;
+      for (const [key, write] of left) {
+        const access = accessOf(write);
+        if (access === undefined) continue;
+        const path = resolve(write.directory, write.path);
+        try {
+          const staged = await access.stage(path, write.content);
+          // A newer write may have come meanwhile.
+          if (left.has(key)) staged.publish();
+          else await staged.discard();
+        } catch (error) {
+          throw fileError(path, 'given the content that was committed before the last stop', error);
+        }
+        if (left.delete(key)) this.change(key, undefined);
+      }
+    });
+    this.redoing = done.catch(() => undefined);
+    return done;
+  }
+
+  collect(batch: WriteBatch): void {
+    for (const [key, write] of this.changes) {
+      if (write === undefined) batch.delete(key);
+      else
+        batch.put(
+          key,
+          sealRecord(key, makeTupleFrom([write.directory, write.isReal, write.path, write.content])),
+        );
+    }
+    this.changes.clear();
+  }
+
+  private change(key: string, write: LoggedWrite | undefined): void {
+    this.changes.set(key, write);
+    this.store.markDirty(this);
+  }
+}
+
+/** Completes the writes to real files, also those of a file system that the host does not create again. */
+export function redoFileWrites(store: DurableStore): Promise<void> {
+  return RedoLog.of(store).redo(({ directory, isReal }) =>
+    isReal ? nodeFileAccess(resolve(directory)) : undefined,
+  );
+}
+
+function writeIn(key: string, record: Uint8Array): LoggedWrite {
+  const [directory, isReal, path, content] = openRecord(key, record) as TlaTuple;
+  return {
+    directory: directory as string,
+    isReal: isReal === true,
+    path: path as string,
+    content: content as string,
+  };
+}

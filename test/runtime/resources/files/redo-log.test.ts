@@ -1,0 +1,100 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import * as rt from '../../../../runtime/index.ts';
+import { until } from '../../../../runtime/testing/index.ts';
+import { archetypeOf, load, spec } from '../../../compiler/emit/harness.ts';
+
+const compiled = load(
+  spec(`
+    archetype AWrite(ref files[_], text) { write: files["sub/a"] := text; files["b"] := text; }
+    archetype ACopy(ref files[_]) { copy: files["c"] := files["b"]; }`),
+);
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'mpcal-redo-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  mkdirSync(join(folder, 'sub'));
+  return folder;
+}
+
+async function start(storage: rt.Storage, name: string, files: rt.Resource, text?: string): Promise<void> {
+  const store = new rt.DurableStore(storage, new rt.Scheduler(rt.nodeEnvironment()));
+  const value = text === undefined ? [] : [rt.ensureArchetypeValueParam('text', text)];
+  const state = await rt.withDurableState(store, name);
+  await rt
+    .newMPCalContext(
+      1,
+      archetypeOf(compiled, name),
+      state,
+      rt.ensureArchetypeRefParam('files', files),
+      ...value,
+    )
+    .run();
+  await store.whenIdle();
+}
+
+/** The storage after a crash that came between the sync of a section and the replacement of its files. */
+async function crashedWhileWriting(folder: string, access?: rt.FileAccess): Promise<rt.MemoryStorage> {
+  const storage = rt.newMemoryStorage();
+  storage.holdSyncs();
+  void start(storage, 'AWrite', rt.newFileSystem(folder, access), 'committed');
+  await until(() => storage.heldBatches === 1);
+  expect(existsSync(join(folder, 'b'))).toBe(false);
+  return storage.crash(1);
+}
+
+const contents = (folder: string, ...names: readonly string[]): readonly string[] =>
+  names.map((name) => readFileSync(join(folder, name), 'utf8'));
+
+describe('a committed write to a file', () => {
+  it('is redone when a node opens, and only once', async () => {
+    const folder = newFolder();
+    const storage = await crashedWhileWriting(folder);
+    await (await rt.openNode({ self: 1, storage })).close();
+    expect(contents(folder, 'sub/a', 'b')).toEqual(['committed', 'committed']);
+    writeFileSync(join(folder, 'b'), 'edited');
+    await (await rt.openNode({ self: 1, storage: storage.crash() })).close();
+    expect(contents(folder, 'b')).toEqual(['edited']);
+  });
+
+  it('is redone through the file access of the host, even if the archetype had finished', async () => {
+    const folder = newFolder();
+    const access = rt.nodeFileAccess(folder);
+    const storage = await crashedWhileWriting(folder, access);
+    await (await rt.openNode({ self: 1, storage: storage.crash() })).close();
+    expect(existsSync(join(folder, 'b'))).toBe(false);
+    await start(storage.crash(), 'AWrite', rt.newFileSystem(folder, access), 'other');
+    expect(contents(folder, 'sub/a', 'b')).toEqual(['committed', 'committed']);
+  });
+
+  it('is redone before another archetype reads the file', async () => {
+    const folder = newFolder();
+    await start(await crashedWhileWriting(folder), 'ACopy', rt.newFileSystem(folder));
+    expect(contents(folder, 'c')).toEqual(['committed']);
+  });
+
+  it('leaves the storage once the file has it', async () => {
+    const storage = rt.newMemoryStorage();
+    await start(storage, 'AWrite', rt.newFileSystem(newFolder()), 'text');
+    expect(await storage.entries('file:')).toEqual([]);
+  });
+
+  it('stops the start if it cannot be redone, and is kept for the next one', async () => {
+    const folder = newFolder();
+    const storage = await crashedWhileWriting(folder);
+    rmSync(join(folder, 'sub'), { recursive: true });
+    const refusal = {
+      code: 'RESOURCE_FILE',
+      message: expect.stringMatching(/sub.a cannot be given the content/) as unknown,
+    };
+    await expect(rt.openNode({ self: 1, storage })).rejects.toMatchObject(refusal);
+    await expect(start(storage.crash(), 'ACopy', rt.newFileSystem(folder))).rejects.toMatchObject({
+      cause: refusal,
+    });
+    mkdirSync(join(folder, 'sub'));
+    await (await rt.openNode({ self: 1, storage: storage.crash() })).close();
+    expect(contents(folder, 'sub/a')).toEqual(['committed']);
+  });
+});
