@@ -66,6 +66,7 @@ const arrows = {
   ],
   'checker/diagram': ['checker/conformance', 'checker/trace', 'compiler', 'runtime'],
   'checker/compiled-run': ['checker/simulate', 'checker/trace', 'checker/model', 'compiler', 'runtime'],
+  'checker/probe': ['checker/trace', 'checker/model', 'compiler', 'runtime'],
   'checker/session': [
     'checker/diagram',
     'checker/conformance',

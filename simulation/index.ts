@@ -7,6 +7,8 @@
  * sandbox.ts installs everything that ties JavaScript and Node to the simulated process whose code is running.
  */
 export * from '../runtime/testing/index.ts';
+export { resourceSuite } from './resource-suite.ts';
+export type { CrashSubject, ResourceModel } from './crashes/api.ts';
 export { simulate } from './simulate.ts';
 export type { SimulatedNode, World } from './api.ts';
 export type { FaultKind } from './faults.ts';

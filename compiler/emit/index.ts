@@ -6,6 +6,7 @@
  */
 export { emitTypeScript } from './emit.ts';
 export type { EmitOptions, EmittedModule } from './emit.ts';
+export { commonJsOf } from './text/morph.ts';
 export { emitExpression } from './standalone.ts';
 export type { ExpressionSurroundings, StandaloneExpression, UsedConstant } from './standalone.ts';
 export { generatedMarker } from './program/module.ts';

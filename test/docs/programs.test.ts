@@ -137,12 +137,14 @@ describe('docs/writing-resources.md', () => {
     writeFileSync(`${folder}/paths.json`, JSON.stringify({ compilerOptions: { paths } }));
     // Not named *.test.ts, or a concurrent run of vitest would collect it.
     writeFileSync(`${folder}/publisher-tests.ts`, tests.join('\n'));
+    writeFileSync(`${folder}/news.tla`, blocks('writing-resources.md', 'tla')[0]?.text ?? '');
     const { stdout } = await promisify(execFile)(
       process.execPath,
       ['--import', 'tsx', '--test', '--test-reporter=tap', 'publisher-tests.ts'],
       { cwd: folder, env: { ...process.env, TSX_TSCONFIG_PATH: `${folder}/paths.json` } },
     );
     expect(stdout).toMatch(/ok \d+ - a publisher sends committed values in order/);
+    expect(stdout).toMatch(/ok \d+ - a publisher does what Topic allows/);
     expect(stdout).toContain('# fail 0');
   });
 });

@@ -70,6 +70,17 @@ function loadTsMorph(): typeof TsMorph | undefined {
   }
 }
 
+/** A compiled module as CommonJS, to be run in this process. It needs ts-morph. */
+export function commonJsOf(typescript: string): string {
+  const ts = loadTsMorph()?.ts;
+  if (ts === undefined)
+    throw Object.assign(new Error('Running a compiled spec needs Node and the installed ts-morph.'), {
+      code: 'NEEDS_NODE',
+    });
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  return ts.transpileModule(typescript, { compilerOptions }).outputText;
+}
+
 /** Throws if generated TypeScript has a syntax error, which means a bug in the emitter. It needs ts-morph to tell. */
 export function assertSyntax(fileName: string, text: string, isRequired = false): void {
   const ts = loadTsMorph()?.ts;
