@@ -38,12 +38,21 @@ export function withTranslationHints(
 }
 
 /** Notes each translation that was skipped, unless it is known to be what pcal.trans wrote for such an algorithm. */
-export function translationNotes({ spec, fairness, assumedFormulas }: BuiltModel): readonly string[] {
+export function translationNotes({
+  spec,
+  fairness,
+  assumedFormulas,
+  unsentIn,
+}: BuiltModel): readonly string[] {
   const { algorithm, outline } = spec.bound.spec;
   if (algorithm === undefined) return [];
   return [...outline.modules.values()].flatMap(({ skippedTranslation: span }) => {
     if (span === undefined || spanText(span).trim() === '') return [];
-    const doubt = doubtAbout(span, fairness.length + assumedFormulas.length > 0);
+    // The model itself assumes that an awaited crash comes.
+    const doubt = doubtAbout(
+      span,
+      fairness.length + assumedFormulas.length > (unsentIn === undefined ? 0 : 1),
+    );
     if (doubt === undefined) return [];
     return [
       `The algorithm was checked, not its translation (${placeText(placeOf(span))}), which ${doubt}. --translation checks that instead`,

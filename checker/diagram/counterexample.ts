@@ -1,6 +1,6 @@
 import type { Value } from '../../runtime/tla/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { differences, faultDetails, stepName, variableText } from '../trace/index.ts';
+import { differences, faultDetails, stepName, unsentDetails, variableText } from '../trace/index.ts';
 import type { WritableTrace, TraceEnd, TraceState, TraceStep } from '../trace/index.ts';
 import { boxChanges } from './changes.ts';
 import type { Box, Detail, Diagram } from './diagram.ts';
@@ -76,11 +76,12 @@ function closingStep(end: TraceEnd | undefined): TraceStep | undefined {
 }
 
 /** The choices of a step, or the effects of a crash. */
-export function argumentsOf({ choices, fault }: TraceStep): readonly Detail[] {
+export function argumentsOf({ choices, fault, unsent }: TraceStep): readonly Detail[] {
   if (fault !== undefined) return faultDetails(fault);
-  return choices.map(({ kind, name, value }) =>
+  const chosen = choices.map(({ kind, name, value }): Detail =>
     kind === 'with' ? [name ?? '', toTlaString(value)] : ['', name ?? `branch ${Number(value) + 1}`],
   );
+  return [...chosen, ...(unsent ?? []).map((name): Detail => ['unsent', name])];
 }
 
 /** The fields of the ALIAS if it has a value, or else the variables. */
@@ -114,6 +115,7 @@ function detailsOf({ states, end }: WritableTrace, at: number): readonly Detail[
   const text = (value: Value | undefined): string => (value === undefined ? 'absent' : toTlaString(value));
   return [
     ...(step?.fault === undefined ? [] : faultDetails(step.fault)),
+    ...unsentDetails(step?.unsent),
     ...(step?.choices ?? []).map(({ name, value }): Detail =>
       name === undefined ? ['either', `branch ${Number(value) + 1}`] : [`with ${name}`, text(value)],
     ),

@@ -9,6 +9,7 @@ import type { Formula } from './formula.ts';
 import { Alternatives } from './machine/alternatives.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { lastGuard, recordChoices } from './machine/choice-recorder.ts';
+import { historyIn, unsentNames } from './machine/crash-history.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
@@ -40,6 +41,7 @@ import type {
   TemporalProperty,
   ViolatedAssumption,
 } from './model.ts';
+import { awaitsCrash } from './model.ts';
 import type { Test } from './predicates.ts';
 import { Predicates } from './predicates.ts';
 import { Random } from './random.ts';
@@ -74,6 +76,7 @@ export class ExecutableModel implements Model {
   readonly context: EvaluationContext;
   readonly engine: Engine;
   readonly crashes: CrashSteps | undefined;
+  readonly unsentIn: Model['unsentIn'];
   private readonly parts: ModelParts;
   private readonly predicates: Predicates;
   private readonly initialFilters: readonly Test[];
@@ -108,6 +111,11 @@ export class ExecutableModel implements Model {
     const steps = [...engine.stepping.steps, ...(engine.ownSteps?.steps ?? [])];
     this.crashes = crashStepsOf(parts, steps.length);
     this.steps = [...steps, ...(this.crashes?.steps ?? [])];
+    const { historySlot = 0, outputs = [] } = this.crashes ?? {};
+    this.unsentIn =
+      outputs.length === 0
+        ? undefined
+        : (state) => unsentNames(engine.rows.valueIn(asRow(state), historySlot));
 
     const predicates = new Predicates(parts, engine, this.slots);
     const { binder } = predicates;
@@ -133,7 +141,10 @@ export class ExecutableModel implements Model {
 
     const assumed = specification.assumptions.map((assumption) => binder.assumption(assumption));
     this.fairness = assumed.flatMap((assumption) => assumption.fairness);
-    this.assumedFormulas = assumed.flatMap((assumption) => assumption.formulas);
+    this.assumedFormulas = [
+      ...assumed.flatMap((assumption) => assumption.formulas),
+      ...this.awaitedCrashesCome(),
+    ];
     this.initialFilters =
       specification.initial === undefined
         ? specification.initialFilters.map((index) => predicates.test(index))
@@ -148,6 +159,16 @@ export class ExecutableModel implements Model {
     this.hasView = this.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
     this.symmetry = this.hasSymmetry ? this.newSymmetry() : undefined;
+  }
+
+  private awaitedCrashesCome(): readonly Formula[] {
+    if (this.unsentIn === undefined) return [];
+    const isSent: Formula = {
+      kind: 'state',
+      text: 'no write is unsent',
+      holds: (state) => !awaitsCrash(this, state),
+    };
+    return [{ kind: 'always', operand: { kind: 'eventually', operand: isSent } }];
   }
 
   private constant(index: number): Value {
@@ -238,10 +259,11 @@ export class ExecutableModel implements Model {
   private crash(crashes: CrashSteps, state: State, from: number, to: number, sink: SuccessorSink): void {
     const { rows, runner } = this.engine;
     const row = asRow(state);
-    if (!crashes.isPossible(rows.valueIn(row, crashes.historySlot))) return;
+    const history = historyIn(rows.valueIn(row, crashes.historySlot));
+    if (history === undefined) return;
     const values = rows.valuesOf(row);
     for (let step = from; step < to; step += 1)
-      for (const next of this.drawing(undefined, () => crashes.successorsOf(values, step)))
+      for (const next of this.drawing(undefined, () => crashes.successorsOf(values, history, step)))
         runner.give(row, values, next, step, sink);
   }
 

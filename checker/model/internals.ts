@@ -10,6 +10,7 @@ export type { Population } from './machine/processes.ts';
 export type { MappingBodies, Program } from './machine/program.ts';
 export type { Reference } from './machine/reference.ts';
 export { restartsOf } from './machine/references.ts';
+export type { ElementUse } from './machine/restart.ts';
 export { afterModelledCrashes, modelledCrashes, partIn, recovered, setPart } from './machine/restart.ts';
 export type { ModelledCrash, StatePart } from './machine/restart.ts';
 export { SectionRunner } from './machine/section-runner.ts';

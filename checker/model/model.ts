@@ -229,6 +229,11 @@ export interface Model {
   successorsOf(state: State, step: number, sink: SuccessorSink): void;
   /** Every process is at Done: stuttering here is termination, not deadlock. */
   isTerminated(state: State): boolean;
+  /**
+   * The mapped variables and elements whose latest writes a coming crash loses, such as `out[1]`. Undefined if the model
+   * has no such states. See `awaitsCrash`.
+   */
+  readonly unsentIn?: ((state: State) => readonly string[]) | undefined;
   /** Respects VIEW and SYMMETRY. Equal states have equal fingerprints in every worker and every run. */
   fingerprint(state: State, into: Fingerprint): void;
   /** The choices that lead from `before` to `after` by `step`. */
@@ -253,6 +258,19 @@ export interface Model {
   variableValue(state: State, variable: string): Value;
   /** Compiles an expression over the variables, for `--trace-expr` and ALIAS; `after` is the same state if there is no next one. */
   traceExpression(text: string): (before: State, after: State) => Value;
+}
+
+/**
+ * True if a node has unsent writes. It must crash, so the state is no deadlock. Invariants do not apply until then,
+ * because they may assume that an output arrives with its step.
+ */
+export function awaitsCrash(model: Model, state: State): boolean {
+  return model.unsentIn !== undefined && model.unsentIn(state).length > 0;
+}
+
+/** True if a state in which the spec has no step is a deadlock. */
+export function needsStep(model: Model, state: State): boolean {
+  return !model.isTerminated(state) && !awaitsCrash(model, state);
 }
 
 export function collectorOf(model: Model, liveStates: LiveStates): StateCollector {

@@ -85,9 +85,12 @@ export class Predicates {
 
   private untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined {
     const read = this.parts.tuning.skipsUntouched === false ? undefined : this.parts.reads(kind, index);
-    return (
-      read &&
-      this.engine.runner.watch(this.slots.flatMap(({ variable }, slot) => (read.has(variable) ? [slot] : [])))
+    if (read === undefined) return undefined;
+    // A state that awaits a crash was not checked, so the state after that crash must be.
+    const isWatched = ({ variable }: Slot, slot: number): boolean =>
+      read.has(variable) || (kind === 'state' && slot === this.parts.layout.historySlot);
+    return this.engine.runner.watch(
+      this.slots.flatMap((each, slot) => (isWatched(each, slot) ? [slot] : [])),
     );
   }
 }

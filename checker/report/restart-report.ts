@@ -56,24 +56,30 @@ function ownVariables({ nodes, plan }: Crashes): readonly string[] {
   const archetypes = [...plan.durableArchetypes];
   const restarts = nodes.some(({ processes, resuming }) => resuming.length < processes.length);
   const frames = restarts ? [archetypes.length > 0 ? 'other labels' : 'labels', 'locals'] : [];
-  if (stored.length + archetypes.length === 0)
+  if (stored.length + archetypes.length === 0 && !rollsBack(plan))
     return [
       `Nothing is declared durable, so a crash resets every variable of its node: ${listed([...frames, ...reset])}. ` +
         'Keep a variable, or the label and locals of an archetype, with --durable NAME.',
     ];
-  const backedUp = nodes.flatMap(({ durable }) => durable.map(({ variable }) => variable));
+  const backedUp = nodes.flatMap((node) =>
+    [...node.durable, ...node.partlyDurable].map(({ variable }) => variable),
+  );
   return [
     ...sentence(stored, (names) => `A crash keeps ${names}.`),
     ...sentence(archetypes, (names) => `A crash keeps the label and locals of ${names}.`),
     ...sentence([...frames, ...reset], (names) => `A crash resets ${names}.`),
     ...sentence(
-      plan.request.assumptions.restarts?.rollback === true ? namesOf(backedUp) : [],
+      rollsBack(plan) ? namesOf(backedUp) : [],
       (names) => `A crash may also restore any earlier state of the node's own ${names}.`,
     ),
   ];
 }
 
-function sharedVariables({ nodes }: Crashes): readonly string[] {
+function rollsBack({ request }: Crashes['plan']): boolean {
+  return request.assumptions.restarts?.rollback === true;
+}
+
+function sharedVariables({ nodes, outputs }: Crashes): readonly string[] {
   const shared = nodes.flatMap((node) => node.shared);
   const mapped = shared.filter(({ macro }) => macro !== undefined).map(({ variable }) => variable);
   return [
@@ -82,7 +88,11 @@ function sharedVariables({ nodes }: Crashes): readonly string[] {
       (names) => `Mapping macros define what a crash does to ${names}.`,
     ),
     ...sentence(
-      namesOf(nodes.flatMap(({ replicated }) => replicated.map(({ variable }) => variable))),
+      namesOf(outputs),
+      (names) => `A crash may lose a node's latest writes to ${names}, although it keeps their steps.`,
+    ),
+    ...sentence(
+      namesOf(nodes.flatMap(({ separate }) => separate.map(({ variable }) => variable))),
       (names) => `A step that a crash interrupts may change ${names}, and nothing else.`,
     ),
     ...sentence(
@@ -101,7 +111,16 @@ function sharedVariables({ nodes }: Crashes): readonly string[] {
 function otherKeys({ nodes, plan }: Crashes): readonly string[] {
   const { knownDifferences = [] } = plan.request.assumptions;
   const modelled = nodes.flatMap((node) => node.modelled.map(({ variable }) => variable));
+  const replicated = nodes.flatMap((node) => node.modelled.filter(({ macro }) => macro === 'Replicated'));
   return [
+    ...sentence(
+      namesOf(modelled.filter((variable) => plan.durableVariables.has(variable))),
+      (names) => `Declaring ${names} durable has no effect on a crash, because a mapping macro defines that.`,
+    ),
+    ...sentence(
+      rollsBack(plan) ? namesOf(replicated.map(({ variable }) => variable)) : [],
+      (names) => `rollback has no effect on ${names}: a majority of the replicas must keep their disks.`,
+    ),
     ...sentence(
       namesOf([...plan.inputs].filter((input) => !modelled.includes(input))),
       (names) => `A crash does not reset the inputs, which yield only what the spec allows: ${names}.`,

@@ -1,5 +1,6 @@
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { ActionPredicate, Model, Possibility, State, SuccessorSink } from '../model/index.ts';
+import { awaitsCrash } from '../model/index.ts';
 import { StepFailure, ownStepCount } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
 import type { FingerprintSet } from './fingerprint-set.ts';
@@ -153,7 +154,8 @@ export class Explorer {
     if (this.finding !== undefined) return;
     if (this.#ordinal === this.#faults) {
       if (this.#model.isTerminated(state)) this.counters.generated++;
-      else if (this.#model.checksDeadlock) this.#find({ kind: 'deadlock' }, undefined, -1);
+      else if (this.#model.checksDeadlock && !awaitsCrash(this.#model, state))
+        this.#find({ kind: 'deadlock' }, undefined, -1);
     }
     graph?.endState(id);
     this.counters.countOutDegree(this.#newStates);

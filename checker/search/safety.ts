@@ -6,6 +6,7 @@ import type {
   StatePredicate,
   TemporalProperty,
 } from '../model/index.ts';
+import { awaitsCrash } from '../model/index.ts';
 
 /** A state predicate, with the kind and name under which a violation is reported. */
 export interface StateCheck {
@@ -119,7 +120,16 @@ export function safetyChecksOf(model: Model): SafetyChecks {
         formula: others.length === 0 ? only : { kind: 'and', operands: remaining },
       });
   }
-  return { always, initially, actions, temporal };
+  const excused = (check: StateCheck): StateCheck => ({
+    ...check,
+    holds: (state) => awaitsCrash(model, state) || check.holds(state),
+  });
+  return {
+    always: model.unsentIn === undefined ? always : always.map(excused),
+    initially,
+    actions,
+    temporal,
+  };
 }
 
 /**

@@ -1,4 +1,5 @@
 import { boxChanges } from '../diagram/index.ts';
+import { needsStep } from '../model/index.ts';
 import { differences, variableText, variablesIn } from '../trace/index.ts';
 import { areAllFaults } from '../trace/moves.ts';
 import { laidOut, longestLine } from './graph-layout.ts';
@@ -68,7 +69,7 @@ function reachable(
   let steps = 0;
   for (const node of found.values()) {
     const { positions, failures } = walker.movesAfter(node.position);
-    const isStuck = areAllFaults(model, positions) && !model.isTerminated(node.position.state);
+    const isStuck = areAllFaults(model, positions) && needsStep(model, node.position.state);
     node.problem ??= [...failures.values()][0] ?? (isStuck && model.checksDeadlock ? 'Deadlock' : undefined);
     for (const move of positions.filter((one) => walker.excludedBy(one) === undefined)) {
       const id = walker.idOf(move);

@@ -2,7 +2,9 @@ import type { Value } from '../../runtime/tla/index.ts';
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
 import type { StateCollector, TlcStatistics, Model, State } from '../model/index.ts';
 import {
+  awaitsCrash,
   collectorOf,
+  needsStep,
   ownStepCount,
   Random,
   statisticOf,
@@ -14,6 +16,9 @@ import {
 import { StepFailure } from '../model/model.ts';
 import type { SafetyChecks, StateCheck, StepCoverage, Verdict } from '../search/index.ts';
 import { allHold, safetyChecksOf } from '../search/index.ts';
+
+/** The chance of a fault at each step, once a node has unsent writes. Invariants are not checked until it crashes. */
+const awaitedCrashRate = 0.2;
 
 export interface SimulationOptions {
   /** The number of walks. With Infinity, the simulation runs until it finds a violation or is stopped. */
@@ -94,6 +99,8 @@ export class Simulation {
   readonly #isConstrained: boolean;
   /** True if the state last passed to `#violationOutside` satisfies the constraints. */
   #isAdmitted = true;
+  /** A write that stays unsent commits its node to a crash, so it must be as rare as one. */
+  #mostUnsent = 0;
   readonly #noteEvaluating = (name: string): void => {
     this.#evaluating = name;
   };
@@ -245,10 +252,13 @@ export class Simulation {
   /** Takes one random step. */
   #moveFrom(before: State): Move {
     this.#level = this.#walkStates.length;
-    const isFaultDue = this.#faultRate > 0 && this.#random.fraction() < this.#faultRate;
+    const rate = awaitsCrash(this.#model, before) ? awaitedCrashRate : this.#faultRate;
+    const isFaultDue = rate > 0 && this.#random.fraction() < rate;
+    this.#mostUnsent = this.#model.unsentIn?.(before).length ?? 0;
+    if (this.#model.unsentIn !== undefined && this.#random.fraction() < 2 * rate) this.#mostUnsent = Infinity;
     const move = (isFaultDue ? this.#fault(before) : undefined) ?? this.#moveAmong(before, 0, this.#ownSteps);
     if (typeof move === 'object') return move;
-    if (move === 'disabled' && this.#model.checksDeadlock && !this.#model.isTerminated(before))
+    if (move === 'disabled' && this.#model.checksDeadlock && needsStep(this.#model, before))
       return { violation: { kind: 'deadlock' } };
     return this.#fault(before) ?? {};
   }
@@ -351,7 +361,7 @@ export class Simulation {
     let count = 0;
     this.#stepper.successorsOf(before, step, (next) => {
       isEnabled = true;
-      if (violation !== undefined) return;
+      if (violation !== undefined || (this.#model.unsentIn?.(next).length ?? 0) > this.#mostUnsent) return;
       violation = this.#violationOutside(next, { before, step });
       if (violation !== undefined || !this.#isAdmitted) return;
       count++;

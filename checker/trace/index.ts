@@ -23,7 +23,7 @@ export type { Change } from './difference.ts';
 export { argument, isListable, differences, setChange } from './difference.ts';
 export type { Painter } from './painter.ts';
 export { plainPainter } from './painter.ts';
-export { faultDetails, renderTrace, stepName } from './text.ts';
+export { faultDetails, renderTrace, stepName, unsentDetails } from './text.ts';
 export type { JsonTrace } from './json.ts';
 export { traceToJson } from './json.ts';
 export { itfWith, traceToItf, uniformWriters, withTextMeta } from './itf.ts';

@@ -55,6 +55,8 @@ export interface JsonTraceStep {
       readonly self: string;
     })[];
   };
+  /** Present if a coming crash loses the step's write to these variables or elements. */
+  readonly unsent?: readonly string[];
 }
 
 export type JsonTraceEnd =
@@ -117,8 +119,8 @@ function jsonStep(step: TraceStep): JsonTraceStep {
   };
 }
 
-export function jsonFault({ fault }: TraceStep): Pick<JsonTraceStep, 'fault'> {
-  if (fault === undefined) return {};
+export function jsonFault({ fault, unsent }: TraceStep): Pick<JsonTraceStep, 'fault' | 'unsent'> {
+  if (fault === undefined) return unsent === undefined ? {} : { unsent };
   const processes = fault.processes.map((each) => ({ ...each, self: toTlaString(each.self) }));
   return { fault: { ...fault, processes } };
 }

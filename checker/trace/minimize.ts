@@ -1,5 +1,5 @@
 import { toTlaString } from '../../runtime/tla/index.ts';
-import { unlessStepFails } from '../model/index.ts';
+import { needsStep, unlessStepFails } from '../model/index.ts';
 import type { Fingerprint, Model, State } from '../model/index.ts';
 import type { Move } from './moves.ts';
 import { areAllFaults, failureBy, initialStatesOf, movesBy, movesFrom } from './moves.ts';
@@ -149,7 +149,7 @@ class Minimizer {
   }
 
   #isDeadlock(state: State): boolean {
-    if (this.#model.isTerminated(state)) return false;
+    if (!needsStep(this.#model, state)) return false;
     return unlessStepFails(false, () => areAllFaults(this.#model, movesFrom(this.#model, state)));
   }
 

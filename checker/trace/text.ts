@@ -90,13 +90,21 @@ export function faultDetails({ kind, processes, lost }: TraceFault): readonly (r
   ];
 }
 
+/** Explains why a write of a step has not changed its variable. */
+export function unsentDetails(unsent: TraceStep['unsent'] = []): readonly (readonly [string, string])[] {
+  return unsent.map((name) => [
+    'unsent',
+    `the node crashes before this write to ${name}, or a later one, leaves it`,
+  ]);
+}
+
 /** The process that takes a step: `Client(2)`, or the algorithm's name. */
 export function stepName(step: Pick<TraceStep, 'process' | 'self'>): string {
   return step.self === undefined ? step.process : `${step.process}(${toTlaString(step.self)})`;
 }
 
 /** The source line of a step, and its choices. */
-function aboutStep({ source, choices, fault }: TraceStep, painter: Painter): readonly string[] {
+function aboutStep({ source, choices, fault, unsent }: TraceStep, painter: Painter): readonly string[] {
   if (fault !== undefined)
     return faultDetails(fault).flatMap(([name, text]) =>
       wrapped(name === 'lost' ? '  lost: ' : `  ${name} `, text),
@@ -106,6 +114,7 @@ function aboutStep({ source, choices, fault }: TraceStep, painter: Painter): rea
   return [
     ...(line === undefined ? [] : [`  ${painter.faint(`| ${line}`)}`]),
     ...choiceLines(choices, painter),
+    ...unsentDetails(unsent).flatMap(([name, text]) => wrapped(`  ${name}: `, text)),
   ];
 }
 

@@ -36,6 +36,8 @@ export interface TraceStep {
   readonly choices: readonly TraceChoice[];
   /** Set if the step is a crash or a backup. It belongs to the first process of the node. */
   readonly fault?: TraceFault;
+  /** The parts whose writes by this node do not leave it, from this step until it crashes. Absent if there are none. */
+  readonly unsent?: readonly string[];
 }
 
 /** A node crashes and restarts, takes a backup, or crashes and restarts from a backup. */
@@ -271,6 +273,7 @@ interface StatePair {
 export function stepOf(model: Model, id: number, pair: StatePair | undefined): TraceStep {
   const { process, label, owner, span, fault } = model.steps[id] as ModelStep;
   const choices = pair === undefined ? [] : model.choicesOf(pair.before, id, pair.after);
+  const unsent = pair === undefined ? [] : unsentOnlyIn(model, pair.after, pair.before);
   return {
     process: model.processes[process]?.name ?? owner,
     self: model.processes[process]?.self,
@@ -278,6 +281,7 @@ export function stepOf(model: Model, id: number, pair: StatePair | undefined): T
     owner,
     place: placeOf(span),
     ...(fault === undefined ? { source: sourceFrom(span) } : { fault: faultOf(model, fault, pair) }),
+    ...(unsent.length === 0 ? {} : { unsent }),
     choices: choices.map((choice) => ({
       kind: choice.kind,
       name: choice.name,
@@ -299,8 +303,19 @@ function faultOf(model: Model, { kind, processes }: Fault, pair: StatePair | und
       nextLabel: model.valuesOf(after)[pcSlot] as string,
       isDurable,
     })),
-    lost: differences(variablesIn(model, before), variablesIn(model, after)).map(({ path }) => path),
+    lost: [
+      ...differences(variablesIn(model, before), variablesIn(model, after)).map(({ path }) => path),
+      ...unsentOnlyIn(model, before, after).map((name) => `the unsent writes to ${name}`),
+    ],
   };
+}
+
+/** Two nodes may have unsent writes to one variable, so names can repeat. */
+function unsentOnlyIn(model: Model, state: State, other: State): readonly string[] {
+  const names = [...(model.unsentIn?.(state) ?? [])];
+  for (const name of model.unsentIn?.(other) ?? [])
+    if (names.includes(name)) names.splice(names.indexOf(name), 1);
+  return names;
 }
 
 /** `raftkvs.tla:12:3` */

@@ -206,6 +206,7 @@ class AlgorithmLowering {
       restart: yieldOf(operators?.restart),
       validate: yieldOf(operators?.validate),
       fair: yieldOf(operators?.fair),
+      unsent: yieldOf(operators?.unsent),
     };
   }
 

@@ -170,6 +170,7 @@ export interface LoweredMappingMacro {
   readonly restart: readonly Step[] | undefined;
   readonly validate: readonly Step[] | undefined;
   readonly fair: readonly Step[] | undefined;
+  readonly unsent: readonly Step[] | undefined;
 }
 export type LoweredInstanceArgument =
   | { readonly kind: 'value'; readonly value: Core; readonly span: Span }

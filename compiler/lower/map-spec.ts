@@ -87,7 +87,7 @@ class SpecMapper {
   }
 
   private mappingMacro(macro: LoweredMappingMacro): LoweredMappingMacro {
-    const { read, write, commit, restart, validate, fair } = macro;
+    const { read, write, commit, restart, validate, fair, unsent } = macro;
     return {
       ...macro,
       read: this.steps(read),
@@ -96,6 +96,7 @@ class SpecMapper {
       restart: restart && this.steps(restart),
       validate: validate && this.steps(validate),
       fair: fair && this.steps(fair),
+      unsent: unsent && this.steps(unsent),
     };
   }
 

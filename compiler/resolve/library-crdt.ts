@@ -62,15 +62,18 @@ CrdtValueAt(crdt, id) ==${valueOf('crdt', seenBy('crdt', 'id'))}`,
         changes |-> [i \in DOMAIN crdt.changes |->
                        IF crdt.changes[i].after = {} THEN [crdt.changes[i] EXCEPT !.after = crdt.seen[crdt.held]]
                        ELSE crdt.changes[i]]]
-\* A replica in memory forgets everything. Of the changes that no survivor has read, any may have reached one.
+\* A replica in memory forgets everything, and a restored one all that its backup lacks. Of the changes that no survivor
+\* has read, any may have reached one.
 \* In validation, the next access of the log says what the replica has.
 LOCAL Crdt_Restart(crdt, crash) ==
   LET survivors == {id \in DOMAIN crdt.seen : \A crashed \in crash.ids : ~Same(id, crashed)}
-      after == [crdt EXCEPT !.seen = [id \in survivors |-> crdt.seen[id]]]
-      safe == UNION {crdt.seen[id] : id \in survivors}
+      isRestored == crdt.durable /\ "backup" \in DOMAIN crash
+      restored == IF isRestored THEN [id \in DOMAIN crash.backup.seen \cap crash.ids |-> crash.backup.seen[id]] ELSE <<>>
+      after == [crdt EXCEPT !.seen = [id \in survivors |-> crdt.seen[id]] @@ restored]
+      safe == UNION {after.seen[id] : id \in DOMAIN after.seen}
       kept == ${mergesOf('crdt', 'safe', tla`(DOMAIN crdt.changes \ crdt.lost)`).replaceAll('\n', '\n          ')}
   IN  IF "needed" \in DOMAIN crash THEN {after}
-      ELSE IF crdt.durable THEN {crdt}
+      ELSE IF crdt.durable /\ ~isRestored THEN {crdt}
       ELSE {[after EXCEPT !.lost = DOMAIN crdt.changes \ numbers] : numbers \in kept}
 LOCAL Crdt_Validate(crdt, access) ==
   LET seen == UNION {crdt.changes[i].after :

@@ -97,11 +97,17 @@ ${definitions}
 
 \* Compares values of any kind. For example, a mailbox may be named by a tuple and its reader by a number.
 LOCAL Same(a, b) == ToString(a) = ToString(b)
-\* An element belongs to the process that its first index names. If it names none, both of these are false.
-LOCAL IsCrashed(crash) == crash.index = <<>> \/ \E id \in crash.ids : Same(id, crash.index[1])
-LOCAL IsSpared(crash) == crash.index # <<>> /\ \E id \in crash.others : Same(id, crash.index[1])
+\* A resource is in the node that uses it, and a mailbox in the one that reads it, whatever its index. If several nodes
+\* may do that, both of these are false.
+LOCAL IsSpared(crash, owners) == owners \cap crash.ids = {}
+LOCAL IsCrashed(crash, owners) == owners # {} /\ owners \subseteq crash.ids
 LOCAL Becomes(before, after, crash) ==
-  IF IsCrashed(crash) THEN {after} ELSE IF IsSpared(crash) THEN {before} ELSE {before, after}
+  IF crash.index = <<>> \/ IsCrashed(crash, crash.users) THEN {after}
+  ELSE IF IsSpared(crash, crash.users) THEN {before} ELSE {before, after}
+\* The host's calls and inputs wait in the node, so a crash may lose some that no step has read. A log shows the rest.
+LOCAL WithFewer(source, crash) ==
+  IF "needed" \in DOMAIN crash \/ IsSpared(crash, crash.users) THEN {source}
+  ELSE {[source EXCEPT !.left = left] : left \in 0..source.left}
 
 \* The messages first..last of a queue, as a set of at most one queue.
 LOCAL Part(queue, first, last) ==
@@ -116,8 +122,8 @@ LOCAL Remnants(queue, crash) ==
       needed == {i \in 1..count : Is("needed", i)}
       firsts == {first \in 1..(count + 1) : ~Is("unneeded", first) /\ \A i \in needed : first <= i}
       lasts == {last \in 0..count : ~Is("unneeded", last) /\ \A i \in needed : last >= i}
-  IN  IF isFromCrashed /\ IsCrashed(crash) THEN {{}}
-      ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash) THEN {1} ELSE firsts),
+  IN  IF isFromCrashed /\ IsCrashed(crash, crash.readers) THEN {{}}
+      ELSE {Part(queue, first, last) : first \in (IF IsSpared(crash, crash.readers) THEN {1} ELSE firsts),
                                        last \in (IF isFromCrashed THEN lasts ELSE {count})}
 LOCAL TcpMailbox_Restart(mailbox, crash) ==
   LET RECURSIVE Combined(_)
@@ -138,7 +144,7 @@ LOCAL RelaxedMailbox_Fair(mailbox, access) ==
 \* A log shows a loss only when a later message is read, so validation sets "lossless" and skips messages then.
 \* Guessing at each write or crash would multiply the search.
 LOCAL RelaxedMailbox_Restart(mailbox, crash) ==
-  LET Kept(queue) == IF IsCrashed(crash) /\ IsFromCrashed(queue, crash) THEN <<>>
+  LET Kept(queue) == IF IsCrashed(crash, crash.readers) /\ IsFromCrashed(queue, crash) THEN <<>>
                      ELSE SelectSeq(queue.messages, LAMBDA message : ToString(message) \notin crash.unneeded)
       queues == {[queue EXCEPT !.messages = Kept(queue)] : queue \in mailbox.unread}
   IN  IF "unneeded" \notin DOMAIN crash THEN TcpMailbox_Restart(mailbox, crash)
@@ -154,8 +160,10 @@ LOCAL RelaxedMailbox_Validate(mailbox, access) ==
 
 LOCAL Endpoint_Restart(endpoint, crash) ==
   LET Lost(one) == IF one.status = "open" THEN [one EXCEPT !.status = "lost"] ELSE one
-  IN  Becomes(endpoint, [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
-                         calls |-> [id \in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]], crash)
+      after == [requests |-> endpoint.requests, left |-> endpoint.left, next |-> endpoint.next,
+                calls |-> [id \in DOMAIN endpoint.calls |-> Lost(endpoint.calls[id])]]
+  IN  UNION {WithFewer(one, crash) : one \in Becomes(endpoint, after, crash)}
+LOCAL Endpoint_Unsent(endpoint, answer) == endpoint
 \* Real ids begin anywhere after each start, and skip calls that were given up. "counting" is set by the first read.
 LOCAL Endpoint_Validate(endpoint, access) ==
   LET isFree == /\ access.value.id \notin DOMAIN endpoint.calls
@@ -166,7 +174,8 @@ LOCAL Endpoint_Validate(endpoint, access) ==
 
 LOCAL Task_Commit(task) == IF task.status = "starting" THEN [task EXCEPT !.status = "running"] ELSE task
 LOCAL Task_Restart(task, crash) ==
-  LET after == IF crash.durable /\ ~IsIdle(task) THEN [task EXCEPT !.status = "interrupted"]
+  LET stored == IF "backup" \in DOMAIN crash THEN crash.backup ELSE task
+      after == IF crash.durable /\ ~IsIdle(stored) THEN [stored EXCEPT !.status = "interrupted"]
                ELSE NewTask(task.results)
   IN  Becomes(task, after, crash)
 LOCAL Task_Validate(task, access) ==
@@ -191,10 +200,12 @@ LOCAL Channel_Validate(channel, access) == {[channel EXCEPT !.capacity = Len(cha
 LOCAL IntervalChannel_Restart(channel, crash) == Channel_Restart(channel, crash)
 LOCAL IntervalChannel_Fair(channel, access) ==
   IF Len(access.after.values) < Len(channel.values) THEN {"give a signal"} ELSE {}
-LOCAL InputChannel_Restart(channel, crash) == {channel}
+LOCAL InputChannel_Restart(channel, crash) == WithFewer(channel, crash)
 LOCAL InputChannel_Validate(channel, access) == {[channel EXCEPT !.inputs = {access.value}, !.left = 1]}
 LOCAL OutputChannel_Restart(outputs, crash) == {outputs}
+LOCAL OutputChannel_Unsent(outputs, output) == outputs
 LOCAL SingleOutputChannel_Restart(outputs, crash) == Becomes(outputs, <<>>, crash)
+LOCAL SingleOutputChannel_Unsent(outputs, output) == outputs
 
 LOCAL Persistent_Restart(value, crash) == {value}
 LOCAL PersistentLog_Restart(log, crash) == {log}

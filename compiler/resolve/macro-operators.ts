@@ -4,7 +4,7 @@ import type { Findings } from './naming.ts';
 import type { Entry } from './scope.ts';
 import type { MacroOperators, OperatorDefinitionSymbol } from './symbols.ts';
 
-/** Binds the operators that complete a mapping macro M: `M_Commit`, `M_Restart`, `M_Validate` and `M_Fair`. */
+/** Binds the operators that complete a mapping macro M, such as `M_Commit` and `M_Restart`. */
 export function bindMacroOperators(
   macro: Name,
   find: (name: string) => Entry | undefined,
@@ -31,6 +31,7 @@ export function bindMacroOperators(
     restart: operator('Restart', 'value', 'crash'),
     validate: operator('Validate', 'value', 'access'),
     fair: operator('Fair', 'value', 'access'),
+    unsent: operator('Unsent', 'value', 'written'),
   };
   findings.macroOperators.set(macro, operators);
 }

@@ -110,7 +110,7 @@ export interface InstanceSubstitution {
 
 /** The operators that complete a mapping macro. docs/models.md explains them. */
 export type MacroOperators = Readonly<
-  Record<'commit' | 'restart' | 'validate' | 'fair', OperatorDefinitionSymbol | undefined>
+  Record<'commit' | 'restart' | 'validate' | 'fair' | 'unsent', OperatorDefinitionSymbol | undefined>
 >;
 
 /** The resolver's bindings, keyed by syntax node. */

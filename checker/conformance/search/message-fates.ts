@@ -1,6 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { makeSet, toTlaString } from '../../../runtime/tla/index.ts';
-import type { ModelledCrash } from '../../model/internals.ts';
+import type { ElementUse, ModelledCrash } from '../../model/internals.ts';
 import { Digest } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent, SharedAccess } from './bound-event.ts';
@@ -22,10 +22,16 @@ type Messages = ReadonlyMap<number, ReadonlyMap<string, Uses>>;
  */
 export class MessageFates {
   private readonly bound: BoundLogs;
+  private readonly uses = new Map<number, Map<string, ElementUse>>();
   private readonly bySlot = new Map<number, Messages>();
 
   constructor(bound: BoundLogs) {
     this.bound = bound;
+    for (const { shared, process } of bound.timeline)
+      for (const { part, kind } of shared) {
+        const uses = this.uses.get(part) ?? new Map<string, ElementUse>();
+        this.uses.set(part, uses.set(`${process} ${kind}`, { process, isWrite: kind === 'write' }));
+      }
   }
 
   /**
@@ -51,6 +57,11 @@ export class MessageFates {
         return modelled.after(machine, value, indices, { ...crash, ...fates });
       },
     };
+  }
+
+  /** The accesses that the logs have to an element. They show which node it is in. */
+  usesOf(slot: number, indices: readonly Value[]): readonly ElementUse[] {
+    return [...(this.uses.get(this.bound.parts.find(slot, indices) ?? -1)?.values() ?? [])];
   }
 
   private messagesIn(slot: number): Messages {

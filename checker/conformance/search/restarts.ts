@@ -108,9 +108,12 @@ export class Restarts {
         return start?.[kind]?.flatMap((name) => variables?.get(name)?.slot ?? []) ?? [];
       });
     const stored = new Set([...this.listed, ...slotsCalled('stored')]);
-    const crashes = modelledCrashes({ layout, program, places: population.places }, node, [
-      ...resumed.keys(),
-    ]).map((crash) => this.fates.inform(crash, restart));
+    const crashes = modelledCrashes(
+      { layout, program, places: population.places },
+      node,
+      [...resumed.keys()],
+      (slot, indices) => this.fates.usesOf(slot, indices),
+    ).map((crash) => this.fates.inform(crash, restart));
     if (rules === undefined && isRepeated && resumed.size + crashes.length === 0)
       throw new LogProblem(
         logged.place,

@@ -58,7 +58,7 @@ export function withNarrowedReads(program: Program, { mappingMacros }: ModelLayo
 /** Before a logged access, sets the variable to a value that `M_Validate` gives. If it gives none, the value stays. */
 export function withValidateOperators(program: Program): Program {
   const mappings = program.mappings.map((bodies): MappingBodies => {
-    const [read, write, commit, restart, validate, fair] = bodies;
+    const [read, write, commit, restart, validate, fair, unsent] = bodies;
     if (validate === undefined) return bodies;
     const prepare = (machine: Machine, target: Target, written?: Value): void => {
       const { script, choices } = machine as ScriptedMachine;
@@ -82,6 +82,7 @@ export function withValidateOperators(program: Program): Program {
       restart,
       validate,
       fair,
+      unsent,
     ];
   });
   return { ...program, mappings };

@@ -111,12 +111,15 @@ export class Actions {
 
   /** A step of the algorithm, by the name that pcal.trans gives it. */
   step(next: NextState, name: string, self: Value | undefined, found: Found): boolean {
-    const outer = next.step;
+    const { step: outer, history } = next;
+    const { historySlot = -1 } = this.layout;
     for (const { state, step } of this.oracle().successorsBy(name, self, this.filled(this.machine.state))) {
       next.step = step;
+      next.history = state[historySlot];
       if (this.adopt(next, state, found)) return true;
     }
     next.step = outer;
+    next.history = history;
     return false;
   }
 
@@ -151,7 +154,7 @@ export class Actions {
     this.depth += 1;
     next.undo(0);
     next.from = this.machine.state;
-    next.step = undefined;
+    next.step = next.history = undefined;
     return next;
   }
 

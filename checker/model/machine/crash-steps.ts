@@ -1,19 +1,17 @@
 /**
  * The steps in which a node crashes and restarts.
  *
- * They keep their history in one slot that no variable of the spec has: `<<restarts, initial, backups>>`. `initial` has
- * the values to which volatile parts return, because a spec may have several initial states. `backups` has the earlier
- * durable states that a rollback may restore. A separate step takes a backup, which costs far fewer states than keeping
- * every earlier one.
+ * A separate step takes a backup, which costs far fewer states than keeping every earlier one.
  *
  * A crash keeps every durable write. A real disk may lose the latest ones, but only if nobody has observed them. That
- * gives the same state as a crash before those writes, which the search also tries. A replicated variable
- * is the exception, because other nodes decide on its writes.
+ * gives the same state as a crash before those writes, which the search also tries. crash-history.ts covers the outputs
+ * that a crash loses, and interrupted-steps.ts the writes that outlive the rest of their step.
  */
-import type { ModelDeclaration } from '../../../compiler/internals.ts';
-import type { TlaFunctionLike, TlaTuple, Value } from '../../../runtime/tla/index.ts';
+import type { ModelDeclaration, ModelVariable } from '../../../compiler/internals.ts';
+import type { Site, TlaFunctionLike, TlaTuple, Value } from '../../../runtime/tla/index.ts';
 import {
-  emptyTuple,
+  applyFunction,
+  fail,
   makeFunctionFromEntries,
   makeSet,
   makeTupleFrom,
@@ -23,11 +21,15 @@ import {
 import type { Fault, ModelStep, SlotValues } from '../model.ts';
 import type { RestartPlan } from '../plan/restart-plan.ts';
 import { siteOf } from '../sites.ts';
+import type { CrashHistory } from './crash-history.ts';
+import { hasRestartFor, historyValue } from './crash-history.ts';
 import { Evaluator } from './evaluator.ts';
+import { withInterruptedWrites } from './interrupted-steps.ts';
 import type { Machine } from './machine.ts';
 import { force, noInitialState } from './machine.ts';
 import type { Node, NodeSpec, OwnedPart } from './nodes.ts';
-import { RestartProblem, crashingNodes } from './nodes.ts';
+import { RestartProblem, crashingNodes, hasBackups } from './nodes.ts';
+import type { ModelledCrash } from './restart.ts';
 import { afterModelledCrashes, partIn, recovered, setPart } from './restart.ts';
 import type { SectionRunner } from './section-runner.ts';
 import { failureOf } from './section-runner.ts';
@@ -37,12 +39,6 @@ import type { SymmetricImage } from './symmetry.ts';
 export interface CrashTools extends NodeSpec {
   readonly machine: Machine;
   readonly runner: SectionRunner;
-}
-
-interface History {
-  readonly restarts: number;
-  readonly initial: Value;
-  readonly backups: readonly Value[];
 }
 
 export class CrashSteps {
@@ -70,8 +66,8 @@ export class CrashSteps {
     });
     const { most, assumptions } = plan.request;
     this.faults = (most === 0 ? [] : this.nodes).flatMap((node) => {
-      const hasBackups = assumptions.restarts?.rollback === true && node.durable.length > 0;
-      const kinds = hasBackups ? (['crash', 'backup', 'restore'] as const) : (['crash'] as const);
+      const rollsBack = assumptions.restarts?.rollback === true && hasBackups(node);
+      const kinds = rollsBack ? (['crash', 'backup', 'restore'] as const) : (['crash'] as const);
       return kinds.map((kind) => ({ kind, node }));
     });
     this.steps = this.faults.map(({ kind, node }) => {
@@ -86,10 +82,22 @@ export class CrashSteps {
     });
   }
 
+  /** The variables that a node which may crash maps through a macro with the operator `M_Unsent`. */
+  get outputs(): readonly ModelVariable[] {
+    const { layout, places } = this.tools;
+    const isOutput = (macro: string | undefined): boolean =>
+      layout.mappingMacros.some(({ name, unsent }) => name === macro && unsent !== undefined);
+    return this.nodes
+      .flatMap(({ processes }) => processes)
+      .flatMap((process) => this.plan.uses[places[process]?.declaration ?? 0] ?? [])
+      .filter(({ isWrite, macro }) => isWrite && isOutput(macro))
+      .map(({ variable }) => variable);
+  }
+
   /** Throws RestartProblem unless every image maps the nodes that may crash to each other. */
   requireSymmetry(images: readonly SymmetricImage[]): void {
     const { nodes, mayCrash, span } = this.plan;
-    const sets = this.nodes.map(({ processes }) => this.idsOf(processes));
+    const sets = this.nodes.map(({ ids }) => ids);
     const known = new Set(sets.map((ids) => toTlaString(ids)));
     for (const { permutation } of images) {
       const ids = sets.find((each) => !known.has(toTlaString(permutation.of(each))));
@@ -107,69 +115,60 @@ export class CrashSteps {
    * values. Throws TlaEvaluationError.
    */
   started(initial: SlotValues, declared = initial): SlotValues {
-    const state = this.recovered(initial, undefined);
     const volatile = this.nodes.flatMap((node) => node.volatile);
-    return this.withHistory(state, { restarts: 0, initial: snapshotOf(declared, volatile), backups: [] });
+    return this.withHistory(this.recovered(initial, undefined), {
+      left: this.plan.request.most,
+      initial: snapshotOf(declared, volatile),
+      backups: [],
+      nodes: makeSet(this.nodes.map(({ ids }) => ids)),
+      unsent: [],
+    });
   }
 
-  /** False once a behaviour has had all its restarts. */
-  isPossible(history: Value): boolean {
-    return ((history as TlaTuple).valueAt(0) as number) < this.plan.request.most;
-  }
-
-  /** Call it only if a crash `isPossible`. Throws StepFailure. */
-  successorsOf(state: SlotValues, step: number): readonly SlotValues[] {
+  /** Throws StepFailure. */
+  successorsOf(state: SlotValues, history: CrashHistory, step: number): readonly SlotValues[] {
     const { kind, node } = this.faults[step - this.first] as (typeof this.faults)[number];
-    const [restarts, initial, backups] = state[this.historySlot] as TlaTuple;
-    const history = {
-      restarts: restarts as number,
-      initial: initial as Value,
-      backups: [...(backups as TlaTuple)],
-    };
+    if (!hasRestartFor(history, node.ids)) return [];
     try {
-      if (kind === 'crash') return this.crashed(node, state, history);
+      if (kind === 'crash') return this.crashed(node, state, history, undefined);
       return kind === 'backup' ? this.backedUp(node, state, history) : this.restored(node, state, history);
     } catch (error) {
       throw failureOf(step, error);
     }
   }
 
-  private backedUp(node: Node, state: SlotValues, history: History): readonly SlotValues[] {
-    const { restarts, backups } = history;
-    const backup = snapshotOf(state, node.durable);
-    if (restarts + backups.length >= this.plan.request.most) return [];
-    return [this.withHistory(state.slice(), { ...history, backups: [...backups, backup] })];
+  private backedUp(node: Node, state: SlotValues, history: CrashHistory): readonly SlotValues[] {
+    const { left, backups } = history;
+    if (backups.length >= left) return [];
+    const backup = makeTupleFrom([node.ids, snapshotOf(state, [...node.durable, ...node.partlyDurable])]);
+    return [this.withHistory(state, { ...history, backups: [...backups, backup] })];
   }
 
-  private restored(node: Node, state: SlotValues, history: History): readonly SlotValues[] {
+  private restored(node: Node, state: SlotValues, history: CrashHistory): readonly SlotValues[] {
     return history.backups.flatMap((backup, position) => {
-      if (node.durable.every(({ id }) => (backup as TlaFunctionLike).get(id) === undefined)) return [];
+      const [ids, snapshot] = backup as TlaTuple;
+      if (!sameValue(ids as Value, node.ids)) return [];
       const backups = history.backups.toSpliced(position, 1);
-      return this.crashed(node, withSnapshot(state, node.durable, backup), { ...history, backups });
+      return this.crashed(node, state, { ...history, backups }, snapshot);
     });
   }
 
-  private crashed(node: Node, state: SlotValues, history: History): readonly SlotValues[] {
-    const reset = withSnapshot(state, node.volatile, history.initial);
-    const next = this.withHistory(reset, { ...history, restarts: history.restarts + 1 });
-    return [next, ...this.interruptedWrites(node, state).map(([slot, value]) => next.with(slot, value))]
-      .flatMap((each) => afterModelledCrashes(this.tools.machine, each, node.modelled))
+  private crashed(
+    node: Node,
+    state: SlotValues,
+    history: CrashHistory,
+    backup: Value | undefined,
+  ): readonly SlotValues[] {
+    const { machine, runner } = this.tools;
+    const unsent = history.unsent.filter((each) => !sameValue(each.node, node.ids));
+    const next = this.withHistory(state, { ...history, left: history.left - 1, unsent });
+    const modelled = backup === undefined ? node.modelled : withBackup(node, state, backup);
+    return withInterruptedWrites(runner, node, state, next)
+      .map((each) => (backup === undefined ? each : withSnapshot(each, node.durable, backup)))
+      .flatMap((each) =>
+        afterModelledCrashes(machine, withSnapshot(each, node.volatile, history.initial), modelled),
+      )
       .flatMap((each) => this.restarted(node, this.recovered(each, node.volatile)));
-  }
-
-  /** The values that the next steps of a node would give to its replicated variables. */
-  private interruptedWrites(node: Node, state: SlotValues): readonly (readonly [slot: number, Value])[] {
-    const { runner } = this.tools;
-    const writes: (readonly [number, Value])[] = [];
-    for (const process of node.replicated.length === 0 ? [] : node.processes) {
-      const step = runner.stepAt(process, state[runner.pcSlots[process] as number] as string);
-      if (step === undefined) continue;
-      runner.successorsOf(state, step, (next) => {
-        for (const { slot } of node.replicated)
-          if (!sameValue(next[slot] as Value, state[slot] as Value)) writes.push([slot, next[slot] as Value]);
-      });
-    }
-    return writes;
   }
 
   /** The states after the processes have started afresh. Initial values may choose, or block. */
@@ -196,20 +195,53 @@ export class CrashSteps {
     if (recovery === undefined) return state.slice();
     const record = this.evaluator.evaluate(recovery.index, state, state);
     force(record);
-    return recovered(state, record, this.tools.layout, volatile, siteOf(recovery.span));
+    const site = siteOf(recovery.span);
+    const result = recovered(state, record, this.tools.layout, volatile, site);
+    if (volatile === undefined) this.requireReset(record as TlaFunctionLike, site);
+    return result;
   }
 
-  /** After the last restart, only the count matters. Forgetting the rest merges states. */
-  private withHistory(state: Value[], { restarts, initial, backups }: History): SlotValues {
-    const rest =
-      restarts < this.plan.request.most ? [initial, makeTupleFrom(backups)] : [emptyTuple, emptyTuple];
-    state[this.historySlot] = makeTupleFrom([restarts, ...rest]);
-    return state;
+  /** A restart recovers only what it has reset. Any other entry would apply to the first start alone. */
+  private requireReset(record: TlaFunctionLike, site: Site): void {
+    const { nodes, plan } = this;
+    const kept: readonly (readonly [reason: string, variables: readonly ModelVariable[]])[] = [
+      ['it is durable', nodes.flatMap(({ stored }) => stored)],
+      [
+        'its mapping macro defines that',
+        nodes.flatMap(({ modelled }) => modelled.map(({ variable }) => variable)),
+      ],
+      ['it is an input', [...plan.inputs]],
+      [
+        'other processes may use it too',
+        nodes.flatMap(({ shared }) => shared.map(({ variable }) => variable)),
+      ],
+    ];
+    for (const [reason, variables] of kept) {
+      const name = variables.find((variable) => record.get(variable.name) !== undefined)?.name;
+      if (name === undefined) continue;
+      const message = `restarts.recovery names ${name}, but a crash does not reset it, because ${reason}. Remove the entry, or recover the variable in the first step of its archetype.`;
+      fail('unknown-variable', message, [], site);
+    }
   }
 
-  private idsOf(processes: readonly number[]): Value {
-    return makeSet(processes.map((process) => this.tools.places[process]?.self as Value));
+  private withHistory(state: SlotValues, history: CrashHistory): SlotValues {
+    return state.with(this.historySlot, historyValue(history));
   }
+}
+
+/** The node's modelled variables. The restart operators of those that the backup holds get their elements in it. */
+function withBackup(node: Node, state: SlotValues, backup: Value): readonly ModelledCrash[] {
+  const earlier = withSnapshot(state, node.partlyDurable, backup);
+  return node.modelled.map((each): ModelledCrash => {
+    if (node.partlyDurable.every(({ slot }) => slot !== each.slot)) return each;
+    const elementAt = (indices: readonly Value[]): Value =>
+      indices.reduce((whole, index) => applyFunction(whole, index), earlier[each.slot] as Value);
+    return {
+      ...each,
+      known: undefined,
+      crashAt: (indices) => ({ ...each.crashAt(indices), backup: elementAt(indices) }),
+    };
+  });
 }
 
 /** The values of some parts, as a function of their ids. */

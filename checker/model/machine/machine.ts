@@ -100,7 +100,7 @@ export class Machine {
   memo: (Value | undefined)[] = [];
   /** The identities of all processes. */
   procSet: Value = false;
-  private readonly layout: ModelLayout;
+  readonly layout: ModelLayout;
   private readonly runtime: Runtime;
   private readonly calls: Calls;
   private readonly oracle: () => StepOracle;

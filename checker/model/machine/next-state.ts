@@ -32,6 +32,8 @@ export class NextState {
   mark = 0;
   /** The step of the algorithm that the action contains, or TERMINATED. */
   step: number | undefined = undefined;
+  /** The history of crashes after that step, in a model with restarts. */
+  history: Value | undefined = undefined;
   /** The choices on the current branch, if the code records them. */
   readonly recorded: { readonly number: number; readonly value: Value }[] = [];
   private readonly machine: Machine;

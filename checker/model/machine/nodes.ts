@@ -7,6 +7,7 @@ import {
   TlaSet,
   asEvaluationError,
   elements,
+  makeSet,
   makeTupleFrom,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
@@ -16,11 +17,14 @@ import type { PlannedUse, RestartPlan } from '../plan/restart-plan.ts';
 import type { ProcessPlace } from './machine.ts';
 import { ownersAmong } from './machine.ts';
 import type { Program } from './program.ts';
-import type { ModelledCrash, StatePart } from './restart.ts';
+import type { ElementUse, ModelledCrash, StatePart } from './restart.ts';
+import { restartsOf } from './references.ts';
 import { modelledCrashes } from './restart.ts';
 
 /** The macros of the module Resources that model a disk. Their variables are durable, and a backup holds them. */
 const storageMacros = new Set(['Persistent', 'PersistentLog', 'FileSystem']);
+/** Those whose state is partly on a disk. Their restart operators get `crash.backup` when a backup is restored. */
+const partlyStoredMacros = new Set(['Task', 'Crdt']);
 
 /** A part that belongs to one node. */
 export interface OwnedPart extends StatePart {
@@ -29,17 +33,25 @@ export interface OwnedPart extends StatePart {
   readonly id: Value;
 }
 
+/** A variable whose elements a process writes apart from the rest of its step. See interrupted-steps.ts. */
+export interface SeparateWrites extends Pick<ModelledCrash, 'variable' | 'slot' | 'arity' | 'macro'> {
+  readonly process: number;
+}
+
 /** Processes that crash together. */
 export interface Node {
   readonly processes: readonly number[];
+  /** The set of their ids. */
+  readonly ids: Value;
   /** Those that keep their label, locals and stack. */
   readonly resuming: readonly number[];
   readonly volatile: readonly OwnedPart[];
   /** The parts that a backup holds. */
   readonly durable: readonly OwnedPart[];
+  /** The variables that it holds too, but whose restart operators decide what to take from it. */
+  readonly partlyDurable: readonly OwnedPart[];
   readonly modelled: readonly ModelledCrash[];
-  /** The variables that are mapped via Replicated. A step that the crash interrupts may still change one of them. */
-  readonly replicated: readonly ModelledCrash[];
+  readonly separate: readonly SeparateWrites[];
   /** The variables that survive a crash unchanged, because they are on a disk. */
   readonly stored: readonly ModelVariable[];
   /** The accesses to parts that others can touch too. A crash leaves those alone. */
@@ -80,6 +92,11 @@ interface Access {
 /** The nodes that may crash. Throws RestartProblem. */
 export function crashingNodes(plan: RestartPlan, spec: NodeSpec, evaluate: Evaluate): readonly Node[] {
   return new NodeFinder(plan, spec, evaluate).nodes();
+}
+
+/** True if a backup of the node holds anything. */
+export function hasBackups({ durable, partlyDurable }: Node): boolean {
+  return durable.length + partlyDurable.length > 0;
 }
 
 class NodeFinder {
@@ -123,7 +140,7 @@ class NodeFinder {
         'Check the constants, or leave out --restarts.',
       );
     const nodes = groups.map((group) => this.node(group));
-    if (request.assumptions.restarts?.rollback === true && nodes.every(({ durable }) => durable.length === 0))
+    if (request.assumptions.restarts?.rollback === true && !nodes.some(hasBackups))
       throw new RestartProblem(
         span,
         'restarts.rollback is set, but no node that may crash has a durable variable of its own.',
@@ -196,7 +213,9 @@ class NodeFinder {
   private node(processes: readonly number[]): Node {
     const { durableArchetypes, durableVariables, inputs, pureMacros } = this.plan;
     const resuming = processes.filter((process) => durableArchetypes.has(this.archetypeOf(process) ?? ''));
-    const mapped = modelledCrashes(this.spec, processes, resuming);
+    const mapped = modelledCrashes(this.spec, processes, resuming, (slot, indices) =>
+      this.usesOf(slot, indices),
+    );
     const modelled = mapped
       .filter(({ macro }) => !storageMacros.has(macro))
       .map((each) => (pureMacros.has(each.macro) ? { ...each, known: new WeakMap() } : each));
@@ -209,19 +228,66 @@ class NodeFinder {
     const isVolatile = ({ variable, slot }: Pick<OwnedPart, 'variable' | 'slot'>): boolean =>
       !isDurable(variable) && !inputs.has(variable) && modelled.every((each) => each.slot !== slot);
     const { owned, shared } = this.ownership(processes);
+    this.requireOwnBackups(shared.filter(({ use }) => isDurable(use.variable)));
     return {
       processes,
+      ids: makeSet(processes.map((process) => this.selfOf(process))),
       resuming,
       volatile: owned.filter(isVolatile),
       durable: [
         ...owned.filter(({ variable }) => isDurable(variable)),
         ...resuming.flatMap((process) => this.frameOf(process)),
       ],
+      partlyDurable: processes.flatMap((process) =>
+        this.mappedBy(process)
+          .filter(
+            ({ macro }) => partlyStoredMacros.has(macro) && (macro !== 'Task' || resuming.includes(process)),
+          )
+          .map(({ variable }) => this.part(variable, process, undefined)),
+      ),
       modelled,
-      replicated: modelled.filter(({ macro }) => macro === 'Replicated'),
+      separate: processes.flatMap((process) => this.separateWrites(process, resuming.includes(process))),
       stored,
       shared: shared.filter(({ use, slot }) => isVolatile({ ...use, slot })).map(({ use }) => use),
     };
+  }
+
+  private mappedBy(process: number): ReturnType<typeof restartsOf> {
+    const { layout, places, program } = this.spec;
+    return restartsOf(places[process] as ProcessPlace, layout, program);
+  }
+
+  private usesOf(slot: number, [index]: readonly Value[]): readonly ElementUse[] {
+    const key = index === undefined ? undefined : toTlaString(index);
+    return this.accesses
+      .filter((access) => access.slot === slot && this.archetypeOf(access.process) !== undefined)
+      .filter(({ keys }) => key === undefined || (keys?.has(key) ?? true))
+      .map(({ process, use }) => ({ process, isWrite: use.isWrite }));
+  }
+
+  /** An archetype with storage logs its writes to files there, so they commit with their step. */
+  private separateWrites(process: number, isResuming: boolean): readonly SeparateWrites[] {
+    const isInStorage = ({ variable, macro }: PlannedUse): boolean =>
+      macro === undefined
+        ? this.plan.durableVariables.has(variable)
+        : macro !== 'FileSystem' && storageMacros.has(macro);
+    const hasStorage =
+      isResuming || this.accesses.some((access) => access.process === process && isInStorage(access.use));
+    return this.mappedBy(process)
+      .filter(({ macro }) => macro === 'Replicated' || (macro === 'FileSystem' && !hasStorage))
+      .map((mapped) => ({ ...mapped, process }));
+  }
+
+  /** A backup that left out a part of a node's disk would hide the very states that `rollback` asks for. */
+  private requireOwnBackups([shared]: readonly Access[]): void {
+    if (shared === undefined || this.plan.request.assumptions.restarts?.rollback !== true) return;
+    const { name } = shared.use.variable;
+    throw new RestartProblem(
+      this.plan.span,
+      `restarts.rollback cannot restore ${name} for process ${toTlaString(this.selfOf(shared.process))}, because other processes may use the same part of it.`,
+      `Index ${name} by self or by constants, pass each process its own, or group its users in restarts.nodes. ` +
+        'A variable outside all nodes needs no entry in durable and no storage macro.',
+    );
   }
 
   /** The parts that only these processes use, and their accesses to other parts. */

@@ -95,9 +95,12 @@ export class OwnSteps {
             code,
             [],
             this.sites[own - this.first] as Site,
-            ({ values, step, recorded }) => {
+            ({ values, step, history, recorded }) => {
               sink(
-                state.map((value, slot) => values[slot] ?? value),
+                state.map(
+                  (value, slot) =>
+                    values[slot] ?? (slot === machine.layout.historySlot ? history : undefined) ?? value,
+                ),
                 step,
                 recorded.slice(),
               );

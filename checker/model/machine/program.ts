@@ -24,6 +24,7 @@ export type MappingBodies = readonly [
   restart: MacroOperator | undefined,
   validate: MacroOperator | undefined,
   fair: MacroOperator | undefined,
+  unsent: MacroOperator | undefined,
 ];
 
 /** The object that the source of a `ModelProgram` returns. */

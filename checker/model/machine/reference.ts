@@ -10,6 +10,7 @@ import {
   makeSet,
   toTlaString,
 } from '../../../runtime/tla/index.ts';
+import { staysUnsent } from './crash-history.ts';
 import type { Machine } from './machine.ts';
 import type { MappingBodies } from './program.ts';
 
@@ -153,10 +154,10 @@ export class MappedReference implements Reference {
   private readonly owner: Value | undefined;
 
   constructor(target: Target, bodies: MappingBodies, name: string, owner: Value | undefined) {
-    this.owner = owner;
     this.target = target;
     this.bodies = bodies;
     this.name = name;
+    this.owner = owner;
   }
 
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
@@ -171,7 +172,7 @@ export class MappedReference implements Reference {
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
     const part = this.part(machine, indices, site);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, true);
-    const isWritten = this.bodies[1](machine, part, value);
+    const isWritten = this.send(machine, part, indices, value);
     if (isWritten) onDone?.(value);
     else this.noteBlocked(machine, indices);
     return isWritten;
@@ -179,6 +180,19 @@ export class MappedReference implements Reference {
 
   whole(machine: Machine): Value {
     return this.target.get(machine);
+  }
+
+  /** A write blocks or fails in the same cases, whether or not a crash will lose it. */
+  private send(machine: Machine, part: Target, indices: readonly Value[], value: Value): boolean {
+    const { bodies } = this;
+    const { historySlot } = machine.layout;
+    const unsent = bodies[6];
+    if (unsent === undefined || historySlot === undefined) return bodies[1](machine, part, value);
+    const before = part.get(machine);
+    if (!bodies[1](machine, part, value)) return false;
+    if (staysUnsent(machine, historySlot, this.name, this.withOwner(indices)))
+      part.set(machine, unsent(machine, { get: () => before }, value));
+    return true;
   }
 
   /** Reports `$variable` to the listener, if any, when the macro blocks. */
@@ -200,7 +214,11 @@ export class MappedReference implements Reference {
 
   /** Tells the resources of all processes apart: `timer[2]` is the timer of process 2. */
   private resourceAt(indices: readonly Value[]): string {
-    return this.nameAt(this.owner === undefined ? indices : [this.owner, ...indices]);
+    return this.nameAt(this.withOwner(indices));
+  }
+
+  private withOwner(indices: readonly Value[]): readonly Value[] {
+    return this.owner === undefined ? indices : [this.owner, ...indices];
   }
 
   private nameAt(indices: readonly Value[]): string {

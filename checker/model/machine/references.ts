@@ -57,11 +57,14 @@ export function referencesOf(place: ProcessPlace, layout: ModelLayout, program: 
   return { references, referencesByName: byName };
 }
 
-/** The processes that crash together, and all others, as sets of ids. `durable` is about the archetype at hand. */
+/** The record that a restart operator gets for one element, without its `index`. See docs/models.md. */
 export interface Crash {
   readonly ids: Value;
   readonly others: Value;
+  readonly users: Value;
+  readonly readers: Value;
   readonly durable: boolean;
+  readonly backup?: Value;
 }
 
 /** A variable that a process maps through a macro with a restart operator. */

@@ -41,9 +41,16 @@ export function setPart(state: Value[], part: StatePart, value: Value | undefine
 
 /** A variable whose mapping macro defines its state after a particular crash. */
 export interface ModelledCrash extends MappedRestart {
-  readonly crash: Crash;
+  /** The crash as the element at these indices meets it. */
+  crashAt(indices: readonly Value[]): Crash;
   /** Caches the outcomes of a value, by its indices. Only for an operator that depends on its arguments alone. */
-  readonly known?: WeakMap<object, Map<string, readonly Value[]>>;
+  readonly known?: WeakMap<object, Map<string, readonly Value[]>> | undefined;
+}
+
+/** An instance of an archetype that may read or write an element. */
+export interface ElementUse {
+  readonly process: number;
+  readonly isWrite: boolean;
 }
 
 /** The variables that `processes` map through macros with a restart operator. `durable` are those that resume. */
@@ -51,22 +58,28 @@ export function modelledCrashes(
   { layout, program, places }: { layout: ModelLayout; program: Program; places: readonly ProcessPlace[] },
   processes: readonly number[],
   durable: readonly number[],
+  usesOf: (slot: number, indices: readonly Value[]) => readonly ElementUse[],
 ): readonly ModelledCrash[] {
-  const idsOf = (haveCrashed: boolean): Value =>
-    makeSet(
-      places.flatMap(({ self }, process) =>
-        processes.includes(process) === haveCrashed ? [self as Value] : [],
-      ),
-    );
-  const [ids, others] = [idsOf(true), idsOf(false)];
-  const found = new Map<string, ModelledCrash>();
+  const idsOf = (some: readonly number[]): Value => makeSet(some.map((each) => places[each]?.self as Value));
+  const ids = idsOf(processes);
+  const others = idsOf([...places.keys()].filter((process) => !processes.includes(process)));
+  const found = new Map<string, { readonly restart: MappedRestart; readonly mappers: readonly number[] }>();
   for (const process of processes)
     for (const restart of restartsOf(places[process] as ProcessPlace, layout, program)) {
       const key = `${restart.slot} ${restart.macro}`;
-      const isDurable = durable.includes(process) || found.get(key)?.crash.durable === true;
-      found.set(key, { ...restart, crash: { ids, others, durable: isDurable } });
+      found.set(key, { restart, mappers: [...(found.get(key)?.mappers ?? []), process] });
     }
-  return [...found.values()];
+  return [...found.values()].map(({ restart, mappers }) => ({
+    ...restart,
+    crashAt: (indices) => {
+      const uses = usesOf(restart.slot, indices);
+      const users = uses.map(({ process }) => process);
+      const readers = uses.filter(({ isWrite }) => !isWrite).map(({ process }) => process);
+      const own = mappers.filter((process) => users.includes(process));
+      const isDurable = (own.length > 0 ? own : mappers).some((process) => durable.includes(process));
+      return { ids, others, users: idsOf(users), readers: idsOf(readers), durable: isDurable };
+    },
+  }));
 }
 
 /** Every state that the restart operators allow. Throws TlaEvaluationError. */
@@ -76,11 +89,11 @@ export function afterModelledCrashes(
   crashes: readonly ModelledCrash[],
 ): readonly SlotValues[] {
   let states = [state];
-  for (const { slot, arity, after, crash, known } of crashes) {
+  for (const { slot, arity, after, crashAt, known } of crashes) {
     const computed = (value: Value, indices: readonly Value[], place: string): readonly Value[] => {
       if (indices.length === arity)
         return machine
-          .evaluate(() => after(machine, value, indices, crash), state, state)
+          .evaluate(() => after(machine, value, indices, crashAt(indices)), state, state)
           .map((outcome) => (sameValue(outcome, value) ? value : outcome));
       let wholes = [value];
       for (const key of elements(domain(value))) {
@@ -132,10 +145,30 @@ export function recovered(
       );
       fail('unknown-variable', `The spec has no global variable ${name}. ${hint}`, [], site);
     }
+    if (isLocal(layout, slot))
+      fail(
+        'unknown-variable',
+        `restarts.recovery names the local variable ${name}, which every start gives its initial value. ` +
+          `Compute it in its declaration instead, as in "variables ${name} = disk".`,
+        [],
+        site,
+      );
     computed[slot] = record.valueAt(field);
   }
   if (volatile === undefined) return computed;
   const result = state.slice();
   for (const part of volatile) setPart(result, part, partIn(computed, part));
   return result;
+}
+
+/** The label and the locals of an archetype with a single instance are in shared slots. */
+function isLocal({ globals, declarations, bySymbol, variables }: ModelLayout, slot: number): boolean {
+  const variable = variables.find(({ place }) => place.kind === 'shared' && place.slot === slot);
+  const references = declarations.flatMap(({ body }) => body.params.filter(({ ref }) => ref));
+  return (
+    variable?.isBeside !== true &&
+    [...globals.map(({ symbol }) => symbol), ...references].every(
+      (symbol) => bySymbol.get(symbol) !== variable,
+    )
+  );
 }

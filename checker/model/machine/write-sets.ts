@@ -26,6 +26,13 @@ export function writtenSlots(
     // A read can change the state only through a mapping macro.
     else if (step.kind === 'write' || instance?.mappings[position] !== undefined)
       add(argument.kind === 'variable' ? argument.variable : step.parameter);
+    // The write may stay unsent.
+    if (
+      step.kind === 'write' &&
+      instance?.mappings[position] !== undefined &&
+      layout.historySlot !== undefined
+    )
+      slots.add(layout.historySlot);
   };
   for (const step of stepsWithin(section.body)) {
     if (step.kind === 'set') add(step.target);

@@ -111,7 +111,7 @@ export class AlgorithmEmitter {
         [
           emitMappingBody(macro.read, 'read', context, this.emitter),
           emitMappingBody(macro.write, 'write', context, this.emitter),
-          ...[macro.commit, macro.restart, macro.validate, macro.fair].map((steps) =>
+          ...[macro.commit, macro.restart, macro.validate, macro.fair, macro.unsent].map((steps) =>
             steps === undefined ? 'undefined' : emitMappingBody(steps, 'read', context, this.emitter),
           ),
         ],

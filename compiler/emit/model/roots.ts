@@ -43,8 +43,9 @@ export function stepRoots(layout: ModelLayout): readonly Core[] {
     ...[...layout.declarations.map(({ body }) => body), ...layout.procedures].flatMap((body) =>
       body.paramInitials.flatMap((initial) => (initial === undefined ? [] : [initial.value])),
     ),
-    ...layout.mappingMacros.flatMap(({ read, write, commit = [], restart = [], validate = [], fair = [] }) =>
-      expressionsIn([...read, ...write, ...commit, ...restart, ...validate, ...fair]),
+    ...layout.mappingMacros.flatMap(
+      ({ read, write, commit = [], restart = [], validate = [], fair = [], unsent = [] }) =>
+        expressionsIn([...read, ...write, ...commit, ...restart, ...validate, ...fair, ...unsent]),
     ),
   ];
 }
