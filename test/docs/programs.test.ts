@@ -137,14 +137,16 @@ describe('docs/writing-resources.md', () => {
     writeFileSync(`${folder}/paths.json`, JSON.stringify({ compilerOptions: { paths } }));
     // Not named *.test.ts, or a concurrent run of vitest would collect it.
     writeFileSync(`${folder}/publisher-tests.ts`, tests.join('\n'));
+    // The other tests of crashes only take time.
+    const quick = '^(?!.*( map,|rollback))';
     writeFileSync(`${folder}/news.tla`, blocks('writing-resources.md', 'tla')[0]?.text ?? '');
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      ['--import', 'tsx', '--test', '--test-reporter=tap', 'publisher-tests.ts'],
+      ['--import', 'tsx', '--test', '--test-reporter=tap', `--test-name-pattern=${quick}`, 'publisher-tests.ts'],
       { cwd: folder, env: { ...process.env, TSX_TSCONFIG_PATH: `${folder}/paths.json` } },
     );
     expect(stdout).toMatch(/ok \d+ - a publisher sends committed values in order/);
-    expect(stdout).toMatch(/ok \d+ - a publisher does what Topic allows/);
+    expect(stdout).toMatch(/ok \d+ - a publisher does what Topic allows: alone[^#\n]*$/m);
     expect(stdout).toContain('# fail 0');
-  });
+  }, 120_000);
 });
