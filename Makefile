@@ -12,7 +12,7 @@ SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
-.PHONY: help install build run run-counter run-pbstore run-cart test test-long test-slow test-browser test-tlc test-package fuzz fuzz-net oracle oracle-orders explorer-oracle random-specs mailbox-schedules racetest crdt-faults raftkvs-faults fuzz-http replication-faults generate check-generated bench bench-http bench-tls bench-net bench-calls bench-replicated bench-crdt bench-ycsb bench-checker bench-tla playground picture bench-view bench-compiler mc sim mutants check-mutants conformance vsix test-editors oracle-editor bench-editor lint typecheck format pack clean
+.PHONY: help install build run run-counter run-pbstore run-cart test test-long test-slow test-browser test-tlc test-package fuzz fuzz-net oracle oracle-orders explorer-oracle random-specs random-pluscal mailbox-schedules racetest crdt-faults raftkvs-faults fuzz-http replication-faults generate check-generated bench bench-http bench-tls bench-net bench-calls bench-replicated bench-crdt bench-ycsb bench-checker bench-tla playground picture bench-view bench-compiler mc sim mutants check-mutants conformance vsix test-editors oracle-editor bench-editor lint typecheck format pack clean
 
 
 help: ## Show this list
@@ -80,6 +80,9 @@ explorer-oracle: $(MODULES) ## Follow every step of the explorer in the oracle's
 
 random-specs: $(MODULES) ## Compare packed code with the generated code on 500 random specs of each kind (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),500) SEED=$(or $(SEED),100) npx vitest run --config vitest.long.config.ts random-specs.long.ts
+
+random-pluscal: $(MODULES) ## Compare 2,500 random algorithms and as many overrides with the TLC in TLA2TOOLS_JAR (COUNT=n, SEED=n)
+	COUNT=$(or $(COUNT),2500) SEED=$(or $(SEED),1) npx vitest run --config vitest.tlc.config.ts test/checker/differential
 
 mailbox-schedules: $(MODULES) ## Try 5,000 random schedules of faults on the mailboxes (COUNT=n, SEED=n)
 	COUNT=$(or $(COUNT),5000) SEED=$(or $(SEED),1) npx vitest run test/runtime/net/promise.test.ts

@@ -3,9 +3,9 @@ import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { mapSpec } from './lower/index.ts';
 import type { Core, CoreArgument, LoweredOperator, LoweredSpec, OperatorSymbol } from './lower/index.ts';
 import { OverrideRules, ownName } from './override-rules.ts';
-import { applyOverrides, operatorOf } from './overrides.ts';
+import { applyOverrides, operatorOf, unusedOverride } from './overrides.ts';
 import type { Override } from './overrides.ts';
-import { arityOf, countOf } from './resolve/index.ts';
+import { arityOf, countOf, standardModules } from './resolve/index.ts';
 import type { ConstantSymbol, Symbol as SpecSymbol } from './resolve/index.ts';
 import type { Span } from './source/index.ts';
 import { canonicalSpelling } from './syntax/index.ts';
@@ -135,6 +135,16 @@ class ConstantBinder<V> {
         `${name.text} takes ${countOf(target.arity)}, so it cannot have a value.`,
         `Define an operator Op with the same number of parameters, and write ${name.text} <- Op.`,
       );
+    else if (
+      target.kind === 'standard' &&
+      module !== undefined &&
+      this.rules.isInJava(target, name.text, module.text)
+    )
+      this.diagnostics.push(
+        warningAt('MP110', span, `As in TLC, this has no effect, because ${name.text} is built in.`, {
+          hint: `Define an operator Other with that value, and write ${name.text} <- [${module.text}] Other.`,
+        }),
+      );
     else if (target.kind === 'constant' && module === undefined) this.values.set(target, value);
     else {
       const constant = this.constantFor(value, name);
@@ -142,6 +152,7 @@ class ConstantBinder<V> {
         name,
         target,
         module: module?.text,
+        isValue: true,
         by: (_, at) => ({ ...constant, span: at }),
       });
     }
@@ -181,7 +192,7 @@ class ConstantBinder<V> {
       });
       return { kind: 'case', arms, other: undefined, span };
     };
-    this.overrides.unshift({ name, target, module: module?.text, by });
+    this.overrides.unshift({ name, target, module: module?.text, isValue: true, by });
   }
 
   private replacement({ name, by, module, span }: GivenReplacement): void {
@@ -223,14 +234,25 @@ class ConstantBinder<V> {
   private target({ text }: NameAt, module: NameAt | undefined): OperatorSymbol | undefined {
     const names = [text, canonicalSpelling(text)];
     const visible = names.map((name) => this.spec.outline.visible.get(name)).find(isOverridable);
-    if (module === undefined) return visible ?? this.symbols().find(({ name }) => names.includes(name));
+    if (text.includes('!')) return this.qualified(text, module);
+    if (module === undefined) return visible;
     const named = this.symbols().filter((symbol) => names.includes(ownName(symbol)));
-    const isOfModule = (symbol: OperatorSymbol): boolean =>
-      symbol.kind === 'standard'
-        ? symbol.module === module.text
-        : symbol.span !== undefined && this.rules.moduleAt(symbol.span) === module.text;
+    const isOfModule = (symbol: OperatorSymbol): boolean => this.rules.homeOf(symbol) === module.text;
     const candidates = [...(visible === undefined ? [] : [visible]), ...named];
     return candidates.find(isOfModule) ?? candidates.find((symbol) => this.rules.has(module.text, symbol));
+  }
+
+  /** The target of `I!Op`. */
+  private qualified(text: string, module: NameAt | undefined): OperatorSymbol | undefined {
+    const operator = canonicalSpelling(ownName({ name: text }));
+    const written = text.slice(0, text.lastIndexOf('!') + 1) + operator;
+    const candidates = this.symbols().filter((symbol) => ownName(symbol) === operator);
+    return (
+      candidates.find(({ name }) => module === undefined && name === written) ??
+      candidates.find((symbol) =>
+        this.rules.hasQualified(module?.text ?? this.spec.moduleName, written, symbol),
+      )
+    );
   }
 
   /** The definitions, including those of instances in a LET, and the standard operators in use. */
@@ -279,9 +301,15 @@ class ConstantBinder<V> {
 
   private reportUnknown(name: NameAt, module: NameAt | undefined, isError: boolean): void {
     const { outline, constants, operators } = this.spec;
+    const at = isError ? errorAt : warningAt;
+    const standard = Object.entries(standardModules).find(([each]) => each === module?.text)?.[1];
+    if (standard !== undefined && Object.hasOwn(standard.operators, canonicalSpelling(name.text))) {
+      this.diagnostics.push(unusedOverride(name));
+      return;
+    }
     if (module !== undefined && !outline.modules.has(module.text)) {
       this.diagnostics.push(
-        errorAt(
+        at(
           'MP201',
           module.span,
           `The spec has no module ${module.text} with definitions of its own.`,
@@ -293,14 +321,17 @@ class ConstantBinder<V> {
       );
       return;
     }
-    const at = isError ? errorAt : warningAt;
     const symbols = operators.map(({ symbol }) => symbol);
-    const elsewhere = symbols.find((symbol) => symbol.name.includes('!') && ownName(symbol) === name.text);
-    if (module === undefined && elsewhere?.span !== undefined) {
-      const place = this.rules.moduleAt(elsewhere.span);
+    const elsewhere = this.symbols().find((symbol) => ownName(symbol) === canonicalSpelling(name.text));
+    if (module === undefined && elsewhere !== undefined) {
+      const place = this.rules.homeOf(elsewhere);
+      const reason = elsewhere.name.includes('!')
+        ? 'which the spec instantiates'
+        : 'but the root module does not import it';
+      const withValue = elsewhere.kind === 'standard' ? '' : `, or ${name.text} = [${place}] 3`;
       this.diagnostics.push(
-        at('MP201', name.span, `${name.text} is defined in module ${place}, which the spec instantiates.`, {
-          hint: `Name the module: ${name.text} <- [${place}] Other, or ${name.text} = [${place}] 3.`,
+        at('MP201', name.span, `${name.text} is defined in module ${place}, ${reason}.`, {
+          hint: `Name the module: ${name.text} <- [${place}] Other${withValue}.`,
         }),
       );
       return;

@@ -1,20 +1,36 @@
 /**
- * Decides which uses of a definition a configuration overrides. The rules are TLC's:
+ * Decides which uses of a definition a configuration overrides. TLC attaches an override to a node of SANY's graph
+ * (`SpecProcessor.processSpec`), so the rules follow from the way SANY shares nodes (`Generator.generateInstance`).
  *
- * - `Def <- Other` overrides the Def of the root module. That covers the modules that it extends, and their own uses of
- *   Def in any instance. It does not cover `I!Def`, nor a module for which an INSTANCE has defined Def anew.
- * - `Def <- [M] Other` overrides the body of M's Def, so it covers every use. If M has Def from an INSTANCE that
- *   substitutes, it covers only the uses that come through that instance.
+ * - `Def <- Other` overrides the definition that the root module knows as Def. EXTENDS and INSTANCE pass a definition on.
+ *   A named or LOCAL instance makes a new one. So does an instance that substitutes, unless Def comes from a module
+ *   without constants and variables, such as Naturals.
+ * - `Def <- [M] Other` overrides the body of M's Def. A new definition has the same body, or one that wraps it in a
+ *   substitution. The override covers every definition whose body is or contains that one.
+ * - The override of a definition takes precedence, and then that of the outermost body.
  */
 import type { OperatorSymbol } from './lower/index.ts';
-import type { Outline, Redefinition } from './resolve/index.ts';
+import { yieldsToFile } from './resolve/index.ts';
+import type { Outline, StandardOperatorSymbol } from './resolve/index.ts';
 import { isSamePlace, startsIn, spanText } from './source/index.ts';
 import type { Span } from './source/index.ts';
 
 /** A constant, definition or standard operator to override. `module` is the M of `[M]`. */
 export interface Overridden {
+  readonly name: { readonly text: string; readonly span: Span };
   readonly target: OperatorSymbol;
   readonly module: string | undefined;
+  /** True for `=`, and false for `<-`. */
+  readonly isValue?: boolean;
+}
+
+/** One of SANY's definitions for an operator. Definitions and bodies are named by the place that makes them. */
+interface Definition {
+  readonly id: string;
+  /** The bodies that wrap the original one, outermost first. */
+  readonly wrappers: readonly string[];
+  /** The module that SANY regards as its origin. */
+  readonly home: string;
 }
 
 /** Returns `Days` for `P!Days`. */
@@ -55,27 +71,77 @@ export class OverrideRules {
     return isOwn || this.outline.modules.get(module)?.imported.has(ownName(symbol)) === true;
   }
 
-  /** `use` is the place of an application of `symbol`, which is the target or a copy of it. */
-  covers({ target, module }: Overridden, symbol: OperatorSymbol, use: Span): boolean {
-    const name = ownName(target);
-    const here = this.moduleAt(use);
-    if (target.kind === 'constant')
-      return (
-        module === undefined ||
-        module === here ||
-        (target.span !== undefined && module === this.moduleAt(target.span))
-      );
-    const redefinitions = (of: string): readonly Redefinition[] =>
-      this.outline.modules.get(of)?.imported.get(name) ?? [];
-    const text = spanText(use);
-    const isQualified = text.includes(`!${name}`) && !text.startsWith(name);
-    if (module !== undefined) {
-      const through = redefinitions(module).find(({ substitutes }) => substitutes)?.module;
-      if (through === undefined || isQualified) return true;
-      return redefinitions(here).some((each) => each.module === through);
-    }
-    // A module that lacks the name uses it as the substitute of a constant.
-    if (target.name !== name || (!isQualified && !this.has(here, symbol))) return symbol === target;
-    return !isQualified && redefinitions(here)[0]?.module === redefinitions(this.root)[0]?.module;
+  /** The module that defines a symbol. */
+  homeOf(symbol: OperatorSymbol): string {
+    if (symbol.kind === 'standard') return symbol.module;
+    return symbol.span === undefined ? this.root : this.moduleAt(symbol.span);
   }
+
+  /** True if a module has this qualified name for the symbol, such as `I!Nat`. */
+  hasQualified(module: string, name: string, symbol: OperatorSymbol): boolean {
+    return this.definition(module, name, true).id === `${this.homeOf(symbol)} ${ownName(symbol)}`;
+  }
+
+  /** TLC installs its Java code after `Nat = [M] value`, so that value is lost unless M has a body of its own. */
+  isInJava({ module: home }: StandardOperatorSymbol, name: string, module: string): boolean {
+    return !yieldsToFile(home) && this.definition(module, name).wrappers.length === 0;
+  }
+
+  /**
+   * Returns the precedence of an override at an application of `symbol`, which is the target or a copy of it. The lowest
+   * number wins. Returns undefined if the override does not cover the use. Without `use`, the root names the symbol.
+   */
+  precedence(override: Overridden, symbol: OperatorSymbol, use: Span | undefined): number | undefined {
+    const { name, target, module } = override;
+    const here = use === undefined ? this.root : this.moduleAt(use);
+    if (target.kind === 'constant')
+      return module === undefined || module === here || module === this.homeOf(target) ? 0 : undefined;
+    const used = this.usedAt(here, use === undefined ? symbol.name : spanText(use), symbol);
+    const overridden = this.definition(module ?? this.root, prefixOf(name.text) + ownName(target));
+    if (module === undefined) return used.id === overridden.id ? 0 : undefined;
+    const [body] = overridden.wrappers;
+    const depth = body === undefined ? used.wrappers.length : used.wrappers.indexOf(body);
+    // Of two overrides of one body, `<-` beats `=`, and then the later module wins.
+    const { importOrder } = this.outline;
+    const lateness = module === this.root ? importOrder.length : importOrder.indexOf(module);
+    return depth < 0 ? undefined : 1 + depth + (override.isValue === true ? 0.5 : 0) + 1 / (lateness + 4);
+  }
+
+  /** The definition that an application names. A constant of an instance stands for its substitute. */
+  private usedAt(module: string, text: string, symbol: OperatorSymbol): Definition {
+    const prefix = prefixOf(text);
+    const isConstant =
+      symbol.kind === 'standard' ||
+      (prefix === '' && !this.has(module, symbol)) ||
+      !text.includes(ownName(symbol));
+    const alias = this.outline.aliases.find(
+      ({ inner, at }) => inner === symbol && this.moduleAt(at) !== module,
+    );
+    return alias !== undefined && isConstant
+      ? this.usedAt(this.moduleAt(alias.at), alias.name, alias.outer as OperatorSymbol)
+      : this.definition(module, prefix + ownName(symbol));
+  }
+
+  /** With `isOriginal`, it follows all imports to the definition as written. */
+  private definition(module: string, name: string, isOriginal = false): Definition {
+    const { modules, parameterised } = this.outline;
+    const [head = name, rest = ''] = name.split(/(?<=^\w+)!/);
+    const { from, by } = modules.get(module)?.imported.get(head) ?? {};
+    const id = `${module} ${name}`;
+    const isNamed = by === 'named instance';
+    if (from === undefined || (isNamed && rest === '')) return { id, wrappers: [], home: module };
+    const theirs = this.definition(from, isNamed ? rest : name, isOriginal);
+    if (by === 'extends' || isOriginal) return theirs;
+    if (parameterised.has(from) && (isNamed || parameterised.has(theirs.home)))
+      return { id, wrappers: [id, ...theirs.wrappers], home: module };
+    if (isNamed) return { ...theirs, id, home: module };
+    return by === 'local instance' ? { ...theirs, id } : theirs;
+  }
+}
+
+/** Returns `I!J!` for `I(1)!J!Op(x)`, and nothing if the application names no instance. */
+function prefixOf(application: string): string {
+  let text = application.replace(/"(?:[^"\\]|\\.)*"|\\\*.*|\(\*[^]*?\*\)|\s+/g, '');
+  for (let before = ''; before !== text;) [before, text] = [text, text.replace(/\([^()]*\)/g, '')];
+  return /^((?:\w+!)+)(?:\w*[A-Za-z]\w*|\W*|\\\w+)$/.exec(text)?.[1] ?? '';
 }

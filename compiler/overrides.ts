@@ -26,7 +26,6 @@ import type { Span } from './source/index.ts';
 import { isSamePlace, startsIn } from './source/index.ts';
 
 export interface Override extends Overridden {
-  readonly name: { readonly text: string; readonly span: Span };
   /** An operator, or the expression for given arguments. */
   readonly by: OperatorSymbol | ((args: readonly CoreArgument[], span: Span) => Core);
 }
@@ -38,7 +37,7 @@ export interface OverriddenSpec {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** The first override that covers a use applies. See `BindingOptions` for `namedElsewhere`. */
+/** Of two overrides with the same precedence, the first applies. See `BindingOptions` for `namedElsewhere`. */
 export function applyOverrides(
   spec: LoweredSpec,
   added: readonly LoweredOperator[],
@@ -106,25 +105,27 @@ class Replacer {
     return typeof by === 'function' ? by(mapped, span) : applied(by, mapped, span);
   };
 
-  private overrideOf(symbol: OperatorSymbol, at: Span): Override | undefined {
+  private overrideOf(symbol: OperatorSymbol, at: Span | undefined): Override | undefined {
+    let [best, lowest]: [Override | undefined, number] = [undefined, Infinity];
     for (const override of this.overrides) {
       const { target, module, by } = override;
       if (!isCopyOf(symbol, target)) continue;
       // `Nat <- [M] Small` may use the original in Small.
-      if (module !== undefined && typeof by !== 'function' && isInside(at, by)) continue;
-      if (this.rules.covers(override, symbol, at)) {
-        this.replaced.set(override, (this.replaced.get(override) ?? new Set<OperatorSymbol>()).add(symbol));
-        return override;
-      }
-      if (symbol === target && target.kind !== 'constant') this.missed.set(override, at);
+      if (module !== undefined && typeof by !== 'function' && at !== undefined && isInside(at, by)) continue;
+      const precedence = this.rules.precedence(override, symbol, at);
+      if (precedence !== undefined && precedence < lowest) [best, lowest] = [override, precedence];
+      const isTarget = symbol.kind === 'standard' || (symbol === target && target.kind !== 'constant');
+      if (precedence === undefined && isTarget && at !== undefined) this.missed.set(override, at);
     }
-    return undefined;
+    if (best !== undefined)
+      this.replaced.set(best, (this.replaced.get(best) ?? new Set<OperatorSymbol>()).add(symbol));
+    return best;
   }
 
   /** The replacement may get a value in turn: `N <- Limit` and `Limit = 3`. If it is replaced itself, its own definition counts. */
   private last(override: Override, before: Set<Override>): Override['by'] {
-    const { by, name } = override;
-    const next = typeof by === 'function' ? undefined : this.overrideOf(by, name.span);
+    const { by } = override;
+    const next = typeof by === 'function' ? undefined : this.overrideOf(by, undefined);
     if (typeof by !== 'function' && by.kind !== 'constant' && typeof next?.by !== 'function') return by;
     if (next !== undefined && before.add(override).has(next)) this.circular.add(override);
     return next === undefined || before.has(next) ? by : this.last(next, before);
@@ -172,7 +173,7 @@ class Replacer {
   private lackOfEffect(override: Override): Diagnostic | undefined {
     const { name, target, module } = override;
     const missed = this.missed.get(override);
-    if (missed !== undefined && module === undefined) {
+    if (missed !== undefined && module === undefined && !name.text.includes('!')) {
       const there = this.rules.moduleAt(missed);
       return warningAt(
         'MP110',
@@ -180,15 +181,18 @@ class Replacer {
         `As in TLC, this does not override the ${name.text} of module ${there}.`,
         {
           related: [{ span: missed, message: 'the original is used here' }],
-          hint: `Name the module to override it everywhere: ${name.text} <- [${there}] Other, or ${name.text} = [${there}] 3.`,
+          hint: `Name the module that defines it, to override every use: ${name.text} <- [${this.rules.homeOf(target)}] Other.`,
         },
       );
     }
-    if (this.replaced.has(override) || target.kind === 'constant') return undefined;
-    return warningAt('MP110', name.span, `This has no effect, because nothing uses this ${name.text}.`, {
-      hint: 'Remove the line, or name the definition that the spec uses.',
-    });
+    return this.replaced.has(override) || target.kind === 'constant' ? undefined : unusedOverride(name);
   }
+}
+
+export function unusedOverride({ text, span }: Override['name']): Diagnostic {
+  return warningAt('MP110', span, `This has no effect, because nothing uses this ${text}.`, {
+    hint: 'Remove the line, or name the definition that the spec uses.',
+  });
 }
 
 function isInside(place: Span, symbol: OperatorSymbol): boolean {

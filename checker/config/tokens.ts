@@ -15,7 +15,8 @@ const blank = /\s+|\\\*[^\n\r]*/y;
 const number = /-?\d+(?![\w!])/y;
 // A quote after a backslash is part of the string if another quote follows on the line.
 const string = /"((?:[^"\\\n]|\\.)*)"|"([^"\n]*)"/y;
-const name = /[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)*/y;
+const name =
+  /[A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*(?:![A-Za-z0-9_]*[A-Za-z_][A-Za-z0-9_]*)*(?:!(?:\\[A-Za-z]+|[-+*/^&|<>#%$~?]+=?))?/y;
 const symbol = /<-|<<|>>|\|->|:>|@@|->|\.\.|=(?!=)|[[\]{}(),]/y;
 /** An infix operator that the spec declares or defines. Also matches common mistakes for `=`. */
 const operator = /\\[A-Za-z]+|==|[-+*/^&|<>#%$~?!:]+=?/y;

@@ -2,6 +2,7 @@ import type { Diagnostic } from '../diagnostics/index.ts';
 import type { ResolvedSpec, Symbol } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import { spanText } from '../source/index.ts';
+import { listsIn } from '../syntax/index.ts';
 import type {
   Algorithm,
   Label,
@@ -109,18 +110,7 @@ function flatten(statements: readonly Statement[]): readonly Step[] {
 
 /** The statement sequences directly inside a statement. */
 export function branchesOf(statement: Statement): readonly (readonly Statement[])[] {
-  switch (statement.kind) {
-    case 'if':
-      return [statement.then, statement.else ?? []];
-    case 'either':
-      return statement.branches;
-    case 'while':
-    case 'with':
-      return [statement.body];
-    case 'block':
-    default:
-      return [];
-  }
+  return statement.kind === 'block' ? [] : listsIn(statement);
 }
 
 /** Every statement, including nested ones, in source order. */

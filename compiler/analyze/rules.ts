@@ -3,9 +3,11 @@ import { annotationsHaveEffect } from './rules/annotations-have-effect.ts';
 import { assignmentsAreSingle } from './rules/assignments-are-single.ts';
 import { assignmentsChangeVariables } from './rules/assignments-change-variables.ts';
 import { boundNamesAreFree } from './rules/bound-names-are-free.ts';
+import { callsEndTheirBranches } from './rules/calls-end-their-branches.ts';
 import { callsFitProcedures } from './rules/calls-fit-procedures.ts';
 import { choicesHaveAlternatives } from './rules/choices-have-alternatives.ts';
 import { fairMarksHaveEffect } from './rules/fair-marks-have-effect.ts';
+import { fairnessReachesProcedures } from './rules/fairness-reaches-procedures.ts';
 import { formulasKeepTheirLevel } from './rules/formulas-keep-their-level.ts';
 import { formulasNameOneLocal } from './rules/formulas-name-one-local.ts';
 import { gotosHaveTargets } from './rules/gotos-have-targets.ts';
@@ -18,6 +20,7 @@ import { labelsFollowJumps } from './rules/labels-follow-jumps.ts';
 import { labelsInTheirPlace } from './rules/labels-in-their-place.ts';
 import { labelsStartBodies } from './rules/labels-start-bodies.ts';
 import { labelsStartLoops } from './rules/labels-start-loops.ts';
+import { labelsSuitTheTranslator } from './rules/labels-suit-the-translator.ts';
 import { localsStayLocal } from './rules/locals-stay-local.ts';
 import { mappedReadsAreFree } from './rules/mapped-reads-are-free.ts';
 import { mappingBodiesYieldOnce } from './rules/mapping-bodies-yield-once.ts';
@@ -59,10 +62,13 @@ export const rules: readonly Rule[] = [
   operatorsHideNoGlobals,
   boundNamesAreFree,
   initialSetsSuitAll,
+  labelsSuitTheTranslator,
+  callsEndTheirBranches,
   labelsAreReachable,
   choicesHaveAlternatives,
   fairMarksHaveEffect,
   annotationsHaveEffect,
+  fairnessReachesProcedures,
   localsStayLocal,
   operatorsReadWhatStays,
   formulasNameOneLocal,

@@ -66,7 +66,7 @@ export const diagnosticTitles = {
   MP910: 'parameters that TLC rejects',
   MP911: 'mpcal-ts-allow comment without effect',
   MP912: 'comment is not read as an annotation',
-  MP913: '@fair comment without effect',
+  MP913: 'fairness without effect',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

@@ -5,6 +5,7 @@ import type {
   ResolvedSpec,
   VariableSymbol,
 } from '../resolve/index.ts';
+import { neverEnds, unfairProcedures } from '../resolve/index.ts';
 import type {
   Algorithm,
   ArchetypeDefinition,
@@ -103,11 +104,13 @@ class AlgorithmLowering {
 
   lower(): LoweredAlgorithm {
     const { algorithm } = this;
+    const isModular = algorithm.dialect === 'mpcal';
     return {
       name: algorithm.name.text,
       fair: this.fairness.ofNext,
       fairMark: fairMarkOf(algorithm),
-      stuttersWhenDone: !algorithm.options.includes('noDoneDisjunct'),
+      isModular,
+      stuttersWhenDone: !algorithm.options.includes('noDoneDisjunct') && (isModular || !neverEnds(algorithm)),
       globals: this.variables(algorithm.body === undefined ? algorithm.variables : []),
       archetypes: algorithm.archetypes.map((archetype) => this.archetype('archetype', archetype)),
       procedures: algorithm.procedures.map((procedure) => this.archetype('procedure', procedure)),
@@ -172,6 +175,7 @@ class AlgorithmLowering {
       nameSpan: process.name.span,
       span: process.span,
       fairness: this.fairness.ofProcess(process.fairness),
+      unfairProcedures: unfairProcedures(process, algorithm),
       relation: process.relation,
       id: lowerExpression(process.id, this.bindings),
       variables: this.variables(process.variables),

@@ -155,6 +155,8 @@ export interface LoweredProcess {
   readonly nameSpan: Span;
   readonly span: Span;
   readonly fairness: FairnessKind;
+  /** The procedures that its fairness does not cover. */
+  readonly unfairProcedures?: readonly string[];
   readonly relation: '=' | '\\in';
   readonly id: Core | undefined;
   readonly variables: readonly LoweredVariable[];
@@ -207,6 +209,8 @@ export interface LoweredOperator {
 /** The algorithm as critical sections. */
 export interface LoweredAlgorithm {
   readonly name: string;
+  /** False for plain PlusCal, whose meaning is the translation of pcal.trans. */
+  readonly isModular: boolean;
   /** True if the next-state action is weakly fair. */
   readonly fair: boolean;
   /** The first statement that the spec marks `@fair`. */

@@ -4,6 +4,7 @@ import type {
   BoundNameSymbol,
   VariableSymbol,
 } from '../resolve/index.ts';
+import { labelsIn, oldValueIn } from '../resolve/index.ts';
 import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type {
@@ -57,8 +58,7 @@ interface SectionStart {
 
 class BodyLowering {
   private readonly settings: BodySettings;
-  /** The sections, each with its source offset for ordering. */
-  private readonly sections: { readonly start: number; readonly section: Section }[] = [];
+  private readonly sections: Section[] = [];
   /** A work list of sections to lower. Recursion would overflow the stack on a body with thousands of labels. */
   private readonly pending: SectionStart[] = [];
   private choices = 0;
@@ -73,7 +73,11 @@ class BodyLowering {
     if (first === undefined) throw brokenTree('a body without statements');
     this.pending.push({ statements, start: 0, next: this.settings.end, label: first.label });
     for (let begin = this.pending.pop(); begin !== undefined; begin = this.pending.pop()) this.section(begin);
-    return this.sections.sort((a, b) => a.start - b.start).map((entry) => entry.section);
+    // Source offsets would not do, since an added label may stand in a macro.
+    const ranks = new Map(labelsIn(body).map(({ text }, rank) => [text, rank]));
+    const rankOf = ({ label }: Section): number =>
+      ranks.get(label) ?? (label === errorLabel ? ranks.size : -1);
+    return this.sections.sort((a, b) => rankOf(a) - rankOf(b));
   }
 
   stepsOf(body: readonly Statement[]): readonly Step[] {
@@ -87,15 +91,11 @@ class BodyLowering {
     const body: Step[] = [];
     const first = statements[start] as Statement;
     this.sequence(statements, start, next, body, first);
-    const span = (label ?? first).span;
     this.sections.push({
-      start: span.start,
-      section: {
-        label: label?.name.text ?? unlabelledStart,
-        fairness: label?.fairness ?? 'none',
-        span,
-        body,
-      },
+      label: label?.name.text ?? unlabelledStart,
+      fairness: label?.fairness ?? 'none',
+      span: (label ?? first).span,
+      body,
     });
   }
 
@@ -264,6 +264,8 @@ class BodyLowering {
       this.write(only, path, lowering.lower(only.value), span, steps);
       return;
     }
+    if (assignments.some(({ value }) => oldValueIn(value) !== undefined))
+      return this.assignInTurn(assignments, span, steps);
     const writes = assignments.map((assignment) => {
       const lowering = this.lowering(steps, span);
       const path = lowering.path(assignment.target.path);
@@ -275,6 +277,20 @@ class BodyLowering {
       };
     });
     for (const { assignment, path, value } of writes) this.write(assignment, path, value, span, steps);
+  }
+
+  /** As in pcal.trans, the updates of a variable form one EXCEPT. Its `@` sees an earlier update of the same element. */
+  private assignInTurn(assignments: readonly SingleAssignment[], span: Span, steps: Step[]): void {
+    const values = new Map<unknown, { readonly assignment: SingleAssignment; readonly value: Core }>();
+    for (const assignment of assignments) {
+      const { target } = assignment;
+      const symbol = this.settings.bindings.references.get(target) as VariableSymbol;
+      const lowering = this.lowering(steps, span);
+      const old = values.get(symbol)?.value ?? { kind: 'name', symbol, span: target.name.span };
+      const value = updated(old, lowering.path(target.path), lowering.lower(assignment.value), target.span);
+      values.set(symbol, { assignment, value: this.evaluated(value, target.name.text, span, steps) });
+    }
+    for (const { assignment, value } of values.values()) this.write(assignment, [], value, span, steps);
   }
 
   /** Captures the expression's current value, so that later writes cannot change it. */
@@ -339,10 +355,8 @@ class BodyLowering {
   /** A callee must return to a label. If the call ends a procedure, an extra section provides one. */
   private returnable(target: JumpTarget, span: Span): JumpTarget {
     if (target.kind !== 'fellOff') return target;
-    if (!this.sections.some(({ section }) => section.label === errorLabel)) {
-      const section: Section = { label: errorLabel, fairness: 'none', span, body: [jump(target, span)] };
-      this.sections.push({ start: Infinity, section });
-    }
+    if (!this.sections.some(({ label }) => label === errorLabel))
+      this.sections.push({ label: errorLabel, fairness: 'none', span, body: [jump(target, span)] });
     return { kind: 'section', label: errorLabel };
   }
 

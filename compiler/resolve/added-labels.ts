@@ -1,187 +1,205 @@
-import { byName, innerStatements, leavesStep, optionValue } from '../syntax/index.ts';
-import type { Algorithm, Label, ProcedureDefinition, Statement } from '../syntax/index.ts';
+import { warningAt } from '../diagnostics/index.ts';
+import { byName, leavesStep, mapInnerStatements, optionValue } from '../syntax/index.ts';
+import type { Algorithm, Label, Name, ProcedureDefinition, Statement } from '../syntax/index.ts';
 import { assignedByJump } from './assigned-by-jumps.ts';
 import { labelsIn } from './labels.ts';
+import type { Findings } from './naming.ts';
 
 /**
  * Adds labels as pcal.trans does: in a single-process algorithm that has none, or when the options ask for it (PlusCal
  * manual, section 3.7 and appendix B). They are named `Lbl_1`, `Lbl_2`, ... and are added only:
  * - before the first statement, and before each loop;
  * - after a jump, or after a branch that contains a label or jump;
- * - before a second assignment to a variable in one step, counting calls and returns.
+ * - before a second assignment to a variable in one step, counting returns and recursive calls.
  */
-export function withAddedLabels(algorithm: Algorithm): Algorithm {
-  const bodies = [...algorithm.procedures, ...algorithm.processes].map(({ body }) => body);
+export function withAddedLabels(algorithm: Algorithm, findings: Findings): Algorithm {
   const isWanted =
     algorithm.dialect === 'pluscal' &&
     (algorithm.options.includes('label') ||
       algorithm.options.includes('reportLabels') ||
-      (algorithm.body !== undefined &&
-        [algorithm.body, ...bodies].every((body) => labelsIn(body).length === 0)));
+      (algorithm.body !== undefined && writtenLabels(algorithm).length === 0));
   if (!isWanted) return algorithm;
   const adder = new LabelAdder(algorithm);
-  return {
-    ...algorithm,
-    procedures: algorithm.procedures.map((procedure) => ({
-      ...procedure,
-      body: adder.body(procedure.body, procedure),
-    })),
-    processes: algorithm.processes.map((process) => ({ ...process, body: adder.body(process.body) })),
-    body: algorithm.body === undefined ? undefined : adder.body(algorithm.body),
-  };
+  const labelled = adder.labelled();
+  for (const { span } of adder.overlooked)
+    findings.report(
+      warningAt('MP908', span, 'pcal.trans fails to add the label that this second assignment needs.', {
+        hint: 'Write a label before this statement, and set `PlusCal options (-label)` to have the others added.',
+      }),
+    );
+  return labelled;
 }
 
-/** The state of the current step after a statement. */
-interface StepState {
-  /** Variables that have been assigned to since the last label. */
-  readonly assigned: ReadonlySet<string>;
+/** The statements at which pcal.trans misses a label. */
+export function lackingLabels(algorithm: Algorithm): readonly Statement[] {
+  const adder = new LabelAdder(algorithm);
+  adder.labelled();
+  return adder.lacking;
+}
+
+function writtenLabels({ procedures, processes, body = [] }: Algorithm): readonly string[] {
+  return labelsIn([...procedures, ...processes].flatMap((one) => one.body).concat(body)).map(
+    ({ text }) => text,
+  );
+}
+
+/** The state of the current step within a sequence of statements. Blocks and macros continue the sequence around them. */
+interface Step {
+  readonly isInWith: boolean;
+  /** The variables that were assigned since the last label. */
+  assigned: ReadonlySet<string>;
+  /** Those that pcal.trans counts, now and at the start of the sequence. */
+  counted: ReadonlySet<string>;
+  readonly countedBefore: ReadonlySet<string>;
   /** True if the next statement needs a label in any case. */
-  readonly needsLabel: boolean;
-}
-
-interface Labelled extends StepState {
-  readonly statements: readonly Statement[];
+  needsLabel: boolean;
+  /** True if the next statement has the label of the block that it begins. */
+  hasLabel: boolean;
 }
 
 const nothing: ReadonlySet<string> = new Set();
 
+/** The labels decide which states exist, so this follows `InnerAddLabels` of pcal.trans in its oddities too. */
 class LabelAdder {
-  private readonly root: string;
-  private readonly taken: ReadonlySet<string>;
+  readonly lacking: Statement[] = [];
+  /** Those of them that pcal.trans does not label. It then rejects the second assignment. */
+  readonly overlooked: Statement[] = [];
+  private readonly algorithm: Algorithm;
   private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
-  /** The procedure being labelled. */
-  private owner: ProcedureDefinition | undefined;
+  private readonly taken: ReadonlySet<string>;
+  /** A return or recursive call counts as an assignment to the variables of every procedure. */
+  private readonly ofProcedures: readonly string[];
+  /** The procedure whose calls count as recursive. */
+  private current: ProcedureDefinition | undefined;
+  /** The locals of the body that is being labelled. They hide those of a callee. */
+  private locals: readonly { readonly name: Name }[] = [];
   private added = 0;
 
   constructor(algorithm: Algorithm) {
-    const { procedures, processes, body = [] } = algorithm;
-    this.root = optionValue(algorithm, 'labelRoot') ?? 'Lbl_';
-    this.procedures = byName(procedures);
-    this.taken = new Set(
-      labelsIn([...procedures, ...processes].flatMap((one) => one.body).concat(body)).map(({ text }) => text),
-    );
+    this.algorithm = algorithm;
+    this.procedures = byName(algorithm.procedures);
+    this.taken = new Set(writtenLabels(algorithm));
+    this.ofProcedures = algorithm.procedures
+      .flatMap(({ params, variables }) => [...params, ...variables])
+      .map(({ name }) => name.text);
   }
 
-  body(statements: readonly Statement[], owner?: ProcedureDefinition): readonly Statement[] {
-    this.owner = owner;
-    return this.sequence(statements, { assigned: nothing, needsLabel: true }).statements;
-  }
-
-  private sequence(statements: readonly Statement[], start: StepState): Labelled {
-    const result: Statement[] = [];
-    let place = start;
-    statements.forEach((statement, index) => {
-      const labelled = this.statement(statement, place, statements[index + 1]);
-      result.push(labelled.statement);
-      place = labelled;
+  /** The numbers run through the processes, then the procedures, and then the main body. */
+  labelled(): Algorithm {
+    const { algorithm } = this;
+    const processes = algorithm.processes.map((process) => ({
+      ...process,
+      body: this.body(process.body, process.variables),
+    }));
+    const procedures = algorithm.procedures.map((procedure) => {
+      this.current = procedure;
+      return { ...procedure, body: this.body(procedure.body, [...procedure.params, ...procedure.variables]) };
     });
-    return { ...place, statements: result };
+    // For pcal.trans, the last procedure is still the current one.
+    return { ...algorithm, processes, procedures, body: algorithm.body && this.body(algorithm.body, []) };
   }
 
-  private statement(
-    statement: Statement,
-    before: StepState,
-    next: Statement | undefined,
-  ): StepState & { readonly statement: Statement } {
-    if (statement.kind === 'block') {
-      const inner = this.sequence(
-        statement.body,
-        statement.label === undefined ? before : { assigned: nothing, needsLabel: false },
-      );
-      return { ...inner, statement: { ...statement, body: inner.statements } };
-    }
-    const isWanted =
-      before.needsLabel ||
-      statement.kind === 'while' ||
-      meet(before.assigned, this.assignedBy(statement, next));
-    const label = statement.label ?? (isWanted ? this.newLabel(statement) : undefined);
-    const assigned = label === undefined ? before.assigned : nothing;
-    return this.inside({ ...statement, label }, assigned, next);
+  private body(
+    statements: readonly Statement[],
+    locals: readonly { readonly name: Name }[],
+  ): readonly Statement[] {
+    this.locals = locals;
+    return this.sequence(statements, { ...stepWith(nothing, nothing, false), needsLabel: true });
   }
 
-  private inside(
-    statement: Statement,
-    assigned: ReadonlySet<string>,
-    next: Statement | undefined,
-  ): StepState & { readonly statement: Statement } {
-    const start = { assigned, needsLabel: false };
-    switch (statement.kind) {
-      case 'if': {
-        const then = this.sequence(statement.then, start);
-        const otherwise = statement.else === undefined ? undefined : this.sequence(statement.else, start);
-        const branches = otherwise === undefined ? [then] : [then, otherwise];
-        return {
-          ...joined(branches, assigned),
-          statement: { ...statement, then: then.statements, else: otherwise?.statements },
-        };
-      }
-      case 'either': {
-        const branches = statement.branches.map((branch) => this.sequence(branch, start));
-        return {
-          ...joined(branches, assigned),
-          statement: { ...statement, branches: branches.map(({ statements }) => statements) },
-        };
-      }
-      case 'while': {
-        const body = this.sequence(statement.body, { assigned: nothing, needsLabel: false });
-        return { ...start, assigned: nothing, statement: { ...statement, body: body.statements } };
-      }
-      case 'goto':
-      case 'return':
-        return { assigned: nothing, needsLabel: true, statement };
-      case 'call':
-        // The next statement belongs to the call or to another step.
-        return { assigned: nothing, needsLabel: next?.kind !== 'return' && next?.kind !== 'goto', statement };
-      default:
-        return {
-          assigned: new Set([...assigned, ...this.assignedBy(statement, next)]),
-          needsLabel: leavesStep({ ...statement, label: undefined }),
-          statement,
-        };
-    }
-  }
-
-  private newLabel({ span }: Statement): Label {
-    do this.added += 1;
-    while (this.taken.has(`${this.root}${this.added}`));
-    const place = { ...span, end: span.start };
-    const name = { kind: 'name' as const, text: `${this.root}${this.added}`, span: place };
-    return { kind: 'label', name, fairness: 'none', span: place };
-  }
-
-  /** The variables assigned by a statement that cannot take labels inside. */
-  private assignedBy(statement: Statement, next: Statement | undefined): ReadonlySet<string> {
-    switch (statement.kind) {
-      case 'assign':
-        return new Set(statement.assignments.map(({ target }) => target.name.text));
-      case 'with':
-        return this.assignedInside(statement.body);
-      default:
-        return new Set(
-          assignedByJump(statement, next, this.procedures, this.owner).map(({ name }) => name.text),
-        );
-    }
-  }
-
-  private assignedInside(statements: readonly Statement[]): ReadonlySet<string> {
-    return new Set(
-      statements.flatMap((statement, index) => [
-        ...this.assignedBy(statement, statements[index + 1]),
-        ...(statement.kind === 'with' ? [] : this.assignedInside(innerStatements(statement))),
-      ]),
+  private sequence(statements: readonly Statement[], step: Step): readonly Statement[] {
+    return statements.map((statement, index) =>
+      isPartOfCall(statement, statements[index - 1])
+        ? statement
+        : this.statement(statement, step, statements[index + 1]),
     );
   }
+
+  private statement(statement: Statement, step: Step, next: Statement | undefined): Statement {
+    let { label } = statement;
+    const isFirstOfBlock = step.hasLabel;
+    step.hasLabel = statement.kind === 'block' && (isFirstOfBlock || label !== undefined);
+    const startStep = (): void => {
+      if (!step.isInWith && !isFirstOfBlock) label ??= this.newLabel(statement);
+      step.assigned = nothing;
+      step.counted = nothing;
+      step.needsLabel = false;
+    };
+    if (label !== undefined) startStep();
+    if (statement.kind === 'block') return { ...statement, body: this.sequence(statement.body, step) };
+    const counted = this.countedFor(statement, next);
+    if (step.needsLabel || statement.kind === 'while' || meet(counted, step.counted)) startStep();
+
+    const isWith = statement.kind === 'with';
+    const before = !isWith ? step.counted : step.isInWith ? step.countedBefore : nothing;
+    const ends: Step[] = [];
+    const result = mapInnerStatements(statement, (list) => {
+      const inner = stepWith(before, isWith ? nothing : step.assigned, isWith || step.isInWith);
+      ends.push(inner);
+      return this.sequence(list, inner);
+    });
+    if (statement.kind === 'while') return { ...result, label };
+
+    const inside = ends.flatMap((end) => [...end.counted]);
+    const assigned = [...this.assignedBy(statement, next), ...ends.flatMap((end) => [...end.assigned])];
+    // pcal.trans compares a `with` with the start of its sequence, and then forgets the statements before it.
+    const isRestarted = isWith && !step.isInWith && meet(inside, step.countedBefore);
+    if (isRestarted) startStep();
+    else if ((isWith || ends.length === 0) && !step.isInWith && meet(assigned, step.assigned)) {
+      this.overlooked.push(statement);
+      startStep();
+    }
+    const hasPathAround = ends.length === 0 || (statement.kind === 'if' && statement.else === undefined);
+    const kept = (names: ReadonlySet<string>): readonly string[] => (hasPathAround ? [...names] : []);
+    step.counted = isRestarted ? nothing : new Set([...kept(step.counted), ...counted, ...inside]);
+    step.assigned = new Set([...(isWith ? step.assigned : kept(step.assigned)), ...assigned]);
+    step.needsLabel = leavesStep({ ...result, label: undefined });
+    return { ...result, label };
+  }
+
+  private newLabel(statement: Statement): Label {
+    this.lacking.push(statement);
+    const root = optionValue(this.algorithm, 'labelRoot') ?? 'Lbl_';
+    do this.added += 1;
+    while (this.taken.has(`${root}${this.added}`));
+    const span = { ...statement.span, end: statement.span.start };
+    return {
+      kind: 'label',
+      name: { kind: 'name', text: `${root}${this.added}`, span },
+      fairness: 'none',
+      span,
+    };
+  }
+
+  /** The variables that the statement itself assigns. */
+  private assignedBy(statement: Statement, next: Statement | undefined): readonly string[] {
+    if (statement.kind === 'assign') return statement.assignments.map(({ target }) => target.name.text);
+    const following = next !== undefined && isPartOfCall(next, statement) ? next : undefined;
+    return assignedByJump(statement, following, this.procedures, this.current)
+      .filter((variable) =>
+        this.locals.every((local) => local === variable || local.name.text !== variable.name.text),
+      )
+      .map(({ name }) => name.text);
+  }
+
+  /** The variables that pcal.trans counts as assigned by the statement itself. */
+  private countedFor(statement: Statement, next: Statement | undefined): readonly string[] {
+    if (statement.kind === 'assign') return this.assignedBy(statement, next);
+    const isTailCall = next?.kind === 'return' && isPartOfCall(next, statement);
+    const isRecursive = statement.kind === 'call' && statement.procedure.text === this.current?.name.text;
+    return statement.kind === 'return' || isTailCall || isRecursive ? this.ofProcedures : [];
+  }
 }
 
-/** Merges branches. A label must follow if any branch left the step that entered it. */
-function joined(branches: readonly Labelled[], before: ReadonlySet<string>): StepState {
-  return {
-    assigned: new Set([...before, ...branches.flatMap((branch) => [...branch.assigned])]),
-    needsLabel: branches.some((branch) => branch.needsLabel || branch.statements.some(leavesStep)),
-  };
+function meet(names: readonly string[], others: ReadonlySet<string>): boolean {
+  return names.some((name) => others.has(name));
 }
 
-function meet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
-  for (const name of b) if (a.has(name)) return true;
-  return false;
+function stepWith(counted: ReadonlySet<string>, assigned: ReadonlySet<string>, isInWith: boolean): Step {
+  return { isInWith, assigned, counted, countedBefore: counted, needsLabel: false, hasLabel: false };
+}
+
+/** pcal.trans reads `call P(); return` and `call P(); goto L` as one statement, but not across a brace or a macro. */
+export function isPartOfCall({ kind, label }: Statement, previous: Statement | undefined): boolean {
+  return previous?.kind === 'call' && label === undefined && (kind === 'return' || kind === 'goto');
 }

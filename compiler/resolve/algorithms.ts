@@ -117,7 +117,7 @@ class AlgorithmResolver {
       instances,
       body,
     };
-    const labelled = withAddedLabels(resolved);
+    const labelled = withAddedLabels(resolved, this.findings);
     return { algorithm: labelled, after: this.after(labelled) };
   }
 

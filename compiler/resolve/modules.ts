@@ -428,7 +428,13 @@ export class ModuleElaborator {
     this.substituter.substitute(declared, name, arity, instance, to.scope);
     const substitute = to.scope.own(name.text);
     if (substitute === undefined) return;
-    const slot = { ...substitute, declared: name.span };
+    // An override can reach a standard operator by one way and not by another, so each alias gets a symbol of its own.
+    const outer = substitute.entry;
+    const slot = {
+      ...substitute,
+      entry: outer.kind === 'standard' ? { ...outer } : outer,
+      declared: name.span,
+    };
     to.scope.import(name.text, slot);
     to.substituted.set(name.text, slot);
     const explicit = instance.substitutions.get(name.text);
@@ -437,6 +443,8 @@ export class ModuleElaborator {
     if (!isSamePlace(slot.entry.span, name.span) || slot.entry.kind === 'operator')
       this.outline.rebindings.push({ prefix: instance.prefix, declaration: name.span });
     const at = (explicit?.value ?? instance.moduleName).span;
+    const written = explicit === undefined ? name.text : spanText(at);
+    if (isSymbol(outer)) this.outline.aliases.push({ inner: slot.entry, outer, name: written, at });
     const instanceParams = instance.params.length;
     this.findings.substitutions.push({ declared, name, symbol: slot.entry, at, instance, instanceParams });
   }
@@ -469,6 +477,7 @@ export class ModuleElaborator {
       members: members ?? new Map<string, Slot>(),
     };
     if (members === undefined) to.scope.incomplete = true;
+    this.outline.import(to.module, unit.module.text, [unit.name.text], 'named instance');
     declare(unit.name, entry, to.scope, this.findings, { instanceParams: to.context.instanceParams });
     this.export(unit.name.text, unit.local, to);
   }
@@ -525,7 +534,6 @@ export class ModuleElaborator {
     };
     const base = nested?.scope ?? outermostScope();
     const result = this.elaborate(module, base, nested?.home, instance).exports;
-    if (instance.used.size > 0) this.outline.parameterised.add(name.text);
     for (const substitution of substitutions) {
       if (!instance.used.has(substitution.name.text)) this.nothingToSubstitute(substitution, name);
     }

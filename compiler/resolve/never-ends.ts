@@ -1,29 +1,52 @@
-import { anyStatement } from '../syntax/index.ts';
-import type { Algorithm, Expression, Statement } from '../syntax/index.ts';
+import { anyStatement, listsIn, optionValue } from '../syntax/index.ts';
+import type { Algorithm, Statement } from '../syntax/index.ts';
+import { isPartOfCall } from './added-labels.ts';
 import { labelsIn } from './labels.ts';
 
 /**
- * True if the algorithm is endless: `some` or `every` body ends with `while (TRUE)`, and there is no `goto Done`. One such
- * body is enough for pcal.trans to define neither `Termination` nor `Terminating`.
+ * True if pcal.trans considers the algorithm endless: some process is nothing but a `while (TRUE)`, and there is no
+ * `goto Done`. It then defines neither `Termination` nor `Terminating`.
  */
-export function neverEnds(algorithm: Algorithm, bodiesThatLoop: 'some' | 'every' = 'every'): boolean {
-  const { procedures } = algorithm;
+export function neverEnds(algorithm: Algorithm): boolean {
+  return !isOldVersion(algorithm) && isStuckIn(algorithm, isEndlessLoop);
+}
+
+/** Like `neverEnds`, but other statements may precede the loop. */
+export function endsInLoop(algorithm: Algorithm): boolean {
+  const isLast = (statements: readonly Statement[]): boolean => {
+    const last = statements.at(-1);
+    return last?.kind === 'block' ? isLast(last.body) : isEndlessLoop(statements.slice(-1));
+  };
+  return isStuckIn(algorithm, isLast);
+}
+
+function isStuckIn(algorithm: Algorithm, isLoop: (body: readonly Statement[]) => boolean): boolean {
   const bodies = bodiesOf(algorithm);
-  return (
-    bodies[bodiesThatLoop](endsInLoop) &&
-    [...bodies, ...procedures.map((procedure) => procedure.body)].every((statements) =>
-      statements.every((statement) => !anyStatement(statement, isGotoDone)),
-    )
-  );
+  const others = [...algorithm.procedures, ...algorithm.macros].map(({ body }) => body);
+  return bodies.some(isLoop) && ![...bodies, ...others].some(goesToDone);
 }
 
 /**
  * True if the translation defines an action for each label. It omits labels and `pc` when every process is one endless
- * loop with a single label.
+ * loop with a single label, and nothing jumps.
  */
 export function hasActions(algorithm: Algorithm): boolean {
-  const isOneStep = bodiesOf(algorithm).every((body) => labelsIn(body).length === 1);
-  return !isOneStep || algorithm.procedures.length > 0 || !neverEnds(algorithm);
+  const bodies = bodiesOf(algorithm);
+  const needsCounter = (statement: Statement): boolean =>
+    statement.kind === 'goto' || (statement.label?.fairness ?? 'none') !== 'none';
+  return (
+    isOldVersion(algorithm) ||
+    algorithm.procedures.length > 0 ||
+    bodies.some((body) => !isEndlessLoop(body) || labelsIn(body).length !== 1) ||
+    [...bodies, ...algorithm.macros.map(({ body }) => body)]
+      .flat()
+      .some((one) => anyStatement(one, needsCounter))
+  );
+}
+
+/** Before version 1.5, pcal.trans omitted nothing. */
+function isOldVersion(algorithm: Algorithm): boolean {
+  return Number(optionValue(algorithm, 'version')) < 1.5;
 }
 
 function bodiesOf({ archetypes, instances, processes, body }: Algorithm): readonly (readonly Statement[])[] {
@@ -35,17 +58,17 @@ function bodiesOf({ archetypes, instances, processes, body }: Algorithm): readon
   ];
 }
 
-function endsInLoop(statements: readonly Statement[]): boolean {
-  const last = statements.at(-1);
-  if (last?.kind === 'block') return endsInLoop(last.body);
-  return last?.kind === 'while' && isTrue(last.condition);
+function isEndlessLoop([first, ...others]: readonly Statement[]): boolean {
+  if (others.length > 0) return false;
+  if (first?.kind === 'block') return isEndlessLoop(first.body);
+  return first?.kind === 'while' && first.condition.kind === 'boolean' && first.condition.value;
 }
 
-function isTrue(condition: Expression): boolean {
-  if (condition.kind === 'parenthesized') return isTrue(condition.inner);
-  return condition.kind === 'boolean' && condition.value;
-}
-
-function isGotoDone(statement: Statement): boolean {
-  return statement.kind === 'goto' && statement.target.text === 'Done';
+/** pcal.trans overlooks the one in `call P(); goto Done`. */
+function goesToDone(statements: readonly Statement[]): boolean {
+  return statements.some((statement, index) =>
+    statement.kind === 'goto'
+      ? statement.target.text === 'Done' && !isPartOfCall(statement, statements[index - 1])
+      : listsIn(statement).some(goesToDone),
+  );
 }

@@ -3,19 +3,15 @@ import type { Span } from '../source/index.ts';
 import type { Module } from '../syntax/index.ts';
 import type { DefinitionSymbol, Symbol } from './symbols.ts';
 
-/**
- * An unnamed INSTANCE that defines a name anew, as SANY sees it. That happens if it is LOCAL, or if the instantiated
- * module has constants or variables to substitute.
- */
-export interface Redefinition {
-  readonly module: string;
-  readonly substitutes: boolean;
+/** The statement that brings a name into a module. A named instance brings its own name. */
+export interface Import {
+  readonly from: string;
+  readonly by: 'extends' | 'instance' | 'local instance' | 'named instance';
 }
 
 export interface ModuleOutline {
   readonly span: Span;
-  /** For each imported name, the redefinitions on its way here, the last one first. */
-  readonly imported: ReadonlyMap<string, readonly Redefinition[]>;
+  readonly imported: ReadonlyMap<string, Import>;
   /** The translation in the file, if the module's algorithm was read instead. */
   readonly skippedTranslation: Span | undefined;
 }
@@ -27,42 +23,58 @@ export interface Rebinding {
   readonly declaration: Span;
 }
 
+/** A constant of an instance whose substitute is a bare name, as in `WITH S <- Nat`. Its uses have the symbol `inner`. */
+export interface Alias {
+  readonly inner: Symbol;
+  readonly outer: Symbol;
+  readonly name: string;
+  readonly at: Span;
+}
+
 /** The module structure of a spec. */
 export interface Outline {
   readonly modules: ReadonlyMap<string, ModuleOutline>;
   /** The names in scope at the end of the root module. */
   readonly visible: ReadonlyMap<string, Symbol>;
+  /** The modules that declare or inherit constants or variables. */
+  readonly parameterised: ReadonlySet<string>;
+  /** The imported modules, each after those that it imports. */
+  readonly importOrder: readonly string[];
   readonly rebindings: readonly Rebinding[];
+  readonly aliases: readonly Alias[];
   /** The definitions of built-in modules, with the names of these. */
   readonly libraries: ReadonlyMap<DefinitionSymbol, string>;
 }
 
 export class OutlineBuilder implements Outline {
-  readonly modules = new Map<string, ModuleOutline & { imported: Map<string, readonly Redefinition[]> }>();
+  readonly modules = new Map<string, ModuleOutline & { imported: Map<string, Import> }>();
   readonly visible = new Map<string, Symbol>();
   readonly rebindings: Rebinding[] = [];
   readonly libraries = new Map<DefinitionSymbol, string>();
-  /** The instantiated modules that have constants or variables. */
+  readonly importOrder: string[] = [];
+  readonly aliases: Alias[] = [];
   readonly parameterised = new Set<string>();
 
   enter({ name, span, units, translation }: Module): void {
     const skippedTranslation = units.some(({ kind }) => kind === 'algorithmUnit') ? translation : undefined;
+    if (units.some(({ kind }) => kind === 'constants' || kind === 'variables' || kind === 'algorithmUnit'))
+      this.parameterised.add(name.text);
     if (this.modules.has(name.text) && skippedTranslation === undefined) return;
     this.modules.set(name.text, { span, imported: new Map(), skippedTranslation });
   }
 
   /** The first import of a name counts. */
-  import(
-    to: Module,
-    from: string,
-    names: Iterable<string>,
-    by: 'extends' | 'instance' | 'local instance',
-  ): void {
+  import(to: Module, from: string, names: Iterable<string>, by: Import['by']): void {
     const imported = this.modules.get(to.name.text)?.imported;
-    const substitutes = by !== 'extends' && this.parameterised.has(from);
-    const own = substitutes || by === 'local instance' ? [{ module: to.name.text, substitutes }] : [];
-    const earlier = this.modules.get(from)?.imported;
+    const theirs = this.modules.get(from)?.imported;
+    // SANY does not pass on a name that a LOCAL instance has brought in first.
     for (const name of names)
-      if (imported?.has(name) === false) imported.set(name, [...own, ...(earlier?.get(name) ?? [])]);
+      if (
+        imported?.has(name) === false &&
+        (by === 'named instance' || theirs?.get(name)?.by !== 'local instance')
+      )
+        imported.set(name, { from, by });
+    if (by === 'extends' && this.parameterised.has(from)) this.parameterised.add(to.name.text);
+    if (!this.importOrder.includes(from)) this.importOrder.push(from);
   }
 }

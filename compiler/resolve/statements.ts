@@ -1,5 +1,5 @@
-import { errorAt } from '../diagnostics/index.ts';
-import { mapInnerStatements } from '../syntax/index.ts';
+import { errorAt, warningAt } from '../diagnostics/index.ts';
+import { listsIn, mapInnerStatements } from '../syntax/index.ts';
 import type {
   AssignStatement,
   AssignmentTarget,
@@ -12,6 +12,7 @@ import type {
   Statement,
   WithStatement,
 } from '../syntax/index.ts';
+import { isPartOfCall } from './added-labels.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { ExpansionBudget, checkMacroCall, endlessMacros, expandMacro } from './macros.ts';
 import { declare, findForUse, isSymbol } from './naming.ts';
@@ -115,10 +116,9 @@ export class StatementResolver {
   }
 
   private assign(statement: AssignStatement, scope: Scope): AssignStatement {
-    const isSingle = statement.assignments.length === 1;
     const assignments = statement.assignments.map((assignment) => {
       this.target(assignment.target, scope);
-      const value = this.valueOf(assignment, isSingle);
+      const value = this.valueOf(assignment);
       this.expressions.expression(value, scope);
       return value === assignment.value ? assignment : { ...assignment, value };
     });
@@ -126,10 +126,10 @@ export class StatementResolver {
   }
 
   /**
-   * The assigned value, in which `@` is the old value of an element or field. `@` is kept if the assignment becomes a
-   * single EXCEPT. It is expanded otherwise, as in `x[1] := @ || x[2] := @`, and for references, which need a read.
+   * The assigned value, in which `@` is the old value of an element or field. Plain PlusCal keeps `@`, since its
+   * assignments become an EXCEPT. MPCal expands it, because a reference needs a read.
    */
-  private valueOf({ target, value }: SingleAssignment, isSingle: boolean): Expression {
+  private valueOf({ target, value }: SingleAssignment): Expression {
     const at = oldValueIn(value);
     if (at === undefined) return value;
     if (target.path.length === 0) {
@@ -137,7 +137,7 @@ export class StatementResolver {
       this.findings.report(errorAt('MP103', at, message, { hint: `Write ${target.name.text}.` }));
       return { kind: 'error', span: value.span };
     }
-    if (isSingle && !this.modular) return value;
+    if (!this.modular) return value;
     const call = this.foreignNames.get(target);
     return withOldValue(value, (span) => {
       const name = { ...target.name, span };
@@ -208,6 +208,17 @@ export class StatementResolver {
     for (const [node, foreign] of expansion.foreignNames) this.foreignNames.set(node, foreign);
     for (const node of expansion.broken) this.broken.add(node);
     this.findings.report(...expansion.diagnostics);
+    if (!this.modular && hasTailCall(macro.body))
+      this.findings.report(
+        warningAt(
+          'MP908',
+          { ...call.span, start: call.macro.span.start },
+          `pcal.trans rejects a call before \`return\` in macro ${macro.name.text}.`,
+          {
+            hint: 'Move the call and the `return` out of the macro.',
+          },
+        ),
+      );
     const tooLarge = this.budget.enter(call, expansion.body);
     if (tooLarge !== undefined) this.findings.report(tooLarge);
     const before = this.findings.diagnostics.length;
@@ -217,4 +228,12 @@ export class StatementResolver {
     const block: BlockStatement = { kind: 'block', span: call.span, label: call.label, body };
     return call.isFair === true ? { ...block, isFair: true } : block;
   }
+}
+
+function hasTailCall(statements: readonly Statement[]): boolean {
+  return statements.some(
+    (statement, index) =>
+      (statement.kind === 'return' && isPartOfCall(statement, statements[index - 1])) ||
+      listsIn(statement).some(hasTailCall),
+  );
 }

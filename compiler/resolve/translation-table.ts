@@ -2,7 +2,7 @@
 import type { Algorithm } from '../syntax/index.ts';
 import { levelOf } from './levels.ts';
 import type { FormulaLevel } from './levels.ts';
-import { hasActions, neverEnds } from './never-ends.ts';
+import { endsInLoop, hasActions, neverEnds } from './never-ends.ts';
 
 export interface TranslatedName {
   readonly name: string;
@@ -23,9 +23,10 @@ export interface TranslatedName {
 const always = (): boolean => true;
 const hasProcedures = ({ procedures }: Algorithm): boolean => procedures.length > 0;
 const hasProcesses = ({ body }: Algorithm): boolean => body === undefined;
-const mayEnd = (algorithm: Algorithm): boolean => !neverEnds(algorithm, 'some');
+/** pcal.trans defines `Termination` unless `neverEnds`. A spec may reuse the name whenever a process cannot end. */
+const mayEnd = (algorithm: Algorithm): boolean => !endsInLoop(algorithm);
 const stuttersAtEnd = (algorithm: Algorithm): boolean =>
-  mayEnd(algorithm) && !algorithm.options.includes('noDoneDisjunct');
+  !neverEnds(algorithm) && !algorithm.options.includes('noDoneDisjunct');
 
 export const translatedNames: readonly TranslatedName[] = [
   { name: 'defaultInitValue', kind: 'constant', level: levelOf.constant, exists: always, isReusable: true },

@@ -22,6 +22,7 @@ export type { Comment } from './lexer.ts';
 export {
   anyStatement,
   innerStatements,
+  listsIn,
   isJumpOrLabelled,
   leavesStep,
   mapInnerStatements,

@@ -2,15 +2,20 @@ import type { Statement } from './algorithms.ts';
 
 /** The statements directly inside a statement, in source order. */
 export function innerStatements(statement: Statement): readonly Statement[] {
+  return listsIn(statement).flat();
+}
+
+/** The branches or the body of a statement. An `if` always has two. */
+export function listsIn(statement: Statement): readonly (readonly Statement[])[] {
   switch (statement.kind) {
     case 'if':
-      return [...statement.then, ...(statement.else ?? [])];
+      return [statement.then, statement.else ?? []];
     case 'either':
-      return statement.branches.flat();
+      return statement.branches;
     case 'with':
     case 'while':
     case 'block':
-      return statement.body;
+      return [statement.body];
     default:
       return [];
   }

@@ -28,6 +28,9 @@ const known: Readonly<Record<string, number>> = {
   myspec2: 1,
 };
 
+/** pcal.trans takes these only on its command line. */
+const notInFiles: readonly string[] = ['reportLabels', 'debug', 'unixEOL', 'writeAST', 'spec2', 'myspec2'];
+
 const fairnessOptions: readonly string[] = ['wf', 'sf', 'wfNext', 'nof'];
 
 /**
@@ -54,6 +57,12 @@ export function translationOptions(source: Source, diagnostics: Diagnostic[]): r
       );
       continue;
     }
+    if (notInFiles.includes(name))
+      diagnostics.push(
+        warningAt('MP908', word.span, `pcal.trans accepts -${name} only on its command line.`, {
+          hint: name === 'reportLabels' ? 'Write -label instead.' : 'Remove it.',
+        }),
+      );
     const earlier = options.find((option) => fairnessOptions.includes(option));
     if (earlier !== undefined && fairnessOptions.includes(name)) {
       diagnostics.push(

@@ -107,6 +107,11 @@ ${Nine}ASSUME Has /\ 5 \notin Nat`,
     'CONSTANT Nat <- Small',
     { Base: 'LOCAL INSTANCE Naturals\nHas == 5 \\in Nat' },
   ),
+  'an override of Nat reaches into an unnamed instance with constants': holds(
+    `INSTANCE Base WITH K <- 0\n${Nine}ASSUME ~Has`,
+    'CONSTANT Nat <- Small',
+    { Base: 'EXTENDS Naturals\nCONSTANT K\nHas == 5 \\in Nat' },
+  ),
   'an override of Nat with a module reaches every use': holds(
     tla`EXTENDS Naturals, Base
 ${Nine}ASSUME ~Has /\ 5 \notin Nat`,

@@ -58,7 +58,10 @@ export class Calls {
     this.enter(machine, procedure, args, returnTo, frames, initialise);
   }
 
-  /** A call directly followed by `return`. It pops the caller's frame first. */
+  /**
+   * A call directly followed by `return`. It pops the caller's frame first. If it calls another procedure, pcal.trans
+   * does not restore the caller's parameters. MPCal does, as its programs do.
+   */
   tailCall(
     machine: Machine,
     procedure: number,
@@ -67,7 +70,8 @@ export class Calls {
   ): void {
     const frames = this.framesOf(machine);
     const frame = this.top(frames);
-    this.restore(machine, frame);
+    const caller = this.byName.get(fieldOf(frame, 'procedure')) ?? procedure;
+    this.restore(machine, frame, this.layout.isModular || caller === procedure ? [] : this.params[caller]);
     this.enter(machine, procedure, args, fieldOf(frame, 'pc'), frames.slice(1), initialise);
   }
 
@@ -98,10 +102,10 @@ export class Calls {
     setIn(machine, programCounter(this.layout), this.firstLabels[procedure] as string);
   }
 
-  private restore(machine: Machine, frame: Value): void {
+  private restore(machine: Machine, frame: Value, kept: readonly ModelVariable[] = []): void {
     const procedure = this.procedures[this.byName.get(fieldOf(frame, 'procedure')) ?? -1];
     for (const variable of procedure?.variables ?? [])
-      setIn(machine, variable, fieldOf(frame, variable.name));
+      if (!kept.includes(variable)) setIn(machine, variable, fieldOf(frame, variable.name));
   }
 
   private framesOf(machine: Machine): readonly Value[] {

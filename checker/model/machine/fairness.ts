@@ -14,14 +14,19 @@ export function algorithmFairness(
   places: readonly ProcessPlace[],
   steps: readonly ModelStep[],
 ): readonly StepFairness[] {
-  const modifier = modifiers(sections);
-  const numbered = steps.map((step, number) => ({ step, number, fairness: modifier(step) }));
+  const bySpan = new Map(sections.map((each) => [each.section.span, each]));
+  const numbered = steps.map((step, number) => {
+    const { body, section } = bySpan.get(step.span) ?? {};
+    return { step, number, body: body?.name ?? '', fairness: section?.fairness ?? 'none' };
+  });
   const fairness: StepFairness[] = [];
   if (layout.isFair) fairness.push({ strong: false, steps: new Set(numbered.map(({ number }) => number)) });
   places.forEach(({ declaration }, process) => {
-    const kind = layout.declarations[declaration]?.fairness ?? 'unfair';
+    const { fairness: kind = 'unfair', unfairProcedures = [] } = layout.declarations[declaration] ?? {};
     if (kind === 'unfair') return;
-    const own = numbered.filter(({ step }) => step.process === process);
+    const own = numbered.filter(
+      ({ step, body }) => step.process === process && !unfairProcedures.includes(body),
+    );
     const fair = own.filter((entry) => entry.fairness !== 'unfair').map(({ number }) => number);
     if (fair.length > 0) fairness.push({ strong: kind === 'strong', steps: new Set(fair) });
     if (kind === 'strong') return;
@@ -29,12 +34,4 @@ export function algorithmFairness(
       fairness.push({ strong: true, steps: new Set([number]) });
   });
   return fairness;
-}
-
-/** The `+` and `-` marks on the labels of steps. */
-function modifiers(
-  sections: readonly ModelSection[],
-): (step: ModelStep) => ModelSection['section']['fairness'] {
-  const bySpan = new Map(sections.map(({ section }) => [section.span, section.fairness]));
-  return (step) => bySpan.get(step.span) ?? 'none';
 }

@@ -109,11 +109,13 @@ export class SectionRunner implements Stepping {
   /** Sets the scratch state to the initial state for the current choices. Returns false if there is none. */
   private initialise(onDeclared: ((state: SlotValues) => void) | undefined): boolean {
     const { machine, program, scratch } = this;
+    // Without processes, the globals are the variables of the main body. Those of procedures may read them.
+    const { isSequential } = this.layout;
     try {
       program.initShared(machine);
       for (const process of this.processes) {
         this.enter(process);
-        program.initProcedures(machine);
+        if (!isSequential) program.initProcedures(machine);
         program.initArguments[process.declaration]?.(machine);
       }
       onDeclared?.(scratch);
@@ -121,6 +123,7 @@ export class SectionRunner implements Stepping {
         this.enter(process);
         this.start(process);
       }
+      if (isSequential) program.initProcedures(machine);
       for (const value of scratch) force(value);
       return true;
     } catch (error) {

@@ -127,7 +127,7 @@ Few == cooked <= 5 /\\ washed <= 1
   },
   MP913: {
     meaning:
-      'The comment `\\* @fair` makes the `either` directly below it fair. It may also precede a statement that reads or writes a resource. It does not reach into a loop or a block, nor back to the code on its line.',
+      'The comment `\\* @fair` makes the `either` directly below it fair. It may also precede a statement that reads or writes a resource. It does not reach into a loop or a block, nor back to the code on its line. In plain PlusCal, the fairness of a process does not reach a procedure that only a macro calls.',
     examples: {
       kind: 'mpcal',
       wrong:

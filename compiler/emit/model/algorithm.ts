@@ -1,5 +1,5 @@
 import type { CoreArgument, LoweredArchetype, LoweredVariable } from '../../lower/index.ts';
-import { anyCore } from '../../lower/index.ts';
+import { anyCore, coreNodes } from '../../lower/index.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
 import { keptValue } from '../expressions/kept-values.ts';
@@ -62,24 +62,7 @@ export class AlgorithmEmitter {
       ],
       ['initArguments', lines(layout.declarations.map((declaration) => this.initArguments(declaration)))],
       ['initOwn', lines(layout.declarations.map((declaration) => this.initOwn(declaration)))],
-      [
-        'initCalled',
-        lines(
-          layout.procedures.map(({ params, variables }) =>
-            this.initialisation((block) => {
-              for (const parameter of params) {
-                const variable = layout.bySymbol.get(parameter);
-                if (variable === undefined) continue;
-                const own = parameter.ref
-                  ? referenceIn(variable, block)
-                  : slotAccess(variable, 'next', block);
-                block.bind(parameter, own);
-              }
-              this.initialise(variables, block);
-            }),
-          ),
-        ),
-      ],
+      ['initCalled', lines(layout.procedures.map((procedure) => this.initCalled(procedure)))],
       ['sections', lines(this.sections())],
       ['mappings', lines(this.mappings())],
     ];
@@ -197,6 +180,23 @@ export class AlgorithmEmitter {
       this.initialise([...parameterVariables(procedure), ...variables, ...later], inner, false);
       block.add(blockOf(inner.statements));
     }
+  }
+
+  /** The initial values see the new parameters, and whatever the calling step has assigned. */
+  private initCalled(procedure: LoweredArchetype): Doc {
+    const { params, variables } = procedure;
+    const read = coreNodes(variables.flatMap(({ initial }) => initial?.value ?? [])).flatMap((node) =>
+      node.kind === 'name' ? [node.symbol] : [],
+    );
+    return this.initialisation((block) => {
+      for (const symbol of new Set([...params, ...read])) {
+        const variable = ownVariable(this.layout, procedure, symbol);
+        if (variable === undefined || variable.isBeside) continue;
+        const isRef = symbol.kind === 'archetypeParameter' && symbol.ref;
+        block.bind(symbol, isRef ? referenceIn(variable, block) : slotAccess(variable, 'next', block));
+      }
+      this.initialise(variables, block);
+    });
   }
 
   /** The variables that an instance creates by passing an expression to a ref parameter. They may outlive a restart. */

@@ -44,6 +44,8 @@ export interface ModelDeclaration {
   readonly name: string;
   readonly span: Span;
   readonly fairness: FairnessKind;
+  /** See `LoweredProcess`. */
+  readonly unfairProcedures?: readonly string[] | undefined;
   readonly relation: '=' | '\\in';
   /** Undefined for an algorithm without processes. */
   readonly id: Core | undefined;
@@ -70,6 +72,8 @@ export interface ModelLayout {
   readonly mappingMacros: readonly LoweredMappingMacro[];
   /** See `LoweredAlgorithm`. */
   readonly fairMark?: LoweredAlgorithm['fairMark'];
+  /** See `LoweredAlgorithm`. */
+  readonly isModular: boolean;
   /** True if the algorithm has no processes. */
   readonly isSequential: boolean;
   /** True if the next-state action is weakly fair. */
@@ -108,6 +112,7 @@ function plainLayout(symbols: readonly VariableSymbol[]): ModelLayout {
     declarations: [],
     procedures: [],
     mappingMacros: [],
+    isModular: false,
     isSequential: true,
     isFair: false,
     stuttersWhenDone: false,
@@ -195,6 +200,7 @@ class LayoutBuilder {
       procedures: algorithm.procedures,
       mappingMacros: algorithm.mappingMacros,
       fairMark: algorithm.fairMark,
+      isModular: algorithm.isModular,
       isSequential,
       isFair: algorithm.fair,
       stuttersWhenDone: algorithm.stuttersWhenDone,
@@ -218,6 +224,7 @@ class LayoutBuilder {
     return [
       ...processes.map((process) => ({
         ...head(process),
+        unfairProcedures: process.unfairProcedures,
         span: process.nameSpan,
         body: asBody(process),
         instance: undefined,

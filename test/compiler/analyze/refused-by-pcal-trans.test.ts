@@ -33,6 +33,31 @@ describe('syntax that pcal.trans rejects', () => {
     ['if without statements', '{ { a: if (TRUE) {} else { skip } } }', '{'],
     ['a branch without statements', 'begin a: either skip; or end either end algorithm', 'or'],
     ['a loop without statements', '{ { a: while (FALSE) {} } }', '{'],
+    [
+      'return after a call in braces',
+      '{ procedure P() { p: { call P() }; return } { a: call P() } }',
+      'return',
+    ],
+    [
+      'a tail call in a macro',
+      '{ macro M() { call P(); return } procedure P() { p: M() } { a: call P() } }',
+      'M()',
+    ],
+    [
+      'return after an assignment to a local of another procedure',
+      '{ procedure P() variable n = 0; { p: return } procedure Q() { q: n := 1; return } { a: call P(); b: call Q() } }',
+      'return',
+    ],
+    [
+      'a second assignment in a with, without labels',
+      '{ variable n = 0; { n := 1; with (m = 2) n := m } }',
+      'with (m = 2) n := m',
+    ],
+    [
+      'return after a call without braces',
+      '{ procedure P() { if (FALSE) call P(); return } { call P() } }',
+      'return',
+    ],
     ['fair before a body', '{ fair { a: skip } }', 'fair'],
     ['an assignment after another in one step', '{ variable n = 0; { a: n := 1; n := 2 } }', 'n'],
     [
