@@ -3,7 +3,7 @@ import type { Environment, Storage } from '../kernel/index.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { TlsOptions, Transport } from '../net/index.ts';
 import { requireNumber } from '../resources/errors.ts';
-import { redoFileWrites } from '../resources/files/redo-log.ts';
+import { RedoLog } from '../resources/files/redo-log.ts';
 import { openLevelStorage } from '../resources/index.ts';
 import { toTlaString, toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
@@ -81,7 +81,8 @@ export async function openNode<Self extends Plain = string>(
   const store = storage && new DurableStore(storage, scheduler);
   try {
     // A simulated process has written no real files.
-    if (store !== undefined && environment.simulation === undefined) await redoFileWrites(store);
+    if (store !== undefined && environment.simulation === undefined)
+      await RedoLog.of(store).redoAtStart(directory, (problem) => environment.warn?.(problem));
     const hub = await startHub({
       environment,
       ...(listen !== undefined && { listenAddress: listen }),

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, watch } from 'node:fs';
-import { mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
+import { lstat, mkdir, open, readFile, realpath, rm } from 'node:fs/promises';
 import { basename, dirname, join, sep } from 'node:path';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
@@ -44,6 +44,9 @@ export function nodeFileAccess(root: string): FileAccess {
       const directory = dirname(path);
       await mkdir(root, { recursive: true });
       await requireInside(directory);
+      // Publishing would fail after the commit, and again at each start.
+      if ((await lstat(path).catch(() => undefined))?.isDirectory() === true)
+        throw new Error('it is a directory');
       const temporary = join(directory, `.${basename(path)}.${randomUUID()}.tmp`);
       const discard = (): Promise<void> => rm(temporary, { force: true });
       try {

@@ -33,9 +33,8 @@ export class Recovery implements Outlet {
     for (const store of stores) {
       if (this.stores.has(store)) continue;
       this.stores.add(store);
-      const root = resolve(this.home.directory);
       const redoing = RedoLog.of(store)
-        .redo(({ directory }) => (resolve(directory) === root ? this.access : undefined))
+        .redoIn(resolve(this.home.directory), this.access)
         .catch((error: unknown) => void this.broken.fail(errorOf(error)))
         .then(() => {
           this.underWay.delete(redoing);

@@ -1,4 +1,4 @@
-import { relative, resolve } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
 import type { DurableStore } from '../../kernel/durable-store.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { makeTupleFrom } from '../../tla/index.ts';
@@ -10,6 +10,7 @@ import {
   sealRecord,
   storedEntries,
 } from '../durable/durable-record.ts';
+import { ResourceError } from '../errors.ts';
 import { fileError, nodeFileAccess } from './file-access.ts';
 import type { FileAccess } from './file-access.ts';
 
@@ -25,6 +26,14 @@ interface LoggedWrite extends FileHome {
   /** Relative to the directory. */
   readonly path: string;
   readonly content: string;
+  /** The absolute path of the node's data directory at the time. Empty if the store has none. */
+  readonly dataDirectory: string;
+}
+
+/** The directory that gets a left write, and the way to it. */
+interface Destination {
+  readonly root: string;
+  readonly access: FileAccess;
 }
 
 const logs = new WeakMap<DurableStore, RedoLog>();
@@ -35,6 +44,7 @@ const logs = new WeakMap<DurableStore, RedoLog>();
  */
 export class RedoLog implements DurableParticipant {
   private readonly store: DurableStore;
+  private dataDirectory = '';
   /** The records for the next batch. Undefined deletes one. */
   private readonly changes = new Map<string, LoggedWrite | undefined>();
   /** The latest write to each file that is still waiting for its sync. */
@@ -59,7 +69,12 @@ export class RedoLog implements DurableParticipant {
   /** Logs a write to an absolute path. Call the result once the file has the content. */
   add(home: FileHome, path: string, content: string): () => void {
     const key = keyPrefixes.file + escapedName(path);
-    const write = { ...home, path: relative(home.directory, path), content };
+    const write = {
+      ...home,
+      path: relative(home.directory, path),
+      content,
+      dataDirectory: this.dataDirectory,
+    };
     this.waiting.set(key, write);
     this.change(key, write);
     // `redo` reports a log that cannot be read.
@@ -71,16 +86,48 @@ export class RedoLog implements DurableParticipant {
     };
   }
 
-  /** Repeats the left writes for which `accessOf` gives a way. Rejects with RESOURCE_FILE or STORAGE_CORRUPT. */
-  redo(accessOf: (home: FileHome) => FileAccess | undefined): Promise<void> {
+  /**
+   * Completes the writes to real files, also those of a file system that the host does not create again. A data directory
+   * that was moved or copied must not write to the files of the original, so its writes wait for a file system.
+   * @param warn Gets each of those.
+   */
+  redoAtStart(dataDirectory: string | undefined, warn: (problem: Error) => void): Promise<void> {
+    this.dataDirectory = dataDirectory === undefined ? '' : resolve(dataDirectory);
+    return this.redo((write) => {
+      const root = resolve(write.directory);
+      if (!write.isReal) return undefined;
+      if (write.dataDirectory === this.dataDirectory) return { root, access: nodeFileAccess(root) };
+      const message =
+        `a committed write to ${write.path} in ${write.directory} is not complete, and the data directory has moved from ` +
+        `${write.dataDirectory}. It is redone once an archetype starts with a file system on ${this.movedRoot(write)} or ${root}.`;
+      warn(new ResourceError('RESOURCE_FILE', message));
+      return undefined;
+    });
+  }
+
+  /** Completes the writes of the file system on `root`, which may have moved along with the data directory. */
+  redoIn(root: string, access: FileAccess): Promise<void> {
+    return this.redo((write) =>
+      resolve(write.directory) === root || this.movedRoot(write) === root ? { root, access } : undefined,
+    );
+  }
+
+  private movedRoot({ directory, dataDirectory }: LoggedWrite): string {
+    if (!isAbsolute(directory) || dataDirectory === '' || this.dataDirectory === '')
+      return resolve(directory);
+    return resolve(this.dataDirectory, relative(dataDirectory, directory));
+  }
+
+  /** Repeats the left writes that have a destination. Rejects with RESOURCE_FILE or STORAGE_CORRUPT. */
+  private redo(destinationOf: (write: LoggedWrite) => Destination | undefined): Promise<void> {
     const done = this.redoing.then(async () => {
       const left = await this.left;
       for (const [key, write] of left) {
-        const access = accessOf(write);
-        if (access === undefined) continue;
-        const path = resolve(write.directory, write.path);
+        const destination = destinationOf(write);
+        if (destination === undefined) continue;
+        const path = resolve(destination.root, write.path);
         try {
-          const staged = await access.stage(path, write.content);
+          const staged = await destination.access.stage(path, write.content);
           // A newer write may have come meanwhile.
           if (left.has(key)) staged.publish();
           else await staged.discard();
@@ -100,7 +147,10 @@ export class RedoLog implements DurableParticipant {
       else
         batch.put(
           key,
-          sealRecord(key, makeTupleFrom([write.directory, write.isReal, write.path, write.content])),
+          sealRecord(
+            key,
+            makeTupleFrom([write.directory, write.isReal, write.path, write.content, write.dataDirectory]),
+          ),
         );
     }
     this.changes.clear();
@@ -112,19 +162,13 @@ export class RedoLog implements DurableParticipant {
   }
 }
 
-/** Completes the writes to real files, also those of a file system that the host does not create again. */
-export function redoFileWrites(store: DurableStore): Promise<void> {
-  return RedoLog.of(store).redo(({ directory, isReal }) =>
-    isReal ? nodeFileAccess(resolve(directory)) : undefined,
-  );
-}
-
 function writeIn(key: string, record: Uint8Array): LoggedWrite {
-  const [directory, isReal, path, content] = openRecord(key, record) as TlaTuple;
+  const [directory, isReal, path, content, dataDirectory] = openRecord(key, record) as TlaTuple;
   return {
     directory: directory as string,
     isReal: isReal === true,
     path: path as string,
     content: content as string,
+    dataDirectory: dataDirectory as string,
   };
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -11,6 +11,18 @@ const compiled = load(
     archetype AWrite(ref files[_], text) { write: files["sub/a"] := text; files["b"] := text; }
     archetype ACopy(ref files[_]) { copy: files["c"] := files["b"]; }`),
 );
+
+type Factory = (
+  bindings: { self: number; params: object },
+  ...configs: rt.MPCalContextConfig[]
+) => rt.MPCalContext;
+
+const unpublishable: rt.StagedFile = {
+  publish: () => {
+    throw new Error('cut off');
+  },
+  discard: () => Promise.resolve(),
+};
 
 function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'mpcal-redo-'));
@@ -73,6 +85,29 @@ describe('a committed write to a file', () => {
     const folder = newFolder();
     await start(await crashedWhileWriting(folder), 'ACopy', rt.newFileSystem(folder));
     expect(contents(folder, 'c')).toEqual(['committed']);
+  });
+
+  it('follows a copied data directory, and spares the files of the original', async () => {
+    const [original, copy] = [newFolder(), newFolder()];
+    const run = async (home: string, access: rt.FileAccess | undefined): Promise<void> => {
+      const node = await rt.openNode({ self: 1, directory: join(home, 'data') });
+      const params = { files: rt.newFileSystem(home, access), text: 'committed' };
+      await node.run(compiled['newAWrite'] as Factory, { durable: true, params }).finally(() => node.close());
+    };
+    const failing = { ...rt.nodeFileAccess(original), stage: () => Promise.resolve(unpublishable) };
+    await expect(run(original, failing)).rejects.toThrow('cut off');
+    cpSync(join(original, 'data'), join(copy, 'data'), { recursive: true });
+    await run(copy, undefined);
+    expect([contents(copy, 'b'), existsSync(join(original, 'b'))]).toEqual([['committed'], false]);
+  });
+
+  it('is refused before the commit if the path is a directory', async () => {
+    const [folder, storage] = [newFolder(), rt.newMemoryStorage()];
+    mkdirSync(join(folder, 'b'));
+    await expect(start(storage, 'AWrite', rt.newFileSystem(folder), 'text')).rejects.toThrow(
+      'it is a directory',
+    );
+    expect(await storage.entries('file:')).toEqual([]);
   });
 
   it('leaves the storage once the file has it', async () => {
