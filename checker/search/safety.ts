@@ -71,9 +71,9 @@ export function isStatePredicate(formula: Formula): boolean {
   return judgementOf(formula) !== undefined;
 }
 
-/** A compound predicate is untouched if all its operands are. */
+/** A compound predicate is untouched if all its operands are. One without operands has yet to be evaluated. */
 function untouchedAll(operands: readonly Judgement[]): () => boolean {
-  return () => operands.every(({ isUntouched }) => isUntouched?.() === true);
+  return () => operands.length > 0 && operands.every(({ isUntouched }) => isUntouched?.() === true);
 }
 
 /** Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. */

@@ -156,3 +156,12 @@ describe('beside one endless process, pcal.trans leaves a name free', () => {
     expect((await check(algorithm(), 'CONSTANT On = FALSE PROPERTY Termination')).result).toBe('property');
   });
 });
+
+it.each([
+  tla`\E i \in {} : <>(x = i)`,
+  tla`~On => \E i \in {} : <>(x = i)`,
+  tla`[](\E i \in {} : <>(x = i))`,
+])('the property %s has no case, and is false', async (property) => {
+  const body = `VARIABLE x\nInit == x = 1\nNext == x' = 2\nP == ${property}`;
+  expect((await check(body, 'CONSTANT On = FALSE INIT Init NEXT Next PROPERTY P')).result).toBe('property');
+});
