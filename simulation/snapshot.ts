@@ -33,11 +33,17 @@ export function snapshotOf(value: unknown, parents: readonly object[] = []): Sna
   if (types.isDate(value)) return leaf(`Date(${value.getTime()})`);
   if (types.isMap(value)) return joined('Map', pairs(value));
   if (types.isSet(value)) return joined('Set', sorted(Array.from(value, of)));
-  const fields = Object.entries(value);
+  const symbols = Object.getOwnPropertySymbols(value).filter((key) =>
+    Object.prototype.propertyIsEnumerable.call(value, key),
+  );
+  const fields = [...Object.entries(value), ...symbols.map((key) => [key, Reflect.get(value, key)])];
   if (Array.isArray(value))
     return joined('Array', [...Array.from(value, of), ...pairs(fields.slice(value.length))]);
   if (types.isNativeError(value))
-    return joined('Error', [of(value.name), of(value.message), ...pairs(fields)]);
+    return joined('Error', [
+      ...['name', 'message', 'cause', 'errors'].map((key) => of(Reflect.get(value, key))),
+      ...pairs(fields),
+    ]);
   const prototype = Object.getPrototypeOf(value) as object | null;
   const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
   const { text, classes } = joined(
