@@ -43,7 +43,7 @@ export function fileNotes(logs: readonly Log[]): readonly string[] {
 
 /** Lists the events, values and processes that validation did not fully check. */
 export function scopeNotes(
-  { unjudged, absent, timeline, idleInputs }: BoundLogs,
+  { unjudged, absent, timeline, idleInputs, lives }: BoundLogs,
   rules: RestartRules | undefined,
 ): readonly string[] {
   const notes = unjudged.map(
@@ -60,9 +60,28 @@ export function scopeNotes(
   if (digests > 0) notes.push(`Compared by digest: ${counted(digests, 'long value')}.`);
   const restarts = timeline.filter(({ restarted }) => restarted !== undefined).length;
   if (restarts > 0) notes.push(`The run has ${counted(restarts, 'restart')}.`);
+  const held = heldOutputs(timeline, lives);
+  if (held > 0)
+    notes.push(
+      `The outputs or answers of ${counted(held, 'step')} may never have left their node. Unless a crash lost such a step, ` +
+        'the formulas were judged as if they had arrived. check --restarts explores their loss.',
+    );
   for (const key of ['nodes', 'mayCrash'] as const)
     if (rules?.[key] !== undefined) notes.push(`restarts.${key} applies only to check and simulate.`);
   return notes;
+}
+
+/** The number of steps with outputs that were still waiting for the disk when their logs ended. */
+function heldOutputs(timeline: BoundLogs['timeline'], lives: BoundLogs['lives']): number {
+  const held = new Set(
+    [...lives.values()]
+      .flat()
+      .flatMap(({ events, released, stop }) => (stop === undefined ? events.slice(released) : [])),
+  );
+  return timeline.filter(
+    ({ logged, shared }) =>
+      logged.isHeld === true && held.has(logged) && shared.some(({ mayStayUnsent }) => mayStayUnsent),
+  ).length;
 }
 
 /** A finite run cannot prove that a message was lost, but many unread ones suggest it. */

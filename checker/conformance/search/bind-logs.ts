@@ -253,6 +253,7 @@ class Binder {
           replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
+          mayStayUnsent: kind === 'write' && macro?.unsent !== undefined,
         };
       },
     );

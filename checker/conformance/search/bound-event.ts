@@ -17,6 +17,8 @@ export interface SharedAccess {
   readonly isModelled?: boolean;
   /** A write that the world outside the spec sees. */
   readonly isOutput: boolean;
+  /** A write through a macro with the operator `M_Unsent`. */
+  readonly mayStayUnsent?: boolean;
   /** See `LoggedAccess.isMessage`. */
   readonly isMessage: boolean | undefined;
   readonly replica?: LoggedAccess['replica'];

@@ -87,3 +87,15 @@ describe.each(['RelaxedMailbox', 'TcpMailbox'])('a crash that loses a step, with
     );
   });
 });
+
+it('the verdict says if a crash may have lost the output of a step that it kept', () => {
+  const spec = specOf('acks', textWith('TcpMailbox'), 'INVARIANT AckedIsStored');
+  const shows = (version: number): string =>
+    `save -> save: read disk = ${version - 1}; write disk = ${version}; write screen = ${version} | held`;
+  const notesOf = (...first: Recorded['lines']): string => {
+    const lives = [backup('a', ...first), backup('b', shows(2), { released: 1 }, end)];
+    return validateRun(spec, recordings(lives)).notes.join('\n');
+  };
+  expect(notesOf(shows(1))).toContain('The outputs or answers of 1 step may never have left their node.');
+  expect(notesOf(shows(1), { released: 1 })).not.toContain('never have left');
+});
