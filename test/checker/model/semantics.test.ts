@@ -176,7 +176,8 @@ describe('procedures', () => {
       explore(model).states.map((state) => toTlaString(model.variableValue(state, 'stack'))),
     );
     expect([...depths].every((stack) => !stack.includes('],'))).toBe(true);
-    expect(finalValuesOf(model, 'm')).toEqual(['defaultInitValue']);
+    // pcal.trans does not restore the parameters of a procedure that ends by calling another.
+    expect(finalValuesOf(model, 'm')).toEqual(['5']);
   });
 
   test('local initialisers may read reference arguments, and have no value before a call', () => {

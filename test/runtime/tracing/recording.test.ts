@@ -82,6 +82,11 @@ function validated(logs: string): Promise<ConformanceReport> {
   });
 }
 
+const notesOnFormulas = [
+  'The run satisfies MutualExclusion, HolderIsFirst, NobodyWaitsTwice, FirstComeFirstServed.',
+  'Not judged: EveryoneServed. Validation tests only properties of the forms P, []P and [][A]_v.',
+];
+
 describe('seeded disruption', () => {
   /** The order in which the requests of the clients arrive, under a scheduler that is otherwise fixed. */
   function arrivals(disruptionSeed: number): string {
@@ -124,7 +129,7 @@ describe('a recorded run', () => {
       const directory = temporaryFolder();
       await record(directory, { seed });
       const report = await validated(directory);
-      expect(report, report.message).toMatchObject({ result: 'conforms', notes: [] });
+      expect(report, report.message).toMatchObject({ result: 'conforms', notes: notesOnFormulas });
       expect(report.events).toBeGreaterThan(150);
       expect(report.coverage.every(({ events }) => events > 0)).toBe(true);
     }
@@ -144,7 +149,7 @@ describe('a recorded run', () => {
     await record(directory, { maxFileBytes: 2000 });
     expect(readdirSync(directory).length).toBeGreaterThan(20);
     const report = await validated(directory);
-    expect(report).toMatchObject({ result: 'conforms', notes: [] });
+    expect(report).toMatchObject({ result: 'conforms', notes: notesOnFormulas });
   });
 
   it('keeps its start and warns at the size limit', async () => {
