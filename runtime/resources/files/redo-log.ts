@@ -1,4 +1,4 @@
-import { isAbsolute, relative, resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import type { DurableStore } from '../../kernel/durable-store.ts';
 import type { DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { makeTupleFrom } from '../../tla/index.ts';
@@ -28,6 +28,8 @@ interface LoggedWrite extends FileHome {
   readonly content: string;
   /** The absolute path of the node's data directory at the time. Empty if the store has none. */
   readonly dataDirectory: string;
+  /** The way from there to the directory of the files. */
+  readonly offset: string;
 }
 
 /** The directory that gets a left write, and the way to it. */
@@ -69,11 +71,14 @@ export class RedoLog implements DurableParticipant {
   /** Logs a write to an absolute path. Call the result once the file has the content. */
   add(home: FileHome, path: string, content: string): () => void {
     const key = keyPrefixes.file + escapedName(path);
+    const { dataDirectory } = this;
+    const offset = relative(dataDirectory, home.directory);
     const write = {
       ...home,
       path: relative(home.directory, path),
       content,
-      dataDirectory: this.dataDirectory,
+      dataDirectory,
+      offset,
     };
     this.waiting.set(key, write);
     this.change(key, write);
@@ -112,10 +117,10 @@ export class RedoLog implements DurableParticipant {
     );
   }
 
-  private movedRoot({ directory, dataDirectory }: LoggedWrite): string {
-    if (!isAbsolute(directory) || dataDirectory === '' || this.dataDirectory === '')
-      return resolve(directory);
-    return resolve(this.dataDirectory, relative(dataDirectory, directory));
+  private movedRoot({ directory, dataDirectory, offset }: LoggedWrite): string {
+    return dataDirectory === '' || this.dataDirectory === ''
+      ? resolve(directory)
+      : resolve(this.dataDirectory, offset);
   }
 
   /** Repeats the left writes that have a destination. Rejects with RESOURCE_FILE or STORAGE_CORRUPT. */
@@ -149,7 +154,14 @@ export class RedoLog implements DurableParticipant {
           key,
           sealRecord(
             key,
-            makeTupleFrom([write.directory, write.isReal, write.path, write.content, write.dataDirectory]),
+            makeTupleFrom([
+              write.directory,
+              write.isReal,
+              write.path,
+              write.content,
+              write.dataDirectory,
+              write.offset,
+            ]),
           ),
         );
     }
@@ -163,12 +175,13 @@ export class RedoLog implements DurableParticipant {
 }
 
 function writeIn(key: string, record: Uint8Array): LoggedWrite {
-  const [directory, isReal, path, content, dataDirectory] = openRecord(key, record) as TlaTuple;
+  const [directory, isReal, path, content, dataDirectory, offset] = openRecord(key, record) as TlaTuple;
   return {
     directory: directory as string,
     isReal: isReal === true,
     path: path as string,
     content: content as string,
     dataDirectory: dataDirectory as string,
+    offset: offset as string,
   };
 }

@@ -1,6 +1,6 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as rt from '../../../../runtime/index.ts';
 import { until } from '../../../../runtime/testing/index.ts';
@@ -87,11 +87,14 @@ describe('a committed write to a file', () => {
     expect(contents(folder, 'c')).toEqual(['committed']);
   });
 
-  it('follows a copied data directory, and spares the files of the original', async () => {
+  it.each([
+    ['absolute', (path: string) => path],
+    ['relative', (path: string) => relative('', path)],
+  ])('follows a copied data directory with %s paths, and spares the original', async (_, given) => {
     const [original, copy] = [newFolder(), newFolder()];
     const run = async (home: string, access: rt.FileAccess | undefined): Promise<void> => {
       const node = await rt.openNode({ self: 1, directory: join(home, 'data') });
-      const params = { files: rt.newFileSystem(home, access), text: 'committed' };
+      const params = { files: rt.newFileSystem(given(home), access), text: 'committed' };
       await node.run(compiled['newAWrite'] as Factory, { durable: true, params }).finally(() => node.close());
     };
     const failing = { ...rt.nodeFileAccess(original), stage: () => Promise.resolve(unpublishable) };
