@@ -15,7 +15,9 @@ import { openStateHome, withStateHome } from '../resources/durable/durable-state
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
+import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
+import { toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import type { CloseLimit } from './close-limit.ts';
 import { openMetricsPort } from './metrics-port.ts';
@@ -206,7 +208,10 @@ export class SystemNode<Self = Plain> {
   ): Promise<resources.ReplicatedVariable<T>> {
     this.requireOpen();
     const all = { ...options, ...this.parts, name, initial, self: this.self as Plain };
-    const opening = resources.newReplicatedVariable(all);
+    const { store } = this.parts;
+    const checked = store && requireOwnDisk(store, name, toValue(all.self, 'self'));
+    const opening =
+      checked?.then(() => resources.newReplicatedVariable(all)) ?? resources.newReplicatedVariable(all);
     // Even a node that has begun to close must own it, so that the replica stops before the hub and the store.
     await this.opened(opening.then((variable) => this.owned.add(variable)));
     return opening;

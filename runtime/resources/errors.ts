@@ -28,6 +28,8 @@ export type ResourceErrorCode =
   | 'REPLICAS_LEFT_BEHIND'
   /** A warning: a replica has another history of the variable. */
   | 'REPLICA_FOREIGN'
+  /** A warning: a replica has opened a copy of its directory. */
+  | 'REPLICA_COPIED'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */

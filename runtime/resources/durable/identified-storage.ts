@@ -7,3 +7,8 @@ export interface IdentifiedStorage extends Storage {
   /** The incarnation started from an empty database, a copy, or data written before incarnations existed. */
   readonly origin: 'empty' | 'copy' | 'upgrade';
 }
+
+/** Undefined for a storage that cannot tell a copy from the original. */
+export function incarnationOf(storage: Storage): string | undefined {
+  return (storage as Partial<IdentifiedStorage>).incarnation;
+}

@@ -2,6 +2,7 @@
 import type { Environment } from '../../kernel/environment.ts';
 import { Resource } from '../../kernel/resource.ts';
 import type { Attempt, CommitScope } from '../../kernel/resource.ts';
+import { encodeValue } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
 import { TimerResource } from '../channels/timer-resource.ts';
 
@@ -49,6 +50,8 @@ export class Notices extends Resource {
 }
 
 const mostDoublings = 3;
+/** Each message carries whole values. A repetition that comes before they are through only makes them slower. */
+const slowestBytesPerMillisecond = 1_000;
 
 /**
  * A timer that waits between one and two timeouts. Writing "longer" doubles the timeout, up to a limit, and "reset"
@@ -57,9 +60,23 @@ const mostDoublings = 3;
 export class Backoff extends TimerResource {
   private doublings = 0;
   private written: number | undefined = undefined;
+  private readonly firstMilliseconds: number;
+  private sizes: readonly { readonly value: Value; readonly bytes: number }[] = [];
+  private stretch = 1;
 
   constructor(timeoutMilliseconds: number, environment: Environment) {
     super(timeoutMilliseconds, timeoutMilliseconds, environment);
+    this.firstMilliseconds = timeoutMilliseconds;
+  }
+
+  /** From the next restart on, the timeout includes the time to send and store these values. */
+  allowFor(values: readonly Value[]): void {
+    this.sizes = values.map(
+      (value) =>
+        this.sizes.find((known) => known.value === value) ?? { value, bytes: encodeValue(value).length },
+    );
+    const total = this.sizes.reduce((sum, { bytes }) => sum + bytes, 0);
+    this.stretch = 1 + Math.floor(total / slowestBytesPerMillisecond) / this.firstMilliseconds;
   }
 
   override commit(scope: CommitScope): void {
@@ -81,6 +98,6 @@ export class Backoff extends TimerResource {
 
   protected override drawMilliseconds(): number {
     // The base class draws its first delay before the fields of this one exist.
-    return super.drawMilliseconds() * 2 ** (this.doublings || 0);
+    return super.drawMilliseconds() * 2 ** (this.doublings || 0) * (this.stretch || 1);
   }
 }

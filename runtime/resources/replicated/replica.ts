@@ -1,33 +1,23 @@
 import { defineConstantOperator, defineConstantValue, settingsOf } from '../../kernel/config.ts';
 import { ensureArchetypeRefParam, withDurability, withScheduler } from '../../kernel/config.ts';
 import { MPCalContext } from '../../kernel/context.ts';
-import type { DurableStore, Environment, Scheduler } from '../../kernel/index.ts';
-import { StoredStateError } from '../../kernel/index.ts';
-import { withConstants } from '../../kernel/typed-bindings.ts';
+import type { Scheduler } from '../../kernel/index.ts';
 import type { Hub } from '../../net/index.ts';
-import { AReplica, blank, model, mpcalModule } from '../../protocols/replication.ts';
-import type { Schema } from '../../schema/index.ts';
-import { elements, fieldOf, inDomain, sameValue, toTlaString } from '../../tla/index.ts';
+import { AReplica, model } from '../../protocols/replication.ts';
+import { elements, fieldOf, sameValue, toTlaString, ValueMap } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import { newInputChannel } from '../channels/input-channel.ts';
-import { newPersistentValue } from '../durable/persistent-value.ts';
 import { ResourceError } from '../errors.ts';
 import { newRelaxedMailboxes } from '../mailboxes/mailboxes.ts';
 import type { Mailboxes } from '../mailboxes/mailboxes.ts';
-import { newLocalSharedVariable } from '../variables/local-shared-variable.ts';
 import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
+import { problemWithValues, valuesIn } from './disk.ts';
+import type { DiskSettings } from './disk.ts';
 import { Backoff, Notices, Port } from './ports.ts';
 
-export interface ReplicaSettings {
-  readonly name: string;
-  readonly self: Value;
-  /** A set that has `self`. */
-  readonly replicas: Value;
-  readonly initial: Value;
-  readonly schema: Schema<unknown>;
+export interface ReplicaSettings extends DiskSettings {
   readonly hub: Hub;
   readonly addressOf: (id: Value) => string | undefined;
-  readonly store: DurableStore | undefined;
   readonly scheduler: Scheduler;
   readonly timeoutMilliseconds: number;
 }
@@ -56,15 +46,20 @@ export class Replica {
     const { self, replicas, scheduler, store, timeoutMilliseconds } = settings;
     const mailboxes = mailboxesOf(settings);
     const timer = new Backoff(timeoutMilliseconds, scheduler.environment);
+    const follow = follower(mailboxes, settings);
     const notices = new Notices((notice) => host.notice(notice));
     const ports = {
-      disk: new Port(disk.read.bind(disk), disk.write.bind(disk)),
+      disk: new Port(disk.read.bind(disk), (attempt, state) => {
+        timer.allowFor(valuesIn(state));
+        return disk.write(attempt, state);
+      }),
       net: new Port(
         (attempt) => mailboxes.readAt(attempt, self),
         (attempt, letter) =>
-          elements(fieldOf(letter, 'to')).every((id) =>
-            mailboxes.writeAt(attempt, id, fieldOf(letter, 'message')),
-          ),
+          elements(fieldOf(letter, 'to')).every((id) => {
+            follow(id);
+            return mailboxes.writeAt(attempt, id, fieldOf(letter, 'message'));
+          }),
       ),
       timer,
       host: new Port(this.commands.read.bind(this.commands), notices.write.bind(notices)),
@@ -94,34 +89,17 @@ export class Replica {
   }
 }
 
-/** The value in a state of the spec. */
-export function valueIn(state: Value): Value {
-  return fieldOf(fieldOf(state, 'entry'), 'value');
-}
-
-/** The stored state of a replica, or a blank one with a new life. Rejects with a StoredStateError if it does not fit. */
-export async function openDisk(settings: ReplicaSettings): Promise<LocalSharedVariable> {
-  const { name, self, replicas, initial, schema, store, scheduler } = settings;
-  const life = newLife(self, elements(replicas), scheduler.environment);
-  const state = blank(withConstants(mpcalModule, { Replicas: replicas }), life, initial);
-  if (store === undefined) return newLocalSharedVariable(state);
-  const disk = await newPersistentValue(`replica ${toTlaString(self)} of ${name}`, store, state);
-  const problem =
-    model({ Replicas: replicas }).schemas.State.problemWith(disk.value, 'its state') ??
-    problemWithValues(disk.value, schema);
-  if (problem === undefined) return disk;
-  await disk.close();
-  throw new StoredStateError(
-    `The replicated variable ${name} was stored with other replicas or another type:`,
-    [problem.message],
-    'Nothing was changed. Open it with the options that stored it, or give the new variable another name.',
-  );
-}
-
-/** The remainder keeps the lives of different replicas apart, even if they draw the same numbers. */
-function newLife(self: Value, ids: readonly Value[], environment: Environment): number {
-  const position = ids.findIndex((id) => sameValue(id, self));
-  return Math.floor(environment.random() * 2 ** 40) * ids.length + position + 1;
+/** Returns a function to call before each message. It looks up the receiver's address again, at most once per timeout. */
+function follower(mailboxes: Mailboxes<unknown>, settings: ReplicaSettings): (id: Value) => void {
+  const { addressOf, scheduler, timeoutMilliseconds } = settings;
+  const lookUps = new ValueMap<{ readonly address: string | undefined; readonly dueMilliseconds: number }>();
+  return (id) => {
+    const [last, now] = [lookUps.get(id), scheduler.environment.clock.nowMilliseconds()];
+    if (last !== undefined && now < last.dueMilliseconds) return;
+    const address = addressOf(id) ?? last?.address;
+    lookUps.set(id, { address, dueMilliseconds: now + timeoutMilliseconds });
+    if (last !== undefined && address !== last.address) mailboxes.readdress(id);
+  };
 }
 
 function mailboxesOf({ name, self, replicas, schema, hub, addressOf }: ReplicaSettings): Mailboxes<unknown> {
@@ -148,12 +126,4 @@ function mailboxesOf({ name, self, replicas, schema, hub, addressOf }: ReplicaSe
       return true;
     },
   });
-}
-
-function problemWithValues(state: Value, schema: Schema<unknown>): Error | undefined {
-  const vote = fieldOf(state, 'vote');
-  return (
-    schema.problemWith(valueIn(state), 'the variable') ??
-    (inDomain('entry', vote) ? schema.problemWith(valueIn(vote), 'a write to the variable') : undefined)
-  );
 }

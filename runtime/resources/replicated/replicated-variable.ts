@@ -11,7 +11,8 @@ import type { Plain, Value } from '../../tla/index.ts';
 import { setLongTimer } from '../../timers.ts';
 import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import type { LocalSharedVariable } from '../variables/local-shared-variable.ts';
-import { openDisk, Replica, valueIn } from './replica.ts';
+import { openDisk, valueIn } from './disk.ts';
+import { Replica } from './replica.ts';
 import type { ReplicaSettings } from './replica.ts';
 
 /** The options of `node.replicated`. */
@@ -24,6 +25,8 @@ export interface ReplicationOptions<T = Plain> {
   readonly timeoutMilliseconds?: number;
   /** The longest time that `close` stays for replicas that still need this one. Default: 5,000. */
   readonly lingerMilliseconds?: number;
+  /** Says that a copied directory was only moved, and has missed nothing. Default: a copy must be admitted again. */
+  readonly trustCopy?: boolean;
 }
 
 export interface ReplicatedVariableOptions<T = Plain> extends ReplicationOptions<T> {
@@ -279,7 +282,7 @@ export async function newReplicatedVariable<T = Plain>(
   options: ReplicatedVariableOptions<T>,
 ): Promise<ReplicatedVariable<T>> {
   const { hub, addressOf, store, name = 'variable', schema = anyValue as Schema<T> } = options;
-  const { timeoutMilliseconds = 100, lingerMilliseconds = 5_000 } = options;
+  const { timeoutMilliseconds = 100, lingerMilliseconds = 5_000, trustCopy = false } = options;
   requireNumber('timeoutMilliseconds', timeoutMilliseconds, 1, true);
   requireNumber('lingerMilliseconds', lingerMilliseconds, 0, false);
   const self = toValue(options.self, 'self');
@@ -301,6 +304,7 @@ export async function newReplicatedVariable<T = Plain>(
     store,
     scheduler,
     timeoutMilliseconds,
+    trustCopy,
   };
   const disk = await openDisk(settings);
   try {

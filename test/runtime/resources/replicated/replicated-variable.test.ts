@@ -6,7 +6,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { schema } from '../../../../runtime/generated.ts';
 import * as rt from '../../../../runtime/index.ts';
 import { model } from '../../../../runtime/protocols/replication.ts';
-import { Harness, resourceSuite, until } from '../../../../runtime/testing/index.ts';
+import { Backoff } from '../../../../runtime/resources/replicated/ports.ts';
+import { Harness, ManualClock, resourceSuite, until } from '../../../../runtime/testing/index.ts';
 import { Authority } from '../../../certificates.ts';
 import { Shared } from '../../kernel/archetypes.ts';
 import { testNode } from '../../node/fixtures.ts';
@@ -205,6 +206,38 @@ describe('a replicated variable', () => {
       1,
       expect.stringContaining('may not send as 2'),
     ]);
+  });
+
+  it('reaches a replica at its new address', async () => {
+    const peers = (id: rt.Plain): string | undefined => nodes[Number(id) - 1]?.address;
+    const open = (self: number) => testNode({ self, listen: '127.0.0.1:0', peers });
+    const nodes = [await open(1), await open(2), await open(3)];
+    const count = async (node: rt.SystemNode, x: rt.Resource): Promise<void> =>
+      node.run(updating(add), { params: { x } });
+    const join = (node: rt.SystemNode) =>
+      node.replicated('x', 0, { replicas: [1, 2, 3], lingerMilliseconds: 0 });
+    const variables = await Promise.all(nodes.map(join));
+    for (const [index, node] of nodes.entries()) await count(node, variables[index] as rt.Resource);
+    const successor = await open(3);
+    await nodes.splice(2, 1, successor)[0]?.close();
+    const x = await join(successor);
+    await count(successor, x);
+    expect(x.data).toBe(4);
+  });
+
+  it('gives a large value more time before it repeats itself', () => {
+    const clock = new ManualClock();
+    const timer = new Backoff(100, { ...rt.nodeEnvironment(), clock });
+    timer.allowFor(['x'.repeat(1_000_000)]);
+    const attempt = new Harness().attempt();
+    timer.write(attempt, 'reset');
+    attempt.commitNow();
+    const isDueAfter = (milliseconds: number): unknown => {
+      clock.advance(milliseconds);
+      timer.abort();
+      return timer.read(new Harness().attempt());
+    };
+    expect([isDueAfter(1_000), isDueAfter(1_300)]).toEqual([false, true]);
   });
 
   it('needs a node that listens', async () => {

@@ -1,0 +1,97 @@
+/** format-1.tar.gz has the directories of nodes that a released version wrote. Never replace it. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type * as rt from '../../../runtime/index.ts';
+import { until } from '../../../runtime/testing/index.ts';
+import { unpack } from '../../archive.ts';
+import { add, updating } from '../resources/replicated/fixtures.ts';
+import { testNode } from './fixtures.ts';
+
+function sample(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-formats-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  unpack(fileURLToPath(new URL('format-1.tar.gz', import.meta.url)), folder);
+  return join(folder, 'nodes');
+}
+
+/** Nodes on the directories `PREFIX-ID`. A node that is down has the address of one that has no replicas. */
+async function group(prefix: string, ids: readonly number[]) {
+  const bystander = await testNode({ listen: '127.0.0.1:0' });
+  const nodes: Awaited<ReturnType<typeof testNode>>[] = [];
+  const peers = (id: rt.Plain) => (nodes[ids.indexOf(Number(id))] ?? bystander).address;
+  for (const self of ids)
+    nodes.push(await testNode({ self, listen: '127.0.0.1:0', peers, directory: `${prefix}-${self}` }));
+  return { nodes, close: () => Promise.all(nodes.map((node) => node.close())) };
+}
+
+describe('the directories of a released version', () => {
+  it('keep their replicated variable, and count at once', async () => {
+    const { nodes } = await group(join(sample(), 'replica'), [2, 3]);
+    const options = { replicas: [1, 2, 3], lingerMilliseconds: 0 };
+    const [, x] = await Promise.all(nodes.map((node) => node.replicated('notes', 0, options)));
+    await nodes[1]?.run(
+      updating((value) => value),
+      { params: { x } },
+    );
+    expect(x?.data).toMatchObject({ count: 12 });
+  });
+
+  it("do not give a node another's replica, and stay their owner's", async () => {
+    const directory = join(sample(), 'replica-2');
+    const wrong = await testNode({ self: 1, directory });
+    await expect(wrong.replicated('notes', 0, { replicas: [1] })).rejects.toThrow('holds replica 2 of notes');
+    await wrong.close();
+    expect((await testNode({ self: 2, directory })).self).toBe(2);
+  });
+});
+
+describe('the copied directory of a replica', () => {
+  async function start(prefix: string, ids: readonly number[], trustCopy = false) {
+    const { nodes, close } = await group(prefix, ids);
+    const options = { replicas: [1, 2, 3], lingerMilliseconds: 0, timeoutMilliseconds: 20, trustCopy };
+    const variables = await Promise.all(nodes.map((node) => node.replicated('x', 0, options)));
+    const count = async (index: number): Promise<unknown> => {
+      await nodes[index]?.run(updating(add), { params: { x: variables[index] } });
+      return variables[index]?.data;
+    };
+    const codes = (): unknown[] =>
+      nodes.flatMap(({ warnings }) => warnings.map((warning) => Object(warning).code));
+    return { nodes, count, close, codes };
+  }
+
+  /** Three replicas that have counted to 3, and a copy of each directory. */
+  async function founded(): Promise<readonly [original: string, copy: string]> {
+    const [original, copy] = ['original', 'copy'].map((name) => join(sample(), name)) as [string, string];
+    const { count, close } = await start(original, [1, 2, 3]);
+    for (const index of [0, 1, 2]) await count(index);
+    await close();
+    for (const id of [1, 2, 3]) cpSync(`${original}-${id}`, `${copy}-${id}`, { recursive: true });
+    return [original, copy];
+  }
+
+  it('does not count until the others have admitted it, so no value is given twice', async () => {
+    const [original, copy] = await founded();
+    const majority = await start(original, [1, 2]);
+    expect(await majority.count(0)).toBe(4);
+    await majority.close();
+    rmSync(`${original}-2`, { recursive: true });
+    cpSync(`${copy}-2`, `${original}-2`, { recursive: true });
+
+    const outdated = await start(original, [2, 3]);
+    const outcome = outdated.count(1).catch(() => undefined);
+    await until(() => outdated.nodes[1]?.['parts'].hub.counters.messagesIn !== 0);
+    expect(await Promise.race([outcome, outdated.nodes[1]?.sleep(300)])).toBeUndefined();
+    expect(outdated.codes()).toContain('REPLICA_COPIED');
+    await Promise.allSettled(outdated.nodes.map((node) => node.close()));
+    expect(await (await start(original, [1, 2, 3])).count(1)).toBe(5);
+  });
+
+  it('counts with trustCopy, even after a start without it', async () => {
+    const [, copy] = await founded();
+    await (await start(copy, [1])).close();
+    expect(await (await start(copy, [1, 3], true)).count(0)).toBe(4);
+  });
+});
