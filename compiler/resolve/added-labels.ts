@@ -58,6 +58,8 @@ interface Step {
 }
 
 const nothing: ReadonlySet<string> = new Set();
+/** Stands for the variables of every procedure. Listing them at each return would take quadratic time. */
+const allOfProcedures = '*';
 
 /** The labels decide which states exist, so this follows `InnerAddLabels` of pcal.trans in its oddities too. */
 class LabelAdder {
@@ -68,7 +70,7 @@ class LabelAdder {
   private readonly procedures: ReadonlyMap<string, ProcedureDefinition>;
   private readonly taken: ReadonlySet<string>;
   /** A return or recursive call counts as an assignment to the variables of every procedure. */
-  private readonly ofProcedures: readonly string[];
+  private readonly ofProcedures: ReadonlySet<string>;
   /** The procedure whose calls count as recursive. */
   private current: ProcedureDefinition | undefined;
   /** The locals of the body that is being labelled. They hide those of a callee. */
@@ -79,9 +81,11 @@ class LabelAdder {
     this.algorithm = algorithm;
     this.procedures = byName(algorithm.procedures);
     this.taken = new Set(writtenLabels(algorithm));
-    this.ofProcedures = algorithm.procedures
-      .flatMap(({ params, variables }) => [...params, ...variables])
-      .map(({ name }) => name.text);
+    this.ofProcedures = new Set(
+      algorithm.procedures
+        .flatMap(({ params, variables }) => [...params, ...variables])
+        .map(({ name }) => name.text),
+    );
   }
 
   /** The numbers run through the processes, then the procedures, and then the main body. */
@@ -128,7 +132,7 @@ class LabelAdder {
     if (label !== undefined) startStep();
     if (statement.kind === 'block') return { ...statement, body: this.sequence(statement.body, step) };
     const counted = this.countedFor(statement, next);
-    if (step.needsLabel || statement.kind === 'while' || meet(counted, step.counted)) startStep();
+    if (step.needsLabel || statement.kind === 'while' || this.meet(counted, step.counted)) startStep();
 
     const isWith = statement.kind === 'with';
     const before = !isWith ? step.counted : step.isInWith ? step.countedBefore : nothing;
@@ -143,9 +147,9 @@ class LabelAdder {
     const inside = ends.flatMap((end) => [...end.counted]);
     const assigned = [...this.assignedBy(statement, next), ...ends.flatMap((end) => [...end.assigned])];
     // pcal.trans compares a `with` with the start of its sequence, and then forgets the statements before it.
-    const isRestarted = isWith && !step.isInWith && meet(inside, step.countedBefore);
+    const isRestarted = isWith && !step.isInWith && this.meet(inside, step.countedBefore);
     if (isRestarted) startStep();
-    else if ((isWith || ends.length === 0) && !step.isInWith && meet(assigned, step.assigned)) {
+    else if ((isWith || ends.length === 0) && !step.isInWith && this.meet(assigned, step.assigned)) {
       this.overlooked.push(statement);
       startStep();
     }
@@ -187,12 +191,20 @@ class LabelAdder {
     if (statement.kind === 'assign') return this.assignedBy(statement, next);
     const isTailCall = next?.kind === 'return' && isPartOfCall(next, statement);
     const isRecursive = statement.kind === 'call' && statement.procedure.text === this.current?.name.text;
-    return statement.kind === 'return' || isTailCall || isRecursive ? this.ofProcedures : [];
+    const countsAll = statement.kind === 'return' || isTailCall || isRecursive;
+    return countsAll && this.ofProcedures.size > 0 ? [allOfProcedures] : [];
   }
-}
 
-function meet(names: readonly string[], others: ReadonlySet<string>): boolean {
-  return names.some((name) => others.has(name));
+  private meet(names: readonly string[], others: ReadonlySet<string>): boolean {
+    const isOfProcedure = (name: string): boolean => this.ofProcedures.has(name);
+    return names.some(
+      (name) =>
+        others.has(name) ||
+        (name === allOfProcedures
+          ? [...others].some(isOfProcedure)
+          : isOfProcedure(name) && others.has(allOfProcedures)),
+    );
+  }
 }
 
 function stepWith(counted: ReadonlySet<string>, assigned: ReadonlySet<string>, isInWith: boolean): Step {
