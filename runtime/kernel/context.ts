@@ -70,7 +70,7 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   /** The store of the context's durable changes. */
   private store: DurableStore | undefined;
   /** Stores the label and the frames of a durable archetype. */
-  private readonly keeper: StateKeeper | undefined;
+  protected readonly keeper: StateKeeper | undefined;
   private readonly chooser: Chooser;
   protected readonly sections: readonly MPCalCriticalSection[];
   /** The counts of each section, for metrics. */
@@ -222,6 +222,8 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
     if (resumed !== undefined) {
       this.frame = resumed.frame;
       this.label = resumed.label;
+      // An archetype may wait for long, and the next program may have no `migrate`.
+      if (this.keeper?.isMigrated === true) this.keeper.save(resumed.frame, resumed.label, this);
       if (resumed.label === DONE) this.end(undefined);
       else this.makeReady();
       return;
@@ -654,10 +656,12 @@ export class MPCalContext implements ArchetypeInterface, Attempt, Waiter, Runnab
   }
 
   writeAt(resource: Resource, index: Value, value: Value): boolean {
+    this.keeper?.tasks.noteWrite(resource, [index]);
     return resource.writeAt(this, index, value);
   }
 
   writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
+    this.keeper?.tasks.noteWrite(resource, indices);
     return resource.writePath(this, indices, value);
   }
 

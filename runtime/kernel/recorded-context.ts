@@ -205,11 +205,13 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override writeAt(resource: Resource, index: Value, value: Value): boolean {
     const { resource: behind, name } = resource as NamedResource;
+    this.keeper?.tasks.noteWrite(behind, [index]);
     return this.wrote(name, [index], value, behind.writeAt(this, index, value));
   }
 
   override writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
     const { resource: behind, name } = resource as NamedResource;
+    this.keeper?.tasks.noteWrite(behind, indices);
     return this.wrote(name, indices, value, behind.writePath(this, indices, value));
   }
 

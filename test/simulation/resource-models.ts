@@ -1,6 +1,8 @@
 /** Each built-in resource with its model, for the tests of `resourceSuite` that crash it. */
+import { resolve } from 'node:path';
 import * as rt from '../../runtime/index.ts';
 import type { Plain } from '../../runtime/index.ts';
+import { RedoLog } from '../../runtime/resources/files/redo-log.ts';
 import type { CrashSubject, ResourceModel } from '../../simulation/index.ts';
 import { register } from '../runtime/resources/nested/hosts.ts';
 
@@ -73,8 +75,8 @@ export const files: ResourceModel = {
     let disk = new Map<string, string>();
     const nameOf = (path: string): string => path.slice(-1);
     return {
-      open: (node) =>
-        rt.newFileSystem('files', {
+      open: async (node, store) => {
+        const access: rt.FileAccess = {
           read: (path) =>
             node.sleep(1).then(() => disk.get(nameOf(path)) ?? Promise.reject(new Error('missing'))),
           stage: (path, content) =>
@@ -83,7 +85,11 @@ export const files: ResourceModel = {
               discard: () => Promise.resolve(),
             })),
           watch: () => () => undefined,
-        }),
+        };
+        // openNode does this for real files, and cannot for a stand-in that an incremental map has yet to hand out.
+        await RedoLog.of(store).redoIn(resolve('files'), access);
+        return rt.newFileSystem('files', access);
+      },
       outside: () => new Set(disk),
       backUp: () => {
         const copy = new Map(disk);

@@ -6,24 +6,17 @@ import { DONE } from '../archetype.ts';
 import type { ArchetypeInterface, Frame, MPCalArchetype, MPCalJumpTable } from '../archetype.ts';
 import { shortName } from '../binding.ts';
 import { resourceBehind } from '../named-resource.ts';
-import { Resource } from '../resource.ts';
-import type { Attempt, CommitScope } from '../resource.ts';
+import type { Attempt, CommitScope, Resource } from '../resource.ts';
 import type { FrameVariable } from '../variable-resource.ts';
 import { adoptedMark, fittingState } from './migration.ts';
 import type { DurableStateOptions } from './migration.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
+import { Tasks } from './tasks.ts';
 
 /** The place of one archetype's state in a store. */
 export interface StateHome extends DurableStateOptions {
   /** A durable variable. It holds FALSE until a state is stored. */
   readonly variable: Resource & { readonly value: Value };
-}
-
-/** A resource whose work outlasts a section. An archetype that resumes must learn that the work was cut off. */
-export abstract class Interruptible extends Resource {
-  /** True from the commit that starts the work to the commit that takes its result. */
-  abstract get isUnderWay(): boolean;
-  abstract interrupt(): void;
 }
 
 interface Bindings {
@@ -48,7 +41,9 @@ export class StateKeeper {
   private readonly sections: MPCalJumpTable;
   private readonly self: Value;
   private readonly version: number;
-  private readonly tasks: readonly (readonly [name: string, task: Interruptible])[];
+  readonly tasks: Tasks;
+  /** True if `migrate` has made the state from which the archetype resumes. */
+  readonly isMigrated: boolean;
   private stored: StoredState<Value> | undefined;
   /** The value parameters that still have the host's value. They are not stored, so the host may change them. */
   private readonly unchanged: Map<string, Value>;
@@ -69,12 +64,15 @@ export class StateKeeper {
     this.sections = sections;
     this.self = self;
     this.version = version;
-    this.tasks = [...bindings.refParams].flatMap(([name, resource]) => tasksIn(name, resource));
+    const tasks = new Tasks(bindings.refParams, self);
+    this.tasks = tasks;
     const schemas = archetype.schemas?.(iface) ?? {};
-    this.stored =
+    const fitting =
       variable.value === false
         ? undefined
-        : fittingState(variable.value, { routines, sections, self, version, schemas }, migrate);
+        : fittingState(variable.value, { routines, sections, self, version, schemas, tasks }, migrate);
+    this.stored = fitting?.state;
+    this.isMigrated = fitting?.isMigrated === true;
     this.unchanged = new Map(
       routines.main.valueParameters.map((name) => [
         name,
@@ -90,7 +88,7 @@ export class StateKeeper {
     const { stored, routines } = this;
     if (stored === undefined) return undefined;
     this.stored = undefined;
-    for (const [name, task] of this.tasks) if (stored.tasks.includes(name)) task.interrupt();
+    for (const name of stored.tasks) this.tasks.interrupt(name);
     const stack = [this.restored(routines.main, bottom, stored)];
     const resourceAt = (target: string): Resource => {
       const [level, variable] = target.split('.');
@@ -162,18 +160,13 @@ export class StateKeeper {
   }
 
   private tasksUnderWay(): Value {
-    if (!this.tasks.some(([, task]) => task.isUnderWay)) return emptyTuple;
-    return makeTupleFrom(this.tasks.filter(([, task]) => task.isUnderWay).map(([name]) => name));
+    const names = this.tasks.underWay();
+    return names.length === 0 ? emptyTuple : makeTupleFrom([...names]);
   }
 
   private labelName(label: number): string {
     return shortName(this.sections[label]?.name ?? 'Done');
   }
-}
-
-function tasksIn(name: string, resource: Resource): (readonly [string, Interruptible])[] {
-  if (resource instanceof Interruptible) return [[name, resource]];
-  return [...resource.innerResources()].flatMap((inner, position) => tasksIn(`${name} ${position}`, inner));
 }
 
 /** The stored form of the procedures on a stack. */

@@ -7,13 +7,14 @@ import type { MPCalJumpTable } from '../archetype.ts';
 import { reasonOf, StoredStateError } from '../errors.ts';
 import { storedStateOf } from './stored-state.ts';
 import type { StoredCall, StoredState } from './stored-state.ts';
+import type { Tasks } from './tasks.ts';
 
 export interface DurableStateOptions {
   /** Raise it when variables change their meaning, or their shape if they have no types. Default: 1. */
   readonly version?: number;
   /**
-   * Called if the stored state does not fit the spec or has another version. Returns a state that fits. The old state
-   * stays on disk until the first section commits.
+   * Called if the stored state does not fit the spec or has another version. Returns a state that fits. It replaces
+   * the old state as soon as the archetype runs.
    */
   readonly migrate?: (stored: StoredState, differences: readonly string[]) => StoredState;
 }
@@ -26,6 +27,7 @@ export interface Resumer {
   readonly version: number;
   /** The types of variables, under names such as `ABroker.jobs`. */
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
+  readonly tasks: Tasks;
 }
 
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
@@ -36,10 +38,10 @@ export function fittingState(
   stored: Value,
   resumer: Resumer,
   migrate: DurableStateOptions['migrate'],
-): StoredState<Value> {
+): { readonly state: StoredState<Value>; readonly isMigrated: boolean } {
   const state = storedStateOf(stored, (value) => value);
   const differences = differencesOf(state, resumer);
-  if (differences.length === 0) return state;
+  if (differences.length === 0) return { state, isMigrated: false };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';
   if (migrate === undefined) {
@@ -58,7 +60,7 @@ export function fittingState(
     });
   }
   const remaining = differencesOf(migrated, resumer);
-  if (remaining.length === 0) return migrated;
+  if (remaining.length === 0) return { state: migrated, isMigrated: true };
   throw new StoredStateError(
     `${name} cannot resume from the state that migrate returned:`,
     remaining,
@@ -94,6 +96,10 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
         ...lostReferences(routine, call, state, main),
       );
   }
+  // An archetype that has finished reads no result.
+  for (const name of state.label === 'Done' && state.calls.length === 0 ? [] : state.tasks)
+    if (resumer.tasks.named(name) === undefined)
+      differences.push(`its task ${name} was under way, but ${main.name} has no such task`);
   return differences;
 }
 

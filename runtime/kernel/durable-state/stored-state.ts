@@ -27,7 +27,7 @@ export interface StoredState<Data = Plain> {
   readonly variables: Readonly<Record<string, Data>>;
   /** The call stack, the outermost call first. */
   readonly calls: readonly StoredCall<Data>[];
-  /** The parameters whose tasks had started, and whose results had not been read. */
+  /** The tasks that had started, and whose results had not been read: a parameter (`pay`) or an element (`pay["a"]`). */
   readonly tasks: readonly string[];
 }
 

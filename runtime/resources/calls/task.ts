@@ -1,4 +1,4 @@
-import { Interruptible } from '../../kernel/durable-state/keeper.ts';
+import { Interruptible } from '../../kernel/durable-state/tasks.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import type { CommitScope, Outlet } from '../../kernel/resource.ts';
 import { anyValue } from '../../schema/index.ts';

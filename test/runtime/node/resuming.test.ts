@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import * as rt from '../../../runtime/index.ts';
+import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
+import { outputTo, settle, spec, specText, testNode } from './fixtures.ts';
+import type { Factories, Factory } from './fixtures.ts';
+
+const callerWith = async (parameter: string, access: string): Promise<Factory> => {
+  const declared = edited(specText, 'ACaller(ref work,', `ACaller(ref ${parameter},`);
+  const text = edited(
+    edited(declared, 'work := "job"', `${access} := "job"`),
+    'out := work',
+    `out := ${access}`,
+  );
+  return ((await loadCompiled('fixtures', text)) as Factories).newACaller;
+};
+const [nested, renamed] = [
+  await callerWith('work[_][_]', 'work[[id |-> "a]"]][2]'),
+  await callerWith('job', 'job'),
+];
+
+const interrupted = [{ ok: false, error: 'interrupted' }];
+const endless = (): rt.Resource => rt.newTask(() => new Promise<never>(() => undefined));
+
+/** Runs a durable caller until nothing more happens. Returns its results, and the disk as a crash leaves it. */
+async function life(
+  storage: rt.MemoryStorage,
+  factory: Factory,
+  params: object,
+  durable: rt.DurableOptions = {},
+): Promise<{ results: rt.Plain[]; disk: rt.MemoryStorage }> {
+  const results: rt.Plain[] = [];
+  const node = await testNode({ storage });
+  const running = node.run(factory, { durable, params: { ...params, out: outputTo(results) } });
+  await Promise.race([running.then(settle), settle().then(settle)]);
+  return { results, disk: storage.crash() };
+}
+
+describe('a task that a crash cut off', () => {
+  const growing = (): object => ({ work: rt.newIncrementalMap(() => rt.newIncrementalMap(endless)) });
+  const fixed = (...keys: number[]): object => ({
+    work: rt.newHashMap([[{ id: 'a]' }, rt.newHashMap(keys.map((key) => [key, endless()] as const))]]),
+  });
+
+  it.each([
+    ['in maps that grow', growing(), growing()],
+    ['in a map that has got an entry', fixed(2), fixed(1, 2)],
+  ])('counts as interrupted %s', async (_, before, after) => {
+    const { disk } = await life(rt.newMemoryStorage(), nested, before);
+    expect((await life(disk, nested, after)).results).toEqual(interrupted);
+  });
+
+  it('is found by its position, as earlier versions stored it', async () => {
+    const { disk } = await life(rt.newMemoryStorage(), nested, fixed(2));
+    const migrate = (state: rt.StoredState): rt.StoredState => ({ ...state, tasks: ['work 0 0'] });
+    expect((await life(disk, nested, fixed(2), { version: 2, migrate })).results).toEqual(interrupted);
+  });
+
+  it('is a difference if its entry is gone', async () => {
+    const { disk } = await life(rt.newMemoryStorage(), nested, fixed(2));
+    await expect(life(disk, nested, fixed(1))).rejects.toThrow(
+      'its task work[[id |-> "a]"]][2] was under way',
+    );
+  });
+
+  it('is a difference if its parameter was renamed, which migrate can mend', async () => {
+    const { disk } = await life(rt.newMemoryStorage(), spec.newACaller, { work: endless() });
+    await expect(life(disk.crash(), renamed, { job: endless() })).rejects.toThrow(
+      'its task work was under way',
+    );
+    const migrate = (state: rt.StoredState): rt.StoredState => ({ ...state, tasks: ['job'] });
+    expect((await life(disk, renamed, { job: endless() }, { migrate })).results).toEqual(interrupted);
+  });
+});
+
+it.each([0, 4])('a migrated state is stored although no section follows, after %i passes', async (passes) => {
+  const gate = rt.newInputChannel();
+  for (let passed = 0; passed < passes; passed += 1) gate.push(true);
+  const first = await life(rt.newMemoryStorage(), spec.newANested, { gate });
+  const idle = (): object => ({ gate: rt.newInputChannel() });
+  const second = await life(first.disk, spec.newANested, idle(), { version: 2, migrate: (state) => state });
+  expect((await life(second.disk, spec.newANested, idle(), { version: 2 })).results).toEqual([]);
+});
