@@ -4,7 +4,7 @@
 import {
   BLOCKED, Frame, Str, defaultInitValue, emptySet, emptyTuple, equals, except, fieldOf, fromValue,
   makeRecord, makeRecordSet, makeSet, newBoundContext, notEquals, powerSet, recordMaker, recordShape,
-  schema, site, withConstants,
+  schema, setFilter, setMap, site, toValue, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -69,6 +69,19 @@ export function items(iface: ArchetypeInterface): Value {
 /** Request, cart.tla:10 */
 export function request(iface: ArchetypeInterface): Value {
   return (iface.memo[2] ??= makeRecordSet(['op', 'item'], [literal$2, item(iface)], $10_12));
+}
+
+/** ItemsOf, cart.tla:48 */
+export function itemsOf(_iface: ArchetypeInterface, op: Value, calls: Value): Value {
+  return setMap(
+    setFilter(
+      calls,
+      (one) => equals(fieldOf(fieldOf(one, 'request', $48_64), 'op', $48_64b), op, $48_64c),
+      $48_47
+    ),
+    (c) => fieldOf(fieldOf(c, 'request', $48_24), 'item', $48_24b),
+    $48_23
+  );
 }
 
 // -------- archetype ADevice --------
@@ -195,7 +208,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = { Item, Request, Items };
   return {
-    operators: {},
+    operators: {
+      ItemsOf: (op: Plain, calls: Plain): Plain =>
+        fromValue(itemsOf(iface, toValue(op, 'op of ItemsOf'), toValue(calls, 'calls of ItemsOf'))),
+    },
     initial: {
       get basket(): Plain {
         return fromValue(durableCrdt(iface, newAddWinsSet(iface)));
@@ -214,5 +230,12 @@ const $27_22b = site('cart.tla', 27, 22, 'c.request.op');
 const $27_22c = site('cart.tla', 27, 22, 'c.request.op = "add"');
 const $28_26 = site('cart.tla', 28, 26, 'c.id');
 const $31_15 = site('cart.tla', 31, 15, 'cart # shown');
+const $48_23 = site('cart.tla', 48, 23, '{c.request.item : c \\in {one \\in calls : one.request.op = op}}');
+const $48_24 = site('cart.tla', 48, 24, 'c.request');
+const $48_24b = site('cart.tla', 48, 24, 'c.request.item');
+const $48_47 = site('cart.tla', 48, 47, '{one \\in calls : one.request.op = op}');
+const $48_64 = site('cart.tla', 48, 64, 'one.request');
+const $48_64b = site('cart.tla', 48, 64, 'one.request.op');
+const $48_64c = site('cart.tla', 48, 64, 'one.request.op = op');
 const $Resources_59_22 = site('Resources.tla', 59, 22, '[crdt EXCEPT !.durable = TRUE]');
 //# sourceMappingURL=cart.ts.map

@@ -45,18 +45,20 @@ Request == [op: {"add", "remove"}, item: Item]
 *)
 
 AllCalls == UNION {AnsweredCalls(api[device]) : device \in Devices}
-ItemsOf(op) == {c.request.item : c \in {one \in AllCalls : one.request.op = op}}
+ItemsOf(op, calls) == {c.request.item : c \in {one \in calls : one.request.op = op}}
+\* A call whose answer a crash has lost may still have taken effect.
+Asked(op) == ItemsOf(op, UNION {CallsSoFar(api[device]) : device \in Devices})
 
 AnswersShowTheChange == \A c \in AllCalls : c.request.item \in c.reply <=> c.request.op = "add"
 
-NothingAppears == \A device \in Devices : shown[device] \subseteq ItemsOf("add")
+NothingAppears == \A device \in Devices : shown[device] \subseteq Asked("add")
 
 \* A remove cancels only the adds that its device has seen, and no device has seen a new one.
 AddsWin ==
   [][\A device \in Devices : \A c \in AnsweredCalls(api'[device]) \ AnsweredCalls(api[device]) :
        c.request.op = "add" => c.request.item \in CrdtValue(basket')]_api
 
-NoItemLost == ItemsOf("add") \ ItemsOf("remove") \subseteq CrdtValue(basket)
+NoItemLost == ItemsOf("add", AllCalls) \ Asked("remove") \subseteq CrdtValue(basket)
 
 ScreensAgree == <>[](\A device \in Devices : shown[device] = CrdtValue(basket))
 ====
