@@ -68,7 +68,7 @@ describe('a task that a crash cut off', () => {
       'its task work was under way',
     );
     const migrate = (state: rt.StoredState): rt.StoredState => ({ ...state, tasks: ['job'] });
-    expect((await life(disk, renamed, { job: endless() }, { migrate })).results).toEqual(interrupted);
+    expect((await life(disk.crash(), renamed, { job: endless() }, { migrate })).results).toEqual(interrupted);
   });
 });
 
