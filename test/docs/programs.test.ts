@@ -142,7 +142,14 @@ describe('docs/writing-resources.md', () => {
     writeFileSync(`${folder}/news.tla`, blocks('writing-resources.md', 'tla')[0]?.text ?? '');
     const { stdout } = await promisify(execFile)(
       process.execPath,
-      ['--import', 'tsx', '--test', '--test-reporter=tap', `--test-name-pattern=${quick}`, 'publisher-tests.ts'],
+      [
+        '--import',
+        'tsx',
+        '--test',
+        '--test-reporter=tap',
+        `--test-name-pattern=${quick}`,
+        'publisher-tests.ts',
+      ],
       { cwd: folder, env: { ...process.env, TSX_TSCONFIG_PATH: `${folder}/paths.json` } },
     );
     expect(stdout).toMatch(/ok \d+ - a publisher sends committed values in order/);
