@@ -29,38 +29,32 @@ export interface SafetyChecks {
   readonly temporal: readonly TemporalProperty[];
 }
 
-/** An unnamed state predicate. */
-type Judgement = Pick<StatePredicate, 'holds' | 'isUntouched'>;
-
-/** Converts a formula to a state predicate. Returns undefined if it has action or temporal parts. */
-function judgementOf(formula: Formula): Judgement | undefined {
+/**
+ * The test of a formula without action or temporal parts. The planner makes one leaf of such a formula. Compound ones
+ * arise later, when the constants switch the temporal parts off, as in `P \/ Q \/ (On /\ <>R)`.
+ */
+function testOf(formula: Formula): StateCheck['holds'] | undefined {
   switch (formula.kind) {
     case 'constant':
-      return { holds: () => formula.value };
+      return () => formula.value;
     case 'state':
-      return { holds: (state) => formula.holds(state), isUntouched: formula.isUntouched };
+      return (state) => formula.holds(state);
     case 'not': {
-      const operand = judgementOf(formula.operand);
-      return operand && { holds: (state) => !operand.holds(state), isUntouched: operand.isUntouched };
+      const operand = testOf(formula.operand);
+      return operand && ((state) => !operand(state));
     }
     case 'and':
     case 'or': {
-      const operands = formula.operands.map(judgementOf);
+      const operands = formula.operands.map(testOf);
       if (!operands.every((operand) => operand !== undefined)) return undefined;
-      const isUntouched = untouchedAll(operands);
-      return formula.kind === 'and'
-        ? { holds: (state) => operands.every((operand) => operand.holds(state)), isUntouched }
-        : { holds: (state) => operands.some((operand) => operand.holds(state)), isUntouched };
+      const quantifier = formula.kind === 'and' ? 'every' : 'some';
+      return (state) => operands[quantifier]((operand) => operand(state));
     }
     case 'implies':
+      return testOf({ kind: 'or', operands: [{ kind: 'not', operand: formula.left }, formula.right] });
     case 'equivalent': {
-      const left = judgementOf(formula.left);
-      const right = judgementOf(formula.right);
-      if (left === undefined || right === undefined) return undefined;
-      const isUntouched = untouchedAll([left, right]);
-      return formula.kind === 'implies'
-        ? { holds: (state) => !left.holds(state) || right.holds(state), isUntouched }
-        : { holds: (state) => left.holds(state) === right.holds(state), isUntouched };
+      const [left, right] = [testOf(formula.left), testOf(formula.right)];
+      return left && right && ((state) => left(state) === right(state));
     }
     default:
       return undefined;
@@ -68,12 +62,7 @@ function judgementOf(formula: Formula): Judgement | undefined {
 }
 
 export function isStatePredicate(formula: Formula): boolean {
-  return judgementOf(formula) !== undefined;
-}
-
-/** A compound predicate is untouched if all its operands are. One without operands has yet to be evaluated. */
-function untouchedAll(operands: readonly Judgement[]): () => boolean {
-  return () => operands.length > 0 && operands.every(({ isUntouched }) => isUntouched?.() === true);
+  return testOf(formula) !== undefined;
 }
 
 /** Conjuncts of the formula, with [] distributed over conjunctions and doubled [] removed. */
@@ -100,9 +89,15 @@ export function safetyChecksOf(model: Model): SafetyChecks {
     const remaining: Formula[] = [];
     for (const conjunct of conjunctsOf(formula)) {
       const body = conjunct.kind === 'always' ? conjunct.operand : conjunct;
-      const judgement = judgementOf(body);
-      if (judgement !== undefined)
-        (conjunct.kind === 'always' ? always : initially).push({ kind: 'property', name, ...judgement });
+      const holds = testOf(body);
+      const isUntouched = body.kind === 'state' ? body.isUntouched : undefined;
+      if (holds !== undefined)
+        (conjunct.kind === 'always' ? always : initially).push({
+          kind: 'property',
+          name,
+          holds,
+          isUntouched,
+        });
       else if (conjunct.kind === 'always' && body.kind === 'action')
         actions.push({
           name,

@@ -165,3 +165,21 @@ it.each([
   const body = `VARIABLE x\nInit == x = 1\nNext == x' = 2\nP == ${property}`;
   expect((await check(body, 'CONSTANT On = FALSE INIT Init NEXT Next PROPERTY P')).result).toBe('property');
 });
+
+describe('a property whose temporal parts are switched off is checked during the search', () => {
+  const never = tla`(On /\ <>(x = 0))`;
+  // The values of x are 1, 2 and 3, in that order.
+  it.each([
+    [tla`[](x = 1 \/ x = 3 \/ ${never})`, 2],
+    [tla`[](x = 1 \/ (x > 1 /\ x < 3 /\ ~${never}))`, 3],
+    [tla`[]~(x = 2 \/ ${never})`, 2],
+    [tla`[](x > 1 => (x < 3 \/ ${never}))`, 3],
+    [tla`[]((x = 2 \/ ${never}) <=> x > 1)`, 3],
+    [tla`[](\E i \in 1..2 : x = i \/ ${never})`, 3],
+    [tla`[](x < 3 \/ \E i \in {} : <>(x = i))`, 3],
+  ])('%s', async (property, length) => {
+    const body = `VARIABLE x\nInit == x = 1\nNext == x' = (x % 3) + 1\nP == ${property}`;
+    const { result, trace } = await check(body, 'CONSTANT On = FALSE INIT Init NEXT Next PROPERTY P');
+    expect([result, trace?.states.length, trace?.end]).toEqual(['property', length, undefined]);
+  });
+});
