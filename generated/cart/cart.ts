@@ -3,8 +3,8 @@
 
 import {
   BLOCKED, Frame, Str, defaultInitValue, emptySet, emptyTuple, equals, except, fieldOf, fromValue,
-  makeRecord, makeRecordSet, makeSet, newBoundContext, notEquals, powerSet, recordMaker, recordShape,
-  schema, setFilter, setMap, site, toValue, withConstants,
+  makeRecord, makeRecordSet, makeSet, newBoundContext, notEquals, plainOperators, powerSet,
+  recordMaker, recordShape, schema, setFilter, setMap, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -71,10 +71,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = { Item, Request, Items };
   return {
-    operators: {
-      ItemsOf: (op: Plain, calls: Plain): Plain =>
-        fromValue(itemsOf(iface, toValue(op, 'op of ItemsOf'), toValue(calls, 'calls of ItemsOf'))),
-    },
+    operators: plainOperators(iface, {
+      ItemsOf: [itemsOf, ['op', 'calls']],
+    }),
     initial: {
       get basket(): Plain {
         return fromValue(durableCrdt(iface, newAddWinsSet(iface)));

@@ -3,8 +3,8 @@
 
 import {
   BLOCKED, DONE, Frame, Nat, add, applyFunction, asSet, cardinality, equals, except, exceptPath,
-  fieldOf, fromValue, functionSet, lessThan, makeFunction, makeRecord, makeRecordSet, multiply,
-  newBoundContext, recordShape, schema, site, withConstants,
+  fieldOf, functionSet, lessThan, makeFunction, makeRecord, makeRecordSet, multiply, newBoundContext,
+  plainOperators, recordShape, schema, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -78,14 +78,13 @@ export function model(constants: Partial<Constants> = {}) {
   const iface = withConstants(mpcalModule, constants, binding$schemas);
   const schemas = { ...set$schemas(iface) };
   return {
-    operators: {
-      Zero: (): { readonly total: 0; readonly added: { readonly [key: string]: 0 } } =>
-        schema.record({ total: schema.oneOf(0), added: schema.object(schema.string, schema.oneOf(0)) }).fromValue(
-          zero(iface),
-          'the result of Zero'
-        ),
-      Goal: (): number => fromValue(goal(iface)) as number,
-    },
+    operators: plainOperators(iface, {
+      Zero: [zero, [], schema.record({
+        total: schema.oneOf(0),
+        added: schema.object(schema.string, schema.oneOf(0))
+      }) as Schema<{ readonly total: 0; readonly added: { readonly [key: string]: 0 } }>],
+      Goal: [goal, [], schema.integer],
+    }),
     initial: {
       get shared(): Counter {
         return schemas['Counter'].fromValue(zero(iface), 'the initial value of shared');

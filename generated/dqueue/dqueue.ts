@@ -4,11 +4,11 @@
 import {
   BLOCKED, Frame, add, applyFunction, choose, defaultInitValue, differenceWith, elementAt,
   elementCount, emptySet, emptyTuple, equals, fail, fromValue, interval, makeFunction, makeRecord,
-  makeTuple, newBoundContext, recordShape, schema, setMapMany, site, toValue, withConstants,
+  makeTuple, newBoundContext, plainOperators, recordShape, schema, setMapMany, site, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of dqueue. */
@@ -71,20 +71,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {
-    operators: {
-      ProducerSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(producerSet(iface), 'the result of ProducerSet'),
-      ConsumerSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(consumerSet(iface), 'the result of ConsumerSet'),
-      ItemsOf: (p: Plain): Plain => fromValue(itemsOf(iface, toValue(p, 'p of ItemsOf'))),
-      AllItems: (): ReadonlySet<readonly [number, number]> =>
-        schema.subset(schema.tuple(schema.integer, schema.integer)).fromValue(
-          allItems(iface),
-          'the result of AllItems'
-        ),
-      SumOver: (f: Plain, S: Plain): number =>
-        fromValue(sumOver(iface, toValue(f, 'f of SumOver'), toValue(S, 'S of SumOver'))) as number,
-    },
+    operators: plainOperators(iface, {
+      ProducerSet: [producerSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ConsumerSet: [consumerSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ItemsOf: [itemsOf, ['p']],
+      AllItems: [allItems, [], schema.subset(schema.tuple(schema.integer, schema.integer)) as Schema<ReadonlySet<readonly [
+        number,
+        number
+      ]>>],
+      SumOver: [sumOver, ['f', 'S'], schema.integer],
+    }),
     initial: {
       get network(): Plain {
         return fromValue(makeFunction(

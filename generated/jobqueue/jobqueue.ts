@@ -5,8 +5,8 @@ import {
   BLOCKED, Frame, Str, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
   elementAt, elementCount, emptySet, emptyTuple, equals, exceptPath, fail, fieldOf, fromValue,
   greaterOrEqual, head, inDomain, lazy, makeFunction, makeRecord, makeRecordSet, makeSet, memberOf,
-  mergeFunctions, newBoundContext, notEquals, recordMaker, recordShape, schema, selectSeq, setFilter,
-  singletonFunction, site, tail, toValue, union, unionWith, withConstants,
+  mergeFunctions, newBoundContext, notEquals, plainOperators, recordMaker, recordShape, schema,
+  selectSeq, setFilter, singletonFunction, site, tail, union, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -144,23 +144,22 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants, binding$schemas);
   const schemas = { Request, Status, Output, ToBroker, Job };
   return {
-    operators: {
-      Broker: (): string => fromValue(broker(iface)) as string,
-      Waiting: (): { readonly state: 'waiting' } =>
-        schema.record({ state: schema.oneOf('waiting') }).fromValue(waiting(iface), 'the result of Waiting'),
-      Running: (): { readonly state: 'running' } =>
-        schema.record({ state: schema.oneOf('running') }).fromValue(running(iface), 'the result of Running'),
-      Outcome: (result: Plain): { readonly state: 'done'; readonly output: Plain }
-        | { readonly state: 'failed'; readonly error: Plain } =>
-        schema.union(
-          schema.record({ state: schema.oneOf('done'), output: schema.any }),
-          schema.record({ state: schema.oneOf('failed'), error: schema.any })
-        ).fromValue(outcome(iface, toValue(result, 'result of Outcome')), 'the result of Outcome'),
-      StatusIn: (jobs: Plain, id: Plain): Plain =>
-        fromValue(statusIn(iface, toValue(jobs, 'jobs of StatusIn'), toValue(id, 'id of StatusIn'))),
-      IsFinished: (status_2: Plain): boolean =>
-        fromValue(isFinished(iface, toValue(status_2, 'status of IsFinished'))) as boolean,
-    },
+    operators: plainOperators(iface, {
+      Broker: [broker, [], schema.string],
+      Waiting: [waiting, [], schema.record({ state: schema.oneOf('waiting') }) as Schema<{
+        readonly state: 'waiting'
+      }>],
+      Running: [running, [], schema.record({ state: schema.oneOf('running') }) as Schema<{
+        readonly state: 'running'
+      }>],
+      Outcome: [outcome, ['result'], schema.union(
+        schema.record({ state: schema.oneOf('done'), output: schema.any }),
+        schema.record({ state: schema.oneOf('failed'), error: schema.any })
+      ) as Schema<{ readonly state: 'done'; readonly output: Plain }
+        | { readonly state: 'failed'; readonly error: Plain }>],
+      StatusIn: [statusIn, ['jobs', 'id']],
+      IsFinished: [isFinished, ['status'], schema.boolean],
+    }),
     initial: {
       get calls(): Plain {
         return fromValue(newEndpoint(

@@ -4,7 +4,7 @@
 import {
   BLOCKED, Frame, append, asSet, defaultInitValue, emptyTuple, equals, fail, failAssertion, fieldOf,
   fromValue, head, interval, makeFunction, makeRecord, makeRecordSet, makeSet, newBoundContext,
-  notEquals, recordShape, schema, site, tail, union, withConstants,
+  notEquals, plainOperators, recordShape, schema, site, tail, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -102,20 +102,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = { ToClient, ...set$schemas(iface) };
   return {
-    operators: {
-      ServerId: (): number => fromValue(serverId(iface)) as number,
-      ClientSet: (): ReadonlySet<ClientSet> =>
-        schema.subset(schemas['ClientSet']).fromValue(clientSet(iface), 'the result of ClientSet'),
-      NodeSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
-      LockRequest: (): string => fromValue(lockRequest(iface)) as string,
-      UnlockRequest: (): string => fromValue(unlockRequest(iface)) as string,
-      LockGranted: (): string => fromValue(lockGranted(iface)) as string,
-      ToServer: (): ReadonlySet<ToServer> =>
-        schema.subset(schemas['ToServer']).fromValue(toServer(iface), 'the result of ToServer'),
-      ToClient: (): ReadonlySet<ToClient> =>
-        schema.subset(ToClient).fromValue(toClient(iface), 'the result of ToClient'),
-    },
+    operators: plainOperators(iface, {
+      ServerId: [serverId, [], schema.integer],
+      ClientSet: [clientSet, [], schema.subset(schemas['ClientSet']) as Schema<ReadonlySet<ClientSet>>],
+      NodeSet: [nodeSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      LockRequest: [lockRequest, [], schema.string],
+      UnlockRequest: [unlockRequest, [], schema.string],
+      LockGranted: [lockGranted, [], schema.string],
+      ToServer: [toServer, [], schema.subset(schemas['ToServer']) as Schema<ReadonlySet<ToServer>>],
+      ToClient: [toClient, [], schema.subset(ToClient) as Schema<ReadonlySet<ToClient>>],
+    }),
     initial: {
       get network(): Plain {
         return fromValue(makeFunction(

@@ -5,9 +5,9 @@ import {
   BLOCKED, Frame, Nat, Str, add, applyFunction, asBoolean, asSet, cardinality, choose,
   defaultInitValue, differenceWith, elementAt, elementCount, emptySet, emptyTuple, equals, except,
   fieldOf, fromValue, functionSet, greaterOrEqual, greaterThan, inDomain, lazy, makeFunction,
-  makeRecord, makeRecordSet, makeSet, memberOf, mergeFunctions, newBoundContext, notEquals, powerSet,
-  recordMaker, recordShape, schema, singletonFunction, site, subsetOf, toValue, union, unionWith,
-  withConstants,
+  makeRecord, makeRecordSet, makeSet, memberOf, mergeFunctions, newBoundContext, notEquals,
+  plainOperators, powerSet, recordMaker, recordShape, schema, singletonFunction, site, subsetOf, union,
+  unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -132,41 +132,29 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants, binding$schemas);
   const schemas = { Request, Reply, Data, Store, ...set$schemas(iface) };
   return {
-    operators: {
-      First: (): string => fromValue(first(iface)) as string,
-      Empty: (): { readonly epoch: 0; readonly step: 0; readonly data: readonly [] } =>
-        schema.record({ epoch: schema.oneOf(0), step: schema.oneOf(0), data: schema.tuple() }).fromValue(
-          empty(iface),
-          'the result of Empty'
-        ),
-      IsNewer: (a: Plain, b: Plain): boolean =>
-        fromValue(isNewer(iface, toValue(a, 'a of IsNewer'), toValue(b, 'b of IsNewer'))) as boolean,
-      Letter: (type_: Plain, from_: Plain, s: Plain, data_2: Plain): {
+    operators: plainOperators(iface, {
+      First: [first, [], schema.string],
+      Empty: [empty, [], schema.record({ epoch: schema.oneOf(0), step: schema.oneOf(0), data: schema.tuple() }) as Schema<{
+        readonly epoch: 0;
+        readonly step: 0;
+        readonly data: readonly []
+      }>],
+      IsNewer: [isNewer, ['a', 'b'], schema.boolean],
+      Letter: [letter, ['type', 'from', 's', 'data'], schema.record({
+        type: schema.any,
+        from: schema.any,
+        epoch: schema.any,
+        step: schema.any,
+        data: schema.any
+      }) as Schema<{
         readonly type: Plain;
         readonly from: Plain;
         readonly epoch: Plain;
         readonly step: Plain;
         readonly data: Plain
-      } =>
-        schema.record({
-          type: schema.any,
-          from: schema.any,
-          epoch: schema.any,
-          step: schema.any,
-          data: schema.any
-        }).fromValue(
-          letter(
-            iface,
-            toValue(type_, 'type of Letter'),
-            toValue(from_, 'from of Letter'),
-            toValue(s, 's of Letter'),
-            toValue(data_2, 'data of Letter')
-          ),
-          'the result of Letter'
-        ),
-      ValueIn: (data_2: Plain, key: Plain): Plain =>
-        fromValue(valueIn(iface, toValue(data_2, 'data of ValueIn'), toValue(key, 'key of ValueIn'))),
-    },
+      }>],
+      ValueIn: [valueIn, ['data', 'key']],
+    }),
     initial: {
       get network(): Plain {
         return fromValue(newBoundedMailboxes(iface, servers(iface), 1));

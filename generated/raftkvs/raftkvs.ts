@@ -8,9 +8,10 @@ import {
   except, exceptPath, exists, fail, failAssertion, fieldOf, forAll, fromValue, functionSet,
   greaterOrEqual, greaterThan, head, inDomain, inInterval, intersection, interval, lazy, len,
   lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple, memberOf,
-  mergeFunctions, mergeWithPair, multiply, negate, newBoundContext, notEquals, notMemberOf, powerSet,
-  recordMaker, recordShape, schema, selectSeq, seqSet, setFilter, setMap, setOnDemand, setToBag, site,
-  subSeq, subsetOf, subtract, tail, toStringOf, toValue, union, unionOfMap, unionWith, withConstants,
+  mergeFunctions, mergeWithPair, multiply, negate, newBoundContext, notEquals, notMemberOf,
+  plainOperators, powerSet, recordMaker, recordShape, schema, selectSeq, seqSet, setFilter, setMap,
+  setOnDemand, setToBag, site, subSeq, subsetOf, subtract, tail, toStringOf, union, unionOfMap,
+  unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -1592,333 +1593,198 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
     ...set$schemas(iface)
   };
   return {
-    operators: {
-      Follower: (): string => fromValue(follower(iface)) as string,
-      Candidate: (): string => fromValue(candidate(iface)) as string,
-      Leader: (): string => fromValue(leader(iface)) as string,
-      Nil: (): number => fromValue(nil(iface)) as number,
-      NoValue: (): string => fromValue(noValue(iface)) as string,
-      Unknown: (): string => fromValue(unknown_(iface)) as string,
-      Lesser: (a: Plain, b: Plain): Plain =>
-        fromValue(lesser(iface, toValue(a, 'a of Lesser'), toValue(b, 'b of Lesser'))),
-      Greater: (a: Plain, b: Plain): Plain =>
-        fromValue(greater(iface, toValue(a, 'a of Greater'), toValue(b, 'b of Greater'))),
-      MinAcc: (s: Plain, e1: Plain): Plain =>
-        fromValue(minAcc(iface, toValue(s, 's of MinAcc'), toValue(e1, 'e1 of MinAcc'))),
-      MaxAcc: (s: Plain, e1: Plain): Plain =>
-        fromValue(maxAcc(iface, toValue(s, 's of MaxAcc'), toValue(e1, 'e1 of MaxAcc'))),
-      Min: (s: Plain): Plain => fromValue(min(iface, toValue(s, 's of Min'))),
-      Max: (s: Plain): Plain => fromValue(max(iface, toValue(s, 's of Max'))),
-      Without: (f: Plain, key: Plain): Plain =>
-        fromValue(without(iface, toValue(f, 'f of Without'), toValue(key, 'key of Without'))),
-      Padded: (s: Plain, n: Plain, filler: Plain): Plain =>
-        fromValue(padded(
-          iface,
-          toValue(s, 's of Padded'),
-          toValue(n, 'n of Padded'),
-          toValue(filler, 'filler of Padded')
-        )),
-      Get: (): string => fromValue(get_(iface)) as string,
-      Put: (): string => fromValue(put(iface)) as string,
-      Delete: (): string => fromValue(delete_(iface)) as string,
-      CompareAndSet: (): string => fromValue(compareAndSet(iface)) as string,
-      List: (): string => fromValue(list(iface)) as string,
-      OpenSession: (): string => fromValue(openSession(iface)) as string,
-      ChangeServer: (): string => fromValue(changeServer(iface)) as string,
-      Members: (): string => fromValue(members(iface)) as string,
-      NoOperation: (): string => fromValue(noOperation(iface)) as string,
-      EndSessions: (): string => fromValue(endSessions(iface)) as string,
-      IsKeyed: (cmd: Plain): boolean => fromValue(isKeyed(iface, toValue(cmd, 'cmd of IsKeyed'))) as boolean,
-      IsRead: (cmd: Plain): boolean => fromValue(isRead(iface, toValue(cmd, 'cmd of IsRead'))) as boolean,
-      IsVersion1Command: (cmd: Plain): boolean =>
-        fromValue(isVersion1Command(iface, toValue(cmd, 'cmd of IsVersion1Command'))) as boolean,
-      Command: (type_: Plain): {
+    operators: plainOperators(iface, {
+      Follower: [follower, [], schema.string],
+      Candidate: [candidate, [], schema.string],
+      Leader: [leader, [], schema.string],
+      Nil: [nil, [], schema.integer],
+      NoValue: [noValue, [], schema.string],
+      Unknown: [unknown_, [], schema.string],
+      Lesser: [lesser, ['a', 'b']],
+      Greater: [greater, ['a', 'b']],
+      MinAcc: [minAcc, ['s', 'e1']],
+      MaxAcc: [maxAcc, ['s', 'e1']],
+      Min: [min, ['s']],
+      Max: [max, ['s']],
+      Without: [without, ['f', 'key']],
+      Padded: [padded, ['s', 'n', 'filler']],
+      Get: [get_, [], schema.string],
+      Put: [put, [], schema.string],
+      Delete: [delete_, [], schema.string],
+      CompareAndSet: [compareAndSet, [], schema.string],
+      List: [list, [], schema.string],
+      OpenSession: [openSession, [], schema.string],
+      ChangeServer: [changeServer, [], schema.string],
+      Members: [members, [], schema.string],
+      NoOperation: [noOperation, [], schema.string],
+      EndSessions: [endSessions, [], schema.string],
+      IsKeyed: [isKeyed, ['cmd'], schema.boolean],
+      IsRead: [isRead, ['cmd'], schema.boolean],
+      IsVersion1Command: [isVersion1Command, ['cmd'], schema.boolean],
+      Command: [command, ['type'], schema.record({
+        session: schema.oneOf(0),
+        idx: schema.oneOf(0),
+        type: schema.any,
+        key: schema.oneOf(''),
+        value: schema.oneOf('')
+      }) as Schema<{
         readonly session: 0;
         readonly idx: 0;
         readonly type: Plain;
         readonly key: '';
         readonly value: ''
-      } =>
-        schema.record({
-          session: schema.oneOf(0),
-          idx: schema.oneOf(0),
-          type: schema.any,
-          key: schema.oneOf(''),
-          value: schema.oneOf('')
-        }).fromValue(command(iface, toValue(type_, 'type of Command')), 'the result of Command'),
-      NoOpCommand: (): {
+      }>],
+      NoOpCommand: [noOpCommand, [], schema.record({
+        session: schema.oneOf(0),
+        idx: schema.oneOf(0),
+        type: schema.any,
+        key: schema.oneOf(''),
+        value: schema.oneOf('')
+      }) as Schema<{
         readonly session: 0;
         readonly idx: 0;
         readonly type: Plain;
         readonly key: '';
         readonly value: ''
-      } =>
-        schema.record({
-          session: schema.oneOf(0),
-          idx: schema.oneOf(0),
-          type: schema.any,
-          key: schema.oneOf(''),
-          value: schema.oneOf('')
-        }).fromValue(noOpCommand(iface), 'the result of NoOpCommand'),
-      InternalEntry: (term: Plain, cmd: Plain): {
-        readonly term: Plain;
-        readonly client: 0;
-        readonly cmd: Plain
-      } =>
-        schema.record({ term: schema.any, client: schema.oneOf(0), cmd: schema.any }).fromValue(
-          internalEntry(iface, toValue(term, 'term of InternalEntry'), toValue(cmd, 'cmd of InternalEntry')),
-          'the result of InternalEntry'
-        ),
-      EmptyLog: (): { readonly index: 0; readonly term: 0; readonly entries: readonly [] } =>
-        schema.record({ index: schema.oneOf(0), term: schema.oneOf(0), entries: schema.tuple() }).fromValue(
-          emptyLog(iface),
-          'the result of EmptyLog'
-        ),
-      LastIndex: (xlog: Plain): number =>
-        fromValue(lastIndex(iface, toValue(xlog, 'xlog of LastIndex'))) as number,
-      EntryAt: (xlog: Plain, index: Plain): Plain =>
-        fromValue(entryAt(iface, toValue(xlog, 'xlog of EntryAt'), toValue(index, 'index of EntryAt'))),
-      TermAt: (xlog: Plain, index: Plain): Plain =>
-        fromValue(termAt(iface, toValue(xlog, 'xlog of TermAt'), toValue(index, 'index of TermAt'))),
-      LastTerm: (xlog: Plain): Plain => fromValue(lastTerm(iface, toValue(xlog, 'xlog of LastTerm'))),
-      EntriesFrom: (xlog: Plain, first: Plain, last: Plain): Plain =>
-        fromValue(entriesFrom(
-          iface,
-          toValue(xlog, 'xlog of EntriesFrom'),
-          toValue(first, 'first of EntriesFrom'),
-          toValue(last, 'last of EntriesFrom')
-        )),
-      AppendToLog: (xlog: Plain, entry: Plain): Plain =>
-        fromValue(appendToLog(
-          iface,
-          toValue(xlog, 'xlog of AppendToLog'),
-          toValue(entry, 'entry of AppendToLog')
-        )),
-      TruncateAndAppend: (xlog: Plain, last: Plain, entries: Plain): Plain =>
-        fromValue(truncateAndAppend(
-          iface,
-          toValue(xlog, 'xlog of TruncateAndAppend'),
-          toValue(last, 'last of TruncateAndAppend'),
-          toValue(entries, 'entries of TruncateAndAppend')
-        )),
-      Compact: (xlog: Plain, index: Plain): {
-        readonly index: Plain;
-        readonly term: Plain;
-        readonly entries: Plain
-      } =>
-        schema.record({ index: schema.any, term: schema.any, entries: schema.any }).fromValue(
-          compact(iface, toValue(xlog, 'xlog of Compact'), toValue(index, 'index of Compact')),
-          'the result of Compact'
-        ),
-      IsUpToDate: (request: Plain, xlog: Plain): boolean =>
-        fromValue(isUpToDate(
-          iface,
-          toValue(request, 'request of IsUpToDate'),
-          toValue(xlog, 'xlog of IsUpToDate')
-        )) as boolean,
-      HasEntry: (xlog: Plain, index: Plain, term: Plain): boolean =>
-        fromValue(hasEntry(
-          iface,
-          toValue(xlog, 'xlog of HasEntry'),
-          toValue(index, 'index of HasEntry'),
-          toValue(term, 'term of HasEntry')
-        )) as boolean,
-      CommonIndices: (a: Plain, b: Plain, last: Plain): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          commonIndices(
-            iface,
-            toValue(a, 'a of CommonIndices'),
-            toValue(b, 'b of CommonIndices'),
-            toValue(last, 'last of CommonIndices')
-          ),
-          'the result of CommonIndices'
-        ),
-      SameUpTo: (a: Plain, b: Plain, last: Plain): boolean =>
-        fromValue(sameUpTo(
-          iface,
-          toValue(a, 'a of SameUpTo'),
-          toValue(b, 'b of SameUpTo'),
-          toValue(last, 'last of SameUpTo')
-        )) as boolean,
-      RequestVoteRequest: (): string => fromValue(requestVoteRequest(iface)) as string,
-      RequestVoteResponse: (): string => fromValue(requestVoteResponse(iface)) as string,
-      AppendEntriesRequest: (): string => fromValue(appendEntriesRequest(iface)) as string,
-      AppendEntriesResponse: (): string => fromValue(appendEntriesResponse(iface)) as string,
-      ClientPutRequest: (): string => fromValue(clientPutRequest(iface)) as string,
-      ClientPutResponse: (): string => fromValue(clientPutResponse(iface)) as string,
-      ClientGetRequest: (): string => fromValue(clientGetRequest(iface)) as string,
-      ClientGetResponse: (): string => fromValue(clientGetResponse(iface)) as string,
-      ReadIndexRequest: (): string => fromValue(readIndexRequest(iface)) as string,
-      ReadIndexResponse: (): string => fromValue(readIndexResponse(iface)) as string,
-      ClientCommandRequest: (): string => fromValue(clientCommandRequest(iface)) as string,
-      ClientCommandResponse: (): string => fromValue(clientCommandResponse(iface)) as string,
-      PreVoteRequest: (): string => fromValue(preVoteRequest(iface)) as string,
-      PreVoteResponse: (): string => fromValue(preVoteResponse(iface)) as string,
-      InstallSnapshotRequest: (): string => fromValue(installSnapshotRequest(iface)) as string,
-      InstallSnapshotResponse: (): string => fromValue(installSnapshotResponse(iface)) as string,
-      JoinRequest: (): string => fromValue(joinRequest(iface)) as string,
-      JoinResponse: (): string => fromValue(joinResponse(iface)) as string,
-      TimeoutNowRequest: (): string => fromValue(timeoutNowRequest(iface)) as string,
-      ClientRequests: (): ReadonlySet<'cpq' | 'cgq' | 'ccq'> =>
-        schema.subset(schema.oneOf('cpq', 'cgq', 'ccq')).fromValue(
-          clientRequests(iface),
-          'the result of ClientRequests'
-        ),
-      LeaderRequests: (): ReadonlySet<'apq' | 'riq' | 'isq' | 'tnq'> =>
-        schema.subset(schema.oneOf('apq', 'riq', 'isq', 'tnq')).fromValue(
-          leaderRequests(iface),
-          'the result of LeaderRequests'
-        ),
-      FollowerResponses: (): ReadonlySet<'app' | 'rip' | 'isp'> =>
-        schema.subset(schema.oneOf('app', 'rip', 'isp')).fromValue(
-          followerResponses(iface),
-          'the result of FollowerResponses'
-        ),
-      WithIdentity: (message: Plain, cluster: Plain, learner: Plain): Plain =>
-        fromValue(withIdentity(
-          iface,
-          toValue(message, 'message of WithIdentity'),
-          toValue(cluster, 'cluster of WithIdentity'),
-          toValue(learner, 'learner of WithIdentity')
-        )),
-      LearnerOf: (message: Plain): Plain =>
-        fromValue(learnerOf(iface, toValue(message, 'message of LearnerOf'))),
-      ClusterOf: (message: Plain): Plain =>
-        fromValue(clusterOf(iface, toValue(message, 'message of ClusterOf'))),
-      IsForeign: (message: Plain, cluster: Plain): boolean =>
-        fromValue(isForeign(
-          iface,
-          toValue(message, 'message of IsForeign'),
-          toValue(cluster, 'cluster of IsForeign')
-        )) as boolean,
-      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+      }>],
+      InternalEntry: [internalEntry, ['term', 'cmd'], schema.record({
+        term: schema.any,
+        client: schema.oneOf(0),
+        cmd: schema.any
+      }) as Schema<{ readonly term: Plain; readonly client: 0; readonly cmd: Plain }>],
+      EmptyLog: [emptyLog, [], schema.record({
+        index: schema.oneOf(0),
+        term: schema.oneOf(0),
+        entries: schema.tuple()
+      }) as Schema<{ readonly index: 0; readonly term: 0; readonly entries: readonly [] }>],
+      LastIndex: [lastIndex, ['xlog'], schema.integer],
+      EntryAt: [entryAt, ['xlog', 'index']],
+      TermAt: [termAt, ['xlog', 'index']],
+      LastTerm: [lastTerm, ['xlog']],
+      EntriesFrom: [entriesFrom, ['xlog', 'first', 'last']],
+      AppendToLog: [appendToLog, ['xlog', 'entry']],
+      TruncateAndAppend: [truncateAndAppend, ['xlog', 'last', 'entries']],
+      Compact: [compact, ['xlog', 'index'], schema.record({
+        index: schema.any,
+        term: schema.any,
+        entries: schema.any
+      }) as Schema<{ readonly index: Plain; readonly term: Plain; readonly entries: Plain }>],
+      IsUpToDate: [isUpToDate, ['request', 'xlog'], schema.boolean],
+      HasEntry: [hasEntry, ['xlog', 'index', 'term'], schema.boolean],
+      CommonIndices: [commonIndices, ['a', 'b', 'last'], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      SameUpTo: [sameUpTo, ['a', 'b', 'last'], schema.boolean],
+      RequestVoteRequest: [requestVoteRequest, [], schema.string],
+      RequestVoteResponse: [requestVoteResponse, [], schema.string],
+      AppendEntriesRequest: [appendEntriesRequest, [], schema.string],
+      AppendEntriesResponse: [appendEntriesResponse, [], schema.string],
+      ClientPutRequest: [clientPutRequest, [], schema.string],
+      ClientPutResponse: [clientPutResponse, [], schema.string],
+      ClientGetRequest: [clientGetRequest, [], schema.string],
+      ClientGetResponse: [clientGetResponse, [], schema.string],
+      ReadIndexRequest: [readIndexRequest, [], schema.string],
+      ReadIndexResponse: [readIndexResponse, [], schema.string],
+      ClientCommandRequest: [clientCommandRequest, [], schema.string],
+      ClientCommandResponse: [clientCommandResponse, [], schema.string],
+      PreVoteRequest: [preVoteRequest, [], schema.string],
+      PreVoteResponse: [preVoteResponse, [], schema.string],
+      InstallSnapshotRequest: [installSnapshotRequest, [], schema.string],
+      InstallSnapshotResponse: [installSnapshotResponse, [], schema.string],
+      JoinRequest: [joinRequest, [], schema.string],
+      JoinResponse: [joinResponse, [], schema.string],
+      TimeoutNowRequest: [timeoutNowRequest, [], schema.string],
+      ClientRequests: [clientRequests, [], schema.subset(schema.oneOf('cpq', 'cgq', 'ccq')) as Schema<ReadonlySet<'cpq'
+        | 'cgq'
+        | 'ccq'>>],
+      LeaderRequests: [leaderRequests, [], schema.subset(schema.oneOf('apq', 'riq', 'isq', 'tnq')) as Schema<ReadonlySet<'apq'
+        | 'riq'
+        | 'isq'
+        | 'tnq'>>],
+      FollowerResponses: [followerResponses, [], schema.subset(schema.oneOf('app', 'rip', 'isp')) as Schema<ReadonlySet<'app'
+        | 'rip'
+        | 'isp'>>],
+      WithIdentity: [withIdentity, ['message', 'cluster', 'learner']],
+      LearnerOf: [learnerOf, ['message']],
+      ClusterOf: [clusterOf, ['message']],
+      IsForeign: [isForeign, ['message', 'cluster'], schema.boolean],
+      RequestVote: [requestVote, ['term', 'xlog', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rvq'),
+        mterm: schema.any,
+        mlastLogTerm: schema.any,
+        mlastLogIndex: schema.integer,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rvq';
         readonly mterm: Plain;
         readonly mlastLogTerm: Plain;
         readonly mlastLogIndex: number;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rvq'),
-          mterm: schema.any,
-          mlastLogTerm: schema.any,
-          mlastLogIndex: schema.integer,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          requestVote(
-            iface,
-            toValue(term, 'term of RequestVote'),
-            toValue(xlog, 'xlog of RequestVote'),
-            toValue(source, 'source of RequestVote'),
-            toValue(dest, 'dest of RequestVote')
-          ),
-          'the result of RequestVote'
-        ),
-      RequestVoteReply: (term: Plain, granted: Plain, source: Plain, dest: Plain): {
+      }>],
+      RequestVoteReply: [requestVoteReply, ['term', 'granted', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rvp'),
+        mterm: schema.any,
+        mvoteGranted: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rvp';
         readonly mterm: Plain;
         readonly mvoteGranted: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rvp'),
-          mterm: schema.any,
-          mvoteGranted: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          requestVoteReply(
-            iface,
-            toValue(term, 'term of RequestVoteReply'),
-            toValue(granted, 'granted of RequestVoteReply'),
-            toValue(source, 'source of RequestVoteReply'),
-            toValue(dest, 'dest of RequestVoteReply')
-          ),
-          'the result of RequestVoteReply'
-        ),
-      PreVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+      }>],
+      PreVote: [preVote, ['term', 'xlog', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('pvq'),
+        mterm: schema.any,
+        mlastLogTerm: schema.any,
+        mlastLogIndex: schema.integer,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'pvq';
         readonly mterm: Plain;
         readonly mlastLogTerm: Plain;
         readonly mlastLogIndex: number;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('pvq'),
-          mterm: schema.any,
-          mlastLogTerm: schema.any,
-          mlastLogIndex: schema.integer,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          preVote(
-            iface,
-            toValue(term, 'term of PreVote'),
-            toValue(xlog, 'xlog of PreVote'),
-            toValue(source, 'source of PreVote'),
-            toValue(dest, 'dest of PreVote')
-          ),
-          'the result of PreVote'
-        ),
-      PreVoteReply: (term: Plain, asked: Plain, granted: Plain, source: Plain, dest: Plain): {
+      }>],
+      PreVoteReply: [preVoteReply, ['term', 'asked', 'granted', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('pvp'),
+        mterm: schema.any,
+        masked: schema.any,
+        mvoteGranted: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'pvp';
         readonly mterm: Plain;
         readonly masked: Plain;
         readonly mvoteGranted: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('pvp'),
-          mterm: schema.any,
-          masked: schema.any,
-          mvoteGranted: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          preVoteReply(
-            iface,
-            toValue(term, 'term of PreVoteReply'),
-            toValue(asked, 'asked of PreVoteReply'),
-            toValue(granted, 'granted of PreVoteReply'),
-            toValue(source, 'source of PreVoteReply'),
-            toValue(dest, 'dest of PreVoteReply')
-          ),
-          'the result of PreVoteReply'
-        ),
-      TimeoutNow: (term: Plain, source: Plain, dest: Plain): {
+      }>],
+      TimeoutNow: [timeoutNow, ['term', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('tnq'),
+        mterm: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'tnq';
         readonly mterm: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('tnq'),
-          mterm: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          timeoutNow(
-            iface,
-            toValue(term, 'term of TimeoutNow'),
-            toValue(source, 'source of TimeoutNow'),
-            toValue(dest, 'dest of TimeoutNow')
-          ),
-          'the result of TimeoutNow'
-        ),
-      AppendEntries: (
-        term: Plain,
-        xlog: Plain,
-        prev: Plain,
-        entries: Plain,
-        committed: Plain,
-        source: Plain,
-        dest: Plain
-      ): {
+      }>],
+      AppendEntries: [appendEntries, ['term', 'xlog', 'prev', 'entries', 'committed', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('apq'),
+        mterm: schema.any,
+        mprevLogIndex: schema.any,
+        mprevLogTerm: schema.any,
+        mentries: schema.any,
+        mcommitIndex: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'apq';
         readonly mterm: Plain;
         readonly mprevLogIndex: Plain;
@@ -1927,30 +1793,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mcommitIndex: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('apq'),
-          mterm: schema.any,
-          mprevLogIndex: schema.any,
-          mprevLogTerm: schema.any,
-          mentries: schema.any,
-          mcommitIndex: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          appendEntries(
-            iface,
-            toValue(term, 'term of AppendEntries'),
-            toValue(xlog, 'xlog of AppendEntries'),
-            toValue(prev, 'prev of AppendEntries'),
-            toValue(entries, 'entries of AppendEntries'),
-            toValue(committed, 'committed of AppendEntries'),
-            toValue(source, 'source of AppendEntries'),
-            toValue(dest, 'dest of AppendEntries')
-          ),
-          'the result of AppendEntries'
-        ),
-      AppendEntriesReply: (term: Plain, success: Plain, match: Plain, prev: Plain, source: Plain, dest: Plain): {
+      }>],
+      AppendEntriesReply: [appendEntriesReply, ['term', 'success', 'match', 'prev', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('app'),
+        mterm: schema.any,
+        msuccess: schema.any,
+        mmatchIndex: schema.any,
+        mprevLogIndex: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'app';
         readonly mterm: Plain;
         readonly msuccess: Plain;
@@ -1958,28 +1810,19 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mprevLogIndex: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('app'),
-          mterm: schema.any,
-          msuccess: schema.any,
-          mmatchIndex: schema.any,
-          mprevLogIndex: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          appendEntriesReply(
-            iface,
-            toValue(term, 'term of AppendEntriesReply'),
-            toValue(success, 'success of AppendEntriesReply'),
-            toValue(match, 'match of AppendEntriesReply'),
-            toValue(prev, 'prev of AppendEntriesReply'),
-            toValue(source, 'source of AppendEntriesReply'),
-            toValue(dest, 'dest of AppendEntriesReply')
-          ),
-          'the result of AppendEntriesReply'
-        ),
-      InstallSnapshot: (term: Plain, snapshot: Plain, part: Plain, content: Plain, source: Plain, dest: Plain): {
+      }>],
+      InstallSnapshot: [installSnapshot, ['term', 'snapshot', 'part', 'content', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('isq'),
+        mterm: schema.any,
+        mindex: schema.any,
+        mindexTerm: schema.any,
+        mmembers: schema.any,
+        mopened: schema.any,
+        mpart: schema.any,
+        mcontent: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'isq';
         readonly mterm: Plain;
         readonly mindex: Plain;
@@ -1990,31 +1833,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mcontent: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('isq'),
-          mterm: schema.any,
-          mindex: schema.any,
-          mindexTerm: schema.any,
-          mmembers: schema.any,
-          mopened: schema.any,
-          mpart: schema.any,
-          mcontent: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          installSnapshot(
-            iface,
-            toValue(term, 'term of InstallSnapshot'),
-            toValue(snapshot, 'snapshot of InstallSnapshot'),
-            toValue(part, 'part of InstallSnapshot'),
-            toValue(content, 'content of InstallSnapshot'),
-            toValue(source, 'source of InstallSnapshot'),
-            toValue(dest, 'dest of InstallSnapshot')
-          ),
-          'the result of InstallSnapshot'
-        ),
-      InstallSnapshotReply: (term: Plain, request: Plain, part: Plain): {
+      }>],
+      InstallSnapshotReply: [installSnapshotReply, ['term', 'request', 'part'], schema.record({
+        mtype: schema.oneOf('isp'),
+        mterm: schema.any,
+        mindex: schema.any,
+        mpart: schema.any,
+        masked: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'isp';
         readonly mterm: Plain;
         readonly mindex: Plain;
@@ -2022,461 +1850,193 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly masked: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('isp'),
-          mterm: schema.any,
-          mindex: schema.any,
-          mpart: schema.any,
-          masked: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          installSnapshotReply(
-            iface,
-            toValue(term, 'term of InstallSnapshotReply'),
-            toValue(request, 'request of InstallSnapshotReply'),
-            toValue(part, 'part of InstallSnapshotReply')
-          ),
-          'the result of InstallSnapshotReply'
-        ),
-      Join: (source: Plain, dest: Plain): {
+      }>],
+      Join: [join, ['source', 'dest'], schema.record({
+        mtype: schema.oneOf('jnq'),
+        mterm: schema.oneOf(0),
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'jnq';
         readonly mterm: 0;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('jnq'),
-          mterm: schema.oneOf(0),
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          join(iface, toValue(source, 'source of Join'), toValue(dest, 'dest of Join')),
-          'the result of Join'
-        ),
-      JoinReply: (term: Plain, incarnation: Plain, isEmpty: Plain, source: Plain, dest: Plain): {
+      }>],
+      JoinReply: [joinReply, ['term', 'incarnation', 'isEmpty', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('jnp'),
+        mterm: schema.any,
+        mincarnation: schema.any,
+        misEmpty: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'jnp';
         readonly mterm: Plain;
         readonly mincarnation: Plain;
         readonly misEmpty: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('jnp'),
-          mterm: schema.any,
-          mincarnation: schema.any,
-          misEmpty: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          joinReply(
-            iface,
-            toValue(term, 'term of JoinReply'),
-            toValue(incarnation, 'incarnation of JoinReply'),
-            toValue(isEmpty, 'isEmpty of JoinReply'),
-            toValue(source, 'source of JoinReply'),
-            toValue(dest, 'dest of JoinReply')
-          ),
-          'the result of JoinReply'
-        ),
-      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+      }>],
+      ReadIndex: [readIndex, ['term', 'round', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('riq'),
+        mterm: schema.any,
+        mround: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'riq';
         readonly mterm: Plain;
         readonly mround: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('riq'),
-          mterm: schema.any,
-          mround: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          readIndex(
-            iface,
-            toValue(term, 'term of ReadIndex'),
-            toValue(round, 'round of ReadIndex'),
-            toValue(source, 'source of ReadIndex'),
-            toValue(dest, 'dest of ReadIndex')
-          ),
-          'the result of ReadIndex'
-        ),
-      ReadIndexReply: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+      }>],
+      ReadIndexReply: [readIndexReply, ['term', 'round', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rip'),
+        mterm: schema.any,
+        mround: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rip';
         readonly mterm: Plain;
         readonly mround: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rip'),
-          mterm: schema.any,
-          mround: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          readIndexReply(
-            iface,
-            toValue(term, 'term of ReadIndexReply'),
-            toValue(round, 'round of ReadIndexReply'),
-            toValue(source, 'source of ReadIndexReply'),
-            toValue(dest, 'dest of ReadIndexReply')
-          ),
-          'the result of ReadIndexReply'
-        ),
-      ServerSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(serverSet(iface), 'the result of ServerSet'),
-      ServerRequestVoteSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverRequestVoteSet(iface),
-          'the result of ServerRequestVoteSet'
-        ),
-      ServerAppendEntriesSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverAppendEntriesSet(iface),
-          'the result of ServerAppendEntriesSet'
-        ),
-      ServerAdvanceCommitIndexSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverAdvanceCommitIndexSet(iface),
-          'the result of ServerAdvanceCommitIndexSet'
-        ),
-      ServerBecomeLeaderSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverBecomeLeaderSet(iface),
-          'the result of ServerBecomeLeaderSet'
-        ),
-      ServerCrasherSet: (): ReadonlySet<number> | ReadonlySet<never> =>
-        schema.union(schema.subset(schema.integer), schema.subset(schema.oneOf())).fromValue(
-          serverCrasherSet(iface),
-          'the result of ServerCrasherSet'
-        ),
-      ClientSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(clientSet(iface), 'the result of ClientSet'),
-      GuestSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(guestSet(iface), 'the result of GuestSet'),
-      ServerReconfigureSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverReconfigureSet(iface),
-          'the result of ServerReconfigureSet'
-        ),
-      ServerTakeSnapshotSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverTakeSnapshotSet(iface),
-          'the result of ServerTakeSnapshotSet'
-        ),
-      ServerJoinSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(serverJoinSet(iface), 'the result of ServerJoinSet'),
-      Founders: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(founders(iface), 'the result of Founders'),
-      Contacts: (): Plain => fromValue(contacts(iface)),
-      MaxServerId: (): number => fromValue(maxServerId(iface)) as number,
-      NodeSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
-      NextBatch: (xlog: Plain, prev: Plain): Plain =>
-        fromValue(nextBatch(iface, toValue(xlog, 'xlog of NextBatch'), toValue(prev, 'prev of NextBatch'))),
-      PersistAfter: (xlog: Plain, written: Plain): { readonly cmd: Plain; readonly entries: Plain } =>
-        schema.record({ cmd: schema.any, entries: schema.any }).fromValue(
-          persistAfter(
-            iface,
-            toValue(xlog, 'xlog of PersistAfter'),
-            toValue(written, 'written of PersistAfter')
-          ),
-          'the result of PersistAfter'
-        ),
-      IsPending: (request: Plain, xlog: Plain, committed: Plain, term: Plain): boolean =>
-        fromValue(isPending(
-          iface,
-          toValue(request, 'request of IsPending'),
-          toValue(xlog, 'xlog of IsPending'),
-          toValue(committed, 'committed of IsPending'),
-          toValue(term, 'term of IsPending')
-        )) as boolean,
-      LongValue: (): number => fromValue(longValue(iface)) as number,
-      LastMatchingIndex: (xlog: Plain, prev: Plain, entries: Plain, known: Plain): Plain =>
-        fromValue(lastMatchingIndex(
-          iface,
-          toValue(xlog, 'xlog of LastMatchingIndex'),
-          toValue(prev, 'prev of LastMatchingIndex'),
-          toValue(entries, 'entries of LastMatchingIndex'),
-          toValue(known, 'known of LastMatchingIndex')
-        )),
-      LastOfOtherTerm: (xlog: Plain, index: Plain, term: Plain, low: Plain): Plain =>
-        fromValue(lastOfOtherTerm(
-          iface,
-          toValue(xlog, 'xlog of LastOfOtherTerm'),
-          toValue(index, 'index of LastOfOtherTerm'),
-          toValue(term, 'term of LastOfOtherTerm'),
-          toValue(low, 'low of LastOfOtherTerm')
-        )),
-      RejectHint: (xlog: Plain, prev: Plain, low: Plain): Plain =>
-        fromValue(rejectHint(
-          iface,
-          toValue(xlog, 'xlog of RejectHint'),
-          toValue(prev, 'prev of RejectHint'),
-          toValue(low, 'low of RejectHint')
-        )),
-      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
-      Spare: (before: Plain, matched: Plain, agreed: Plain): Plain =>
-        fromValue(spare(
-          iface,
-          toValue(before, 'before of Spare'),
-          toValue(matched, 'matched of Spare'),
-          toValue(agreed, 'agreed of Spare')
-        )),
-      VoterMatchIndex: (voters: Plain, matched: Plain, joining: Plain): Plain =>
-        fromValue(voterMatchIndex(
-          iface,
-          toValue(voters, 'voters of VoterMatchIndex'),
-          toValue(matched, 'matched of VoterMatchIndex'),
-          toValue(joining, 'joining of VoterMatchIndex')
-        )),
-      FindMaxAgreeIndexRec: (logLocal: Plain, i: Plain, matchIndex: Plain, index: Plain): Plain =>
-        fromValue(findMaxAgreeIndexRec(
-          iface,
-          toValue(logLocal, 'logLocal of FindMaxAgreeIndexRec'),
-          toValue(i, 'i of FindMaxAgreeIndexRec'),
-          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndexRec'),
-          toValue(index, 'index of FindMaxAgreeIndexRec')
-        )),
-      FindMaxAgreeIndex: (logLocal: Plain, i: Plain, matchIndex: Plain): Plain =>
-        fromValue(findMaxAgreeIndex(
-          iface,
-          toValue(logLocal, 'logLocal of FindMaxAgreeIndex'),
-          toValue(i, 'i of FindMaxAgreeIndex'),
-          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
-        )),
-      Removed: (): string => fromValue(removed(iface)) as string,
-      NoIncarnation: (): { readonly name: ''; readonly index: 0 } =>
-        schema.record({ name: schema.oneOf(''), index: schema.oneOf(0) }).fromValue(
-          noIncarnation(iface),
-          'the result of NoIncarnation'
-        ),
-      InitialMembers: (): {
+      }>],
+      ServerSet: [serverSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerRequestVoteSet: [serverRequestVoteSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerAppendEntriesSet: [serverAppendEntriesSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerAdvanceCommitIndexSet: [serverAdvanceCommitIndexSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerBecomeLeaderSet: [serverBecomeLeaderSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerCrasherSet: [serverCrasherSet, [], schema.union(
+        schema.subset(schema.integer),
+        schema.subset(schema.oneOf())
+      ) as Schema<ReadonlySet<number> | ReadonlySet<never>>],
+      ClientSet: [clientSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      GuestSet: [guestSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerReconfigureSet: [serverReconfigureSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerTakeSnapshotSet: [serverTakeSnapshotSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerJoinSet: [serverJoinSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      Founders: [founders, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      Contacts: [contacts, []],
+      MaxServerId: [maxServerId, [], schema.integer],
+      NodeSet: [nodeSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      NextBatch: [nextBatch, ['xlog', 'prev']],
+      PersistAfter: [persistAfter, ['xlog', 'written'], schema.record({ cmd: schema.any, entries: schema.any }) as Schema<{
+        readonly cmd: Plain;
+        readonly entries: Plain
+      }>],
+      IsPending: [isPending, ['request', 'xlog', 'committed', 'term'], schema.boolean],
+      LongValue: [longValue, [], schema.integer],
+      LastMatchingIndex: [lastMatchingIndex, ['xlog', 'prev', 'entries', 'known']],
+      LastOfOtherTerm: [lastOfOtherTerm, ['xlog', 'index', 'term', 'low']],
+      RejectHint: [rejectHint, ['xlog', 'prev', 'low']],
+      IsQuorum: [isQuorum, ['s'], schema.boolean],
+      Spare: [spare, ['before', 'matched', 'agreed']],
+      VoterMatchIndex: [voterMatchIndex, ['voters', 'matched', 'joining']],
+      FindMaxAgreeIndexRec: [findMaxAgreeIndexRec, ['logLocal', 'i', 'matchIndex', 'index']],
+      FindMaxAgreeIndex: [findMaxAgreeIndex, ['logLocal', 'i', 'matchIndex']],
+      Removed: [removed, [], schema.string],
+      NoIncarnation: [noIncarnation, [], schema.record({ name: schema.oneOf(''), index: schema.oneOf(0) }) as Schema<{
+        readonly name: '';
+        readonly index: 0
+      }>],
+      InitialMembers: [initialMembers, [], schema.record({
+        index: schema.oneOf(0),
+        cluster: schema.oneOf(''),
+        servers: schema.any,
+        incarnations: schema.any,
+        voters: schema.subset(schema.integer),
+        leaving: schema.subset(schema.oneOf())
+      }) as Schema<{
         readonly index: 0;
         readonly cluster: '';
         readonly servers: Plain;
         readonly incarnations: Plain;
         readonly voters: ReadonlySet<number>;
         readonly leaving: ReadonlySet<never>
-      } =>
-        schema.record({
+      }>],
+      IsMembersEntry: [isMembersEntry, ['entry'], schema.boolean],
+      HasMembers: [hasMembers, ['entries'], schema.boolean],
+      LastMembers: [lastMembers, ['xlog', 'known']],
+      IsMember: [isMember, ['members', 'server'], schema.boolean],
+      IsRemoved: [isRemoved, ['members', 'server'], schema.boolean],
+      HasQuorum: [hasQuorum, ['members', 's'], schema.boolean],
+      Electorate: [electorate, ['members']],
+      WinsElection: [winsElection, ['members', 'granted', 'learners'], schema.boolean],
+      InitialLearnerVotes: [initialLearnerVotes, ['members', 'server', 'isLearner']],
+      MayFound: [mayFound, ['new'], schema.boolean],
+      WithServer: [withServer, ['members', 'server', 'address']],
+      Working: [working, ['members', 'learners', 'live']],
+      Refusal: [refusal, ['members', 'server', 'address', 'working'], schema.string],
+      IsUpgraded: [isUpgraded, ['versions', 'server'], schema.boolean],
+      MaxReceipts: [maxReceipts, [], schema.integer],
+      HasReceipts: [hasReceipts, ['xsm'], schema.boolean],
+      ReceiptsOf: [receiptsOf, ['xsm']],
+      ReceiptFor: [receiptFor, ['cmd', 'xsm'], schema.union(
+        schema.tuple(schema.any),
+        schema.tuple(schema.any),
+        schema.tuple()
+      ) as Schema<readonly [Plain] | readonly [Plain] | readonly []>],
+      IsRepeated: [isRepeated, ['cmd', 'xsm'], schema.boolean],
+      IsReused: [isReused, ['cmd', 'xsm'], schema.boolean],
+      WithReceipt: [withReceipt, ['cmd', 'ok', 'xsm']],
+      EmptyStateMachine: [emptyStateMachine, [], schema.record({
+        data: schema.tuple(),
+        sessions: schema.tuple(),
+        opened: schema.oneOf(0)
+      }) as Schema<{ readonly data: readonly []; readonly sessions: readonly []; readonly opened: 0 }>],
+      IsNewRequest: [isNewRequest, ['cmd', 'client', 'sessions'], schema.boolean],
+      OpenSessionCommand: [openSessionCommand, ['req']],
+      WithSession: [withSession, ['cmd', 'client', 'xsm']],
+      EndSessionsCommand: [endSessionsCommand, ['before', 'now']],
+      WithoutSessions: [withoutSessions, ['unused', 'xsm']],
+      AfterRequest: [afterRequest, ['xentry', 'xsm', 'data', 'ok']],
+      IsAsExpected: [isAsExpected, ['cmd', 'data'], schema.boolean],
+      NeedsRoom: [needsRoom, ['cmd', 'client', 'xsm'], schema.boolean],
+      ApplyLogEntry: [applyLogEntry, ['xentry', 'xsm', 'xsmDomain'], schema.union(
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.any, schema.any)
+      ) as Schema<readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]
+        | readonly [Plain, Plain]>],
+      ApplyLog: [applyLog, ['xlog', 'start', 'end', 'xsm', 'xsmDomain']],
+      NewSnapshot: [newSnapshot, ['xlog', 'index', 'start', 'members', 'xsm'], schema.record({
+        index: schema.any,
+        term: schema.any,
+        start: schema.record({ index: schema.any, term: schema.any }),
+        members: schema.any,
+        sm: schema.any
+      }) as Schema<{
+        readonly index: Plain;
+        readonly term: Plain;
+        readonly start: { readonly index: Plain; readonly term: Plain };
+        readonly members: Plain;
+        readonly sm: Plain
+      }>],
+      EmptySnapshot: [emptySnapshot, [], schema.record({
+        index: schema.oneOf(0),
+        term: schema.oneOf(0),
+        start: schema.record({ index: schema.oneOf(0), term: schema.oneOf(0) }),
+        members: schema.record({
           index: schema.oneOf(0),
           cluster: schema.oneOf(''),
           servers: schema.any,
           incarnations: schema.any,
           voters: schema.subset(schema.integer),
           leaving: schema.subset(schema.oneOf())
-        }).fromValue(initialMembers(iface), 'the result of InitialMembers'),
-      IsMembersEntry: (entry: Plain): boolean =>
-        fromValue(isMembersEntry(iface, toValue(entry, 'entry of IsMembersEntry'))) as boolean,
-      HasMembers: (entries: Plain): boolean =>
-        fromValue(hasMembers(iface, toValue(entries, 'entries of HasMembers'))) as boolean,
-      LastMembers: (xlog: Plain, known: Plain): Plain =>
-        fromValue(lastMembers(
-          iface,
-          toValue(xlog, 'xlog of LastMembers'),
-          toValue(known, 'known of LastMembers')
-        )),
-      IsMember: (members_2: Plain, server: Plain): boolean =>
-        fromValue(isMember(
-          iface,
-          toValue(members_2, 'members of IsMember'),
-          toValue(server, 'server of IsMember')
-        )) as boolean,
-      IsRemoved: (members_2: Plain, server: Plain): boolean =>
-        fromValue(isRemoved(
-          iface,
-          toValue(members_2, 'members of IsRemoved'),
-          toValue(server, 'server of IsRemoved')
-        )) as boolean,
-      HasQuorum: (members_2: Plain, s: Plain): boolean =>
-        fromValue(hasQuorum(iface, toValue(members_2, 'members of HasQuorum'), toValue(s, 's of HasQuorum'))) as boolean,
-      Electorate: (members_2: Plain): Plain =>
-        fromValue(electorate(iface, toValue(members_2, 'members of Electorate'))),
-      WinsElection: (members_2: Plain, granted: Plain, learners: Plain): boolean =>
-        fromValue(winsElection(
-          iface,
-          toValue(members_2, 'members of WinsElection'),
-          toValue(granted, 'granted of WinsElection'),
-          toValue(learners, 'learners of WinsElection')
-        )) as boolean,
-      InitialLearnerVotes: (members_2: Plain, server: Plain, isLearner: Plain): Plain =>
-        fromValue(initialLearnerVotes(
-          iface,
-          toValue(members_2, 'members of InitialLearnerVotes'),
-          toValue(server, 'server of InitialLearnerVotes'),
-          toValue(isLearner, 'isLearner of InitialLearnerVotes')
-        )),
-      MayFound: (new_: Plain): boolean =>
-        fromValue(mayFound(iface, toValue(new_, 'new of MayFound'))) as boolean,
-      WithServer: (members_2: Plain, server: Plain, address: Plain): Plain =>
-        fromValue(withServer(
-          iface,
-          toValue(members_2, 'members of WithServer'),
-          toValue(server, 'server of WithServer'),
-          toValue(address, 'address of WithServer')
-        )),
-      Working: (members_2: Plain, learners: Plain, live: Plain): Plain =>
-        fromValue(working(
-          iface,
-          toValue(members_2, 'members of Working'),
-          toValue(learners, 'learners of Working'),
-          toValue(live, 'live of Working')
-        )),
-      Refusal: (members_2: Plain, server: Plain, address: Plain, working_2: Plain): string =>
-        fromValue(refusal(
-          iface,
-          toValue(members_2, 'members of Refusal'),
-          toValue(server, 'server of Refusal'),
-          toValue(address, 'address of Refusal'),
-          toValue(working_2, 'working of Refusal')
-        )) as string,
-      IsUpgraded: (versions: Plain, server: Plain): boolean =>
-        fromValue(isUpgraded(
-          iface,
-          toValue(versions, 'versions of IsUpgraded'),
-          toValue(server, 'server of IsUpgraded')
-        )) as boolean,
-      MaxReceipts: (): number => fromValue(maxReceipts(iface)) as number,
-      HasReceipts: (xsm: Plain): boolean =>
-        fromValue(hasReceipts(iface, toValue(xsm, 'xsm of HasReceipts'))) as boolean,
-      ReceiptsOf: (xsm: Plain): Plain => fromValue(receiptsOf(iface, toValue(xsm, 'xsm of ReceiptsOf'))),
-      ReceiptFor: (cmd: Plain, xsm: Plain): readonly [Plain] | readonly [Plain] | readonly [] =>
-        schema.union(schema.tuple(schema.any), schema.tuple(schema.any), schema.tuple()).fromValue(
-          receiptFor(iface, toValue(cmd, 'cmd of ReceiptFor'), toValue(xsm, 'xsm of ReceiptFor')),
-          'the result of ReceiptFor'
-        ),
-      IsRepeated: (cmd: Plain, xsm: Plain): boolean =>
-        fromValue(isRepeated(iface, toValue(cmd, 'cmd of IsRepeated'), toValue(xsm, 'xsm of IsRepeated'))) as boolean,
-      IsReused: (cmd: Plain, xsm: Plain): boolean =>
-        fromValue(isReused(iface, toValue(cmd, 'cmd of IsReused'), toValue(xsm, 'xsm of IsReused'))) as boolean,
-      WithReceipt: (cmd: Plain, ok: Plain, xsm: Plain): Plain =>
-        fromValue(withReceipt(
-          iface,
-          toValue(cmd, 'cmd of WithReceipt'),
-          toValue(ok, 'ok of WithReceipt'),
-          toValue(xsm, 'xsm of WithReceipt')
-        )),
-      EmptyStateMachine: (): {
-        readonly data: readonly [];
-        readonly sessions: readonly [];
-        readonly opened: 0
-      } =>
-        schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) }).fromValue(
-          emptyStateMachine(iface),
-          'the result of EmptyStateMachine'
-        ),
-      IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
-        fromValue(isNewRequest(
-          iface,
-          toValue(cmd, 'cmd of IsNewRequest'),
-          toValue(client, 'client of IsNewRequest'),
-          toValue(sessions, 'sessions of IsNewRequest')
-        )) as boolean,
-      OpenSessionCommand: (req: Plain): Plain =>
-        fromValue(openSessionCommand(iface, toValue(req, 'req of OpenSessionCommand'))),
-      WithSession: (cmd: Plain, client: Plain, xsm: Plain): Plain =>
-        fromValue(withSession(
-          iface,
-          toValue(cmd, 'cmd of WithSession'),
-          toValue(client, 'client of WithSession'),
-          toValue(xsm, 'xsm of WithSession')
-        )),
-      EndSessionsCommand: (before: Plain, now: Plain): Plain =>
-        fromValue(endSessionsCommand(
-          iface,
-          toValue(before, 'before of EndSessionsCommand'),
-          toValue(now, 'now of EndSessionsCommand')
-        )),
-      WithoutSessions: (unused: Plain, xsm: Plain): Plain =>
-        fromValue(withoutSessions(
-          iface,
-          toValue(unused, 'unused of WithoutSessions'),
-          toValue(xsm, 'xsm of WithoutSessions')
-        )),
-      AfterRequest: (xentry: Plain, xsm: Plain, data: Plain, ok: Plain): Plain =>
-        fromValue(afterRequest(
-          iface,
-          toValue(xentry, 'xentry of AfterRequest'),
-          toValue(xsm, 'xsm of AfterRequest'),
-          toValue(data, 'data of AfterRequest'),
-          toValue(ok, 'ok of AfterRequest')
-        )),
-      IsAsExpected: (cmd: Plain, data: Plain): boolean =>
-        fromValue(isAsExpected(
-          iface,
-          toValue(cmd, 'cmd of IsAsExpected'),
-          toValue(data, 'data of IsAsExpected')
-        )) as boolean,
-      NeedsRoom: (cmd: Plain, client: Plain, xsm: Plain): boolean =>
-        fromValue(needsRoom(
-          iface,
-          toValue(cmd, 'cmd of NeedsRoom'),
-          toValue(client, 'client of NeedsRoom'),
-          toValue(xsm, 'xsm of NeedsRoom')
-        )) as boolean,
-      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): readonly [Plain, Plain]
-        | readonly [Plain, Plain]
-        | readonly [Plain, Plain]
-        | readonly [Plain, Plain]
-        | readonly [Plain, Plain]
-        | readonly [Plain, Plain]
-        | readonly [Plain, Plain] =>
-        schema.union(
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.any, schema.any)
-        ).fromValue(
-          applyLogEntry(
-            iface,
-            toValue(xentry, 'xentry of ApplyLogEntry'),
-            toValue(xsm, 'xsm of ApplyLogEntry'),
-            toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
-          ),
-          'the result of ApplyLogEntry'
-        ),
-      ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(applyLog(
-          iface,
-          toValue(xlog, 'xlog of ApplyLog'),
-          toValue(start, 'start of ApplyLog'),
-          toValue(end, 'end of ApplyLog'),
-          toValue(xsm, 'xsm of ApplyLog'),
-          toValue(xsmDomain, 'xsmDomain of ApplyLog')
-        )),
-      NewSnapshot: (xlog: Plain, index: Plain, start: Plain, members_2: Plain, xsm: Plain): {
-        readonly index: Plain;
-        readonly term: Plain;
-        readonly start: { readonly index: Plain; readonly term: Plain };
-        readonly members: Plain;
-        readonly sm: Plain
-      } =>
-        schema.record({
-          index: schema.any,
-          term: schema.any,
-          start: schema.record({ index: schema.any, term: schema.any }),
-          members: schema.any,
-          sm: schema.any
-        }).fromValue(
-          newSnapshot(
-            iface,
-            toValue(xlog, 'xlog of NewSnapshot'),
-            toValue(index, 'index of NewSnapshot'),
-            toValue(start, 'start of NewSnapshot'),
-            toValue(members_2, 'members of NewSnapshot'),
-            toValue(xsm, 'xsm of NewSnapshot')
-          ),
-          'the result of NewSnapshot'
-        ),
-      EmptySnapshot: (): {
+        }),
+        sm: schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) })
+      }) as Schema<{
         readonly index: 0;
         readonly term: 0;
         readonly start: { readonly index: 0; readonly term: 0 };
@@ -2489,139 +2049,77 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           readonly leaving: ReadonlySet<never>
         };
         readonly sm: { readonly data: readonly []; readonly sessions: readonly []; readonly opened: 0 }
-      } =>
-        schema.record({
-          index: schema.oneOf(0),
-          term: schema.oneOf(0),
-          start: schema.record({ index: schema.oneOf(0), term: schema.oneOf(0) }),
-          members: schema.record({
-            index: schema.oneOf(0),
-            cluster: schema.oneOf(''),
-            servers: schema.any,
-            incarnations: schema.any,
-            voters: schema.subset(schema.integer),
-            leaving: schema.subset(schema.oneOf())
-          }),
-          sm: schema.record({ data: schema.tuple(), sessions: schema.tuple(), opened: schema.oneOf(0) })
-        }).fromValue(emptySnapshot(iface), 'the result of EmptySnapshot'),
-      RestoredSnapshot: (name: Plain, data: Plain): {
+      }>],
+      RestoredSnapshot: [restoredSnapshot, ['name', 'data'], schema.record({
+        index: schema.any,
+        term: schema.any,
+        start: schema.record({ index: schema.any, term: schema.any }),
+        members: schema.any,
+        sm: schema.any
+      }) as Schema<{
         readonly index: Plain;
         readonly term: Plain;
         readonly start: { readonly index: Plain; readonly term: Plain };
         readonly members: Plain;
         readonly sm: Plain
-      } =>
-        schema.record({
-          index: schema.any,
-          term: schema.any,
-          start: schema.record({ index: schema.any, term: schema.any }),
-          members: schema.any,
-          sm: schema.any
-        }).fromValue(
-          restoredSnapshot(
-            iface,
-            toValue(name, 'name of RestoredSnapshot'),
-            toValue(data, 'data of RestoredSnapshot')
-          ),
-          'the result of RestoredSnapshot'
-        ),
-      NewTransfer: (snapshot: Plain): {
+      }>],
+      NewTransfer: [newTransfer, ['snapshot'], schema.record({
+        snapshot: schema.any,
+        part: schema.oneOf(0),
+        from: schema.tuple(),
+        to: schema.tuple(),
+        isLast: schema.oneOf(false)
+      }) as Schema<{
         readonly snapshot: Plain;
         readonly part: 0;
         readonly from: readonly [];
         readonly to: readonly [];
         readonly isLast: false
-      } =>
-        schema.record({
-          snapshot: schema.any,
-          part: schema.oneOf(0),
-          from: schema.tuple(),
-          to: schema.tuple(),
-          isLast: schema.oneOf(false)
-        }).fromValue(
-          newTransfer(iface, toValue(snapshot, 'snapshot of NewTransfer')),
-          'the result of NewTransfer'
-        ),
-      Acknowledged: (transfer: Plain, part: Plain, fresh: Plain): Plain =>
-        fromValue(acknowledged(
-          iface,
-          toValue(transfer, 'transfer of Acknowledged'),
-          toValue(part, 'part of Acknowledged'),
-          toValue(fresh, 'fresh of Acknowledged')
-        )),
-      AfterSending: (transfer: Plain, content: Plain): Plain =>
-        fromValue(afterSending(
-          iface,
-          toValue(transfer, 'transfer of AfterSending'),
-          toValue(content, 'content of AfterSending')
-        )),
-      NoParts: (index: Plain, term: Plain): {
+      }>],
+      Acknowledged: [acknowledged, ['transfer', 'part', 'fresh']],
+      AfterSending: [afterSending, ['transfer', 'content']],
+      NoParts: [noParts, ['index', 'term'], schema.record({
+        index: schema.any,
+        term: schema.any,
+        part: schema.oneOf(0),
+        data: schema.tuple(),
+        sessions: schema.tuple()
+      }) as Schema<{
         readonly index: Plain;
         readonly term: Plain;
         readonly part: 0;
         readonly data: readonly [];
         readonly sessions: readonly []
-      } =>
+      }>],
+      PartsSoFar: [partsSoFar, ['incoming', 'request']],
+      WithPart: [withPart, ['had', 'content', 'opened']],
+      FirstLevel: [firstLevel, [], schema.integer],
+      KeysLevel: [keysLevel, [], schema.integer],
+      HandOverLevel: [handOverLevel, [], schema.integer],
+      ClusterClient: [clusterClient, [], schema.integer],
+      LevelCommand: [levelCommand, ['level', 'index']],
+      LevelOf: [levelOf, ['xsm']],
+      AnnouncedLevel: [announcedLevel, ['versions', 'server', 'assumed']],
+      CommonLevel: [commonLevel, ['versions', 'members', 'assumed']],
+      LevelMayChange: [levelMayChange, [], schema.boolean],
+      StoreFull: [storeFull, [], schema.string],
+      KeyReused: [keyReused, [], schema.string],
+      NotUpgraded: [notUpgraded, [], schema.string],
+      SessionEnded: [sessionEnded, [], schema.string],
+      Abandoned: [abandoned, [], schema.string],
+      Refusals: [refusals, [], schema.subset(schema.oneOf('full', 'reused', 'outdated')) as Schema<ReadonlySet<'full'
+        | 'reused'
+        | 'outdated'>>],
+      ClientRequest: [clientRequest, ['req', 'session', 'idx', 'cluster', 'source', 'dest'], schema.union(
+        schema.record({ mtype: schema.any, mcmd: schema.any, msource: schema.any, mdest: schema.any }),
         schema.record({
-          index: schema.any,
-          term: schema.any,
-          part: schema.oneOf(0),
-          data: schema.tuple(),
-          sessions: schema.tuple()
-        }).fromValue(
-          noParts(iface, toValue(index, 'index of NoParts'), toValue(term, 'term of NoParts')),
-          'the result of NoParts'
-        ),
-      PartsSoFar: (incoming: Plain, request: Plain): Plain =>
-        fromValue(partsSoFar(
-          iface,
-          toValue(incoming, 'incoming of PartsSoFar'),
-          toValue(request, 'request of PartsSoFar')
-        )),
-      WithPart: (had: Plain, content: Plain, opened: Plain): Plain =>
-        fromValue(withPart(
-          iface,
-          toValue(had, 'had of WithPart'),
-          toValue(content, 'content of WithPart'),
-          toValue(opened, 'opened of WithPart')
-        )),
-      FirstLevel: (): number => fromValue(firstLevel(iface)) as number,
-      KeysLevel: (): number => fromValue(keysLevel(iface)) as number,
-      HandOverLevel: (): number => fromValue(handOverLevel(iface)) as number,
-      ClusterClient: (): number => fromValue(clusterClient(iface)) as number,
-      LevelCommand: (level: Plain, index: Plain): Plain =>
-        fromValue(levelCommand(
-          iface,
-          toValue(level, 'level of LevelCommand'),
-          toValue(index, 'index of LevelCommand')
-        )),
-      LevelOf: (xsm: Plain): Plain => fromValue(levelOf(iface, toValue(xsm, 'xsm of LevelOf'))),
-      AnnouncedLevel: (versions: Plain, server: Plain, assumed: Plain): Plain =>
-        fromValue(announcedLevel(
-          iface,
-          toValue(versions, 'versions of AnnouncedLevel'),
-          toValue(server, 'server of AnnouncedLevel'),
-          toValue(assumed, 'assumed of AnnouncedLevel')
-        )),
-      CommonLevel: (versions: Plain, members_2: Plain, assumed: Plain): Plain =>
-        fromValue(commonLevel(
-          iface,
-          toValue(versions, 'versions of CommonLevel'),
-          toValue(members_2, 'members of CommonLevel'),
-          toValue(assumed, 'assumed of CommonLevel')
-        )),
-      LevelMayChange: (): boolean => fromValue(levelMayChange(iface)) as boolean,
-      StoreFull: (): string => fromValue(storeFull(iface)) as string,
-      KeyReused: (): string => fromValue(keyReused(iface)) as string,
-      NotUpgraded: (): string => fromValue(notUpgraded(iface)) as string,
-      SessionEnded: (): string => fromValue(sessionEnded(iface)) as string,
-      Abandoned: (): string => fromValue(abandoned(iface)) as string,
-      Refusals: (): ReadonlySet<'full' | 'reused' | 'outdated'> =>
-        schema.subset(schema.oneOf('full', 'reused', 'outdated')).fromValue(
-          refusals(iface),
-          'the result of Refusals'
-        ),
-      ClientRequest: (req: Plain, session: Plain, idx: Plain, cluster: Plain, source: Plain, dest: Plain): {
+          mtype: schema.any,
+          mcmd: schema.any,
+          mcluster: schema.any,
+          msource: schema.any,
+          mdest: schema.any
+        })
+      ) as Schema<{
           readonly mtype: Plain;
           readonly mcmd: Plain;
           readonly msource: Plain;
@@ -2633,39 +2131,22 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           readonly mcluster: Plain;
           readonly msource: Plain;
           readonly mdest: Plain
-        } =>
-        schema.union(
-          schema.record({ mtype: schema.any, mcmd: schema.any, msource: schema.any, mdest: schema.any }),
-          schema.record({
-            mtype: schema.any,
-            mcmd: schema.any,
-            mcluster: schema.any,
-            msource: schema.any,
-            mdest: schema.any
-          })
-        ).fromValue(
-          clientRequest(
-            iface,
-            toValue(req, 'req of ClientRequest'),
-            toValue(session, 'session of ClientRequest'),
-            toValue(idx, 'idx of ClientRequest'),
-            toValue(cluster, 'cluster of ClientRequest'),
-            toValue(source, 'source of ClientRequest'),
-            toValue(dest, 'dest of ClientRequest')
-          ),
-          'the result of ClientRequest'
-        ),
-      ResponseTag: (type_: Plain): string =>
-        fromValue(responseTag(iface, toValue(type_, 'type of ResponseTag'))) as string,
-      ClientResponse: (
-        cmd: Plain,
-        success: Plain,
-        value: Plain,
-        ok: Plain,
-        hint: Plain,
-        source: Plain,
-        dest: Plain
-      ): {
+        }>],
+      ResponseTag: [responseTag, ['type'], schema.string],
+      ClientResponse: [clientResponse, ['cmd', 'success', 'value', 'ok', 'hint', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
+        msuccess: schema.any,
+        mresponse: schema.record({
+          session: schema.any,
+          idx: schema.any,
+          key: schema.any,
+          value: schema.any,
+          ok: schema.any
+        }),
+        mleaderHint: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'cpp' | 'cgp' | 'ccp';
         readonly msuccess: Plain;
         readonly mresponse: {
@@ -2678,34 +2159,21 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mleaderHint: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
-          msuccess: schema.any,
-          mresponse: schema.record({
-            session: schema.any,
-            idx: schema.any,
-            key: schema.any,
-            value: schema.any,
-            ok: schema.any
-          }),
-          mleaderHint: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          clientResponse(
-            iface,
-            toValue(cmd, 'cmd of ClientResponse'),
-            toValue(success, 'success of ClientResponse'),
-            toValue(value, 'value of ClientResponse'),
-            toValue(ok, 'ok of ClientResponse'),
-            toValue(hint, 'hint of ClientResponse'),
-            toValue(source, 'source of ClientResponse'),
-            toValue(dest, 'dest of ClientResponse')
-          ),
-          'the result of ClientResponse'
-        ),
-      FailureResponse: (cmd: Plain, cause: Plain, source: Plain, dest: Plain): {
+      }>],
+      FailureResponse: [failureResponse, ['cmd', 'cause', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
+        msuccess: schema.any,
+        mresponse: schema.record({
+          session: schema.any,
+          idx: schema.any,
+          key: schema.any,
+          value: schema.any,
+          ok: schema.any
+        }),
+        mleaderHint: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'cpp' | 'cgp' | 'ccp';
         readonly msuccess: Plain;
         readonly mresponse: {
@@ -2718,155 +2186,68 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mleaderHint: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('cpp', 'cgp', 'ccp'),
-          msuccess: schema.any,
-          mresponse: schema.record({
-            session: schema.any,
-            idx: schema.any,
-            key: schema.any,
-            value: schema.any,
-            ok: schema.any
-          }),
-          mleaderHint: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          failureResponse(
-            iface,
-            toValue(cmd, 'cmd of FailureResponse'),
-            toValue(cause, 'cause of FailureResponse'),
-            toValue(source, 'source of FailureResponse'),
-            toValue(dest, 'dest of FailureResponse')
-          ),
-          'the result of FailureResponse'
-        ),
-      ReadResponse: (cmd: Plain, xsm: Plain, xsmDomain: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(readResponse(
-          iface,
-          toValue(cmd, 'cmd of ReadResponse'),
-          toValue(xsm, 'xsm of ReadResponse'),
-          toValue(xsmDomain, 'xsmDomain of ReadResponse'),
-          toValue(source, 'source of ReadResponse'),
-          toValue(dest, 'dest of ReadResponse')
-        )),
-      OpenedResponse: (cmd: Plain, session: Plain, source: Plain, dest: Plain): Plain =>
-        fromValue(openedResponse(
-          iface,
-          toValue(cmd, 'cmd of OpenedResponse'),
-          toValue(session, 'session of OpenedResponse'),
-          toValue(source, 'source of OpenedResponse'),
-          toValue(dest, 'dest of OpenedResponse')
-        )),
-      AppliedResponse: (entry: Plain, xsm: Plain, xsmDomain: Plain, source: Plain): Plain =>
-        fromValue(appliedResponse(
-          iface,
-          toValue(entry, 'entry of AppliedResponse'),
-          toValue(xsm, 'xsm of AppliedResponse'),
-          toValue(xsmDomain, 'xsmDomain of AppliedResponse'),
-          toValue(source, 'source of AppliedResponse')
-        )),
-      WithServers: (response: Plain, members_2: Plain): Plain =>
-        fromValue(withServers(
-          iface,
-          toValue(response, 'response of WithServers'),
-          toValue(members_2, 'members of WithServers')
-        )),
-      LeaderHints: (server: Plain, known: Plain, members_2: Plain): Plain =>
-        fromValue(leaderHints(
-          iface,
-          toValue(server, 'server of LeaderHints'),
-          toValue(known, 'known of LeaderHints'),
-          toValue(members_2, 'members of LeaderHints')
-        )),
-      Redirection: (request: Plain, hint: Plain, members_2: Plain): Plain =>
-        fromValue(redirection(
-          iface,
-          toValue(request, 'request of Redirection'),
-          toValue(hint, 'hint of Redirection'),
-          toValue(members_2, 'members of Redirection')
-        )),
-      Answer: (client: Plain, req: Plain, response: Plain): Plain =>
-        fromValue(answer(
-          iface,
-          toValue(client, 'client of Answer'),
-          toValue(req, 'req of Answer'),
-          toValue(response, 'response of Answer')
-        )),
-      Failure: (client: Plain, idx: Plain, cause: Plain, isInDoubt: Plain): {
+      }>],
+      ReadResponse: [readResponse, ['cmd', 'xsm', 'xsmDomain', 'source', 'dest']],
+      OpenedResponse: [openedResponse, ['cmd', 'session', 'source', 'dest']],
+      AppliedResponse: [appliedResponse, ['entry', 'xsm', 'xsmDomain', 'source']],
+      WithServers: [withServers, ['response', 'members']],
+      LeaderHints: [leaderHints, ['server', 'known', 'members']],
+      Redirection: [redirection, ['request', 'hint', 'members']],
+      Answer: [answer, ['client', 'req', 'response']],
+      Failure: [failure, ['client', 'idx', 'cause', 'isInDoubt'], schema.record({
+        client: schema.any,
+        idx: schema.any,
+        failure: schema.any,
+        isInDoubt: schema.any
+      }) as Schema<{
         readonly client: Plain;
         readonly idx: Plain;
         readonly failure: Plain;
         readonly isInDoubt: Plain
-      } =>
-        schema.record({ client: schema.any, idx: schema.any, failure: schema.any, isInDoubt: schema.any }).fromValue(
-          failure(
-            iface,
-            toValue(client, 'client of Failure'),
-            toValue(idx, 'idx of Failure'),
-            toValue(cause, 'cause of Failure'),
-            toValue(isInDoubt, 'isInDoubt of Failure')
-          ),
-          'the result of Failure'
-        ),
-      IsFailure: (answer_2: Plain): boolean =>
-        fromValue(isFailure(iface, toValue(answer_2, 'answer of IsFailure'))) as boolean,
-      ServerId: (): ReadonlySet<ServerId> =>
-        schema.subset(schemas['ServerId']).fromValue(serverId(iface), 'the result of ServerId'),
-      AtMostOne: (S: Plain): Plain => fromValue(atMostOne(iface, toValue(S, 'S of AtMostOne'))),
-      FiniteMap: (Keys: Plain, S: Plain): Plain =>
-        fromValue(finiteMap(iface, toValue(Keys, 'Keys of FiniteMap'), toValue(S, 'S of FiniteMap'))),
-      SimpleCommand: (Types: Plain): Plain =>
-        fromValue(simpleCommand(iface, toValue(Types, 'Types of SimpleCommand'))),
-      RequestOf: (Types: Plain, Commands: Plain): Plain =>
-        fromValue(requestOf(
-          iface,
-          toValue(Types, 'Types of RequestOf'),
-          toValue(Commands, 'Commands of RequestOf')
-        )),
-      ResponseOf: (Types: Plain, Results: Plain): Plain =>
-        fromValue(responseOf(
-          iface,
-          toValue(Types, 'Types of ResponseOf'),
-          toValue(Results, 'Results of ResponseOf')
-        )),
-      PerServer: (value: Plain): Plain => fromValue(perServer(iface, toValue(value, 'value of PerServer'))),
-      AllAreNew: (): boolean => fromValue(allAreNew(iface)) as boolean,
-      CompactUpTo: (): number => fromValue(compactUpTo(iface)) as number,
-      RequestsMayFail: (): boolean => fromValue(requestsMayFail(iface)) as boolean,
-      EmptiedServers: (): ReadonlySet<never> =>
-        schema.subset(schema.oneOf()).fromValue(emptiedServers(iface), 'the result of EmptiedServers'),
-      IdempotencyKeys: (): ReadonlySet<never> =>
-        schema.subset(schema.oneOf()).fromValue(idempotencyKeys(iface), 'the result of IdempotencyKeys'),
-      OperatorSet: (): ReadonlySet<never> =>
-        schema.subset(schema.oneOf()).fromValue(operatorSet(iface), 'the result of OperatorSet'),
-      OutdatedServers: (): ReadonlySet<never> =>
-        schema.subset(schema.oneOf()).fromValue(outdatedServers(iface), 'the result of OutdatedServers'),
-      SilentServers: (): ReadonlySet<never> =>
-        schema.subset(schema.oneOf()).fromValue(silentServers(iface), 'the result of SilentServers'),
-      InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
-      InitialLogs: (): Plain => fromValue(initialLogs(iface)),
-      Always: (): boolean => fromValue(always(iface)) as boolean,
-      Never: (): boolean => fromValue(never_(iface)) as boolean,
-      FirstServer: (): ReadonlySet<1> =>
-        schema.subset(schema.oneOf(1)).fromValue(firstServer(iface), 'the result of FirstServer'),
-      SecondServer: (): ReadonlySet<2> =>
-        schema.subset(schema.oneOf(2)).fromValue(secondServer(iface), 'the result of SecondServer'),
-      ThirdServer: (): ReadonlySet<3> =>
-        schema.subset(schema.oneOf(3)).fromValue(thirdServer(iface), 'the result of ThirdServer'),
-      AllServers: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(allServers(iface), 'the result of AllServers'),
-      OneOperator: (): ReadonlySet<0> =>
-        schema.subset(schema.oneOf(0)).fromValue(oneOperator(iface), 'the result of OneOperator'),
-      TwoKeys: (): ReadonlySet<'a' | 'b'> =>
-        schema.subset(schema.oneOf('a', 'b')).fromValue(twoKeys(iface), 'the result of TwoKeys'),
-      OneReceipt: (): number => fromValue(oneReceipt(iface)) as number,
-      InitialPersistentLogs: (): Plain => fromValue(initialPersistentLogs(iface)),
-      InitialConfigurations: (): Plain => fromValue(initialConfigurations(iface)),
-      InitialIncarnations: (): Plain => fromValue(initialIncarnations(iface)),
-      InitialLevels: (): Plain => fromValue(initialLevels(iface)),
-      InitialVersions: (): {
+      }>],
+      IsFailure: [isFailure, ['answer'], schema.boolean],
+      ServerId: [serverId, [], schema.subset(schemas['ServerId']) as Schema<ReadonlySet<ServerId>>],
+      AtMostOne: [atMostOne, ['S']],
+      FiniteMap: [finiteMap, ['Keys', 'S']],
+      SimpleCommand: [simpleCommand, ['Types']],
+      RequestOf: [requestOf, ['Types', 'Commands']],
+      ResponseOf: [responseOf, ['Types', 'Results']],
+      PerServer: [perServer, ['value']],
+      AllAreNew: [allAreNew, [], schema.boolean],
+      CompactUpTo: [compactUpTo, [], schema.integer],
+      RequestsMayFail: [requestsMayFail, [], schema.boolean],
+      EmptiedServers: [emptiedServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      IdempotencyKeys: [idempotencyKeys, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      OperatorSet: [operatorSet, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      OutdatedServers: [outdatedServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      SilentServers: [silentServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      InitialTerm: [initialTerm, [], schema.integer],
+      InitialLogs: [initialLogs, []],
+      Always: [always, [], schema.boolean],
+      Never: [never_, [], schema.boolean],
+      FirstServer: [firstServer, [], schema.subset(schema.oneOf(1)) as Schema<ReadonlySet<1>>],
+      SecondServer: [secondServer, [], schema.subset(schema.oneOf(2)) as Schema<ReadonlySet<2>>],
+      ThirdServer: [thirdServer, [], schema.subset(schema.oneOf(3)) as Schema<ReadonlySet<3>>],
+      AllServers: [allServers, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      OneOperator: [oneOperator, [], schema.subset(schema.oneOf(0)) as Schema<ReadonlySet<0>>],
+      TwoKeys: [twoKeys, [], schema.subset(schema.oneOf('a', 'b')) as Schema<ReadonlySet<'a' | 'b'>>],
+      OneReceipt: [oneReceipt, [], schema.integer],
+      InitialPersistentLogs: [initialPersistentLogs, []],
+      InitialConfigurations: [initialConfigurations, []],
+      InitialIncarnations: [initialIncarnations, []],
+      InitialLevels: [initialLevels, []],
+      InitialVersions: [initialVersions, [], schema.union(
+        schema.record({
+          old: schema.subset(schema.oneOf()),
+          new: schema.subset(schema.integer),
+          levels: schema.any
+        }),
+        schema.record({
+          old: schema.subset(schema.integer),
+          new: schema.subset(schema.oneOf()),
+          levels: schema.tuple()
+        })
+      ) as Schema<{
           readonly old: ReadonlySet<never>;
           readonly new: ReadonlySet<number>;
           readonly levels: Plain
@@ -2875,75 +2256,30 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
           readonly old: ReadonlySet<number>;
           readonly new: ReadonlySet<never>;
           readonly levels: readonly []
-        } =>
-        schema.union(
-          schema.record({
-            old: schema.subset(schema.oneOf()),
-            new: schema.subset(schema.integer),
-            levels: schema.any
-          }),
-          schema.record({
-            old: schema.subset(schema.integer),
-            new: schema.subset(schema.oneOf()),
-            levels: schema.tuple()
-          })
-        ).fromValue(initialVersions(iface), 'the result of InitialVersions'),
-      InitialKnownServers: (): Plain => fromValue(initialKnownServers(iface)),
-      Key1: (): string => fromValue(key1(iface)) as string,
-      Key2: (): string => fromValue(key2(iface)) as string,
-      KeySet: (): ReadonlySet<'key1' | 'key2'> =>
-        schema.subset(schema.oneOf('key1', 'key2')).fromValue(keySet(iface), 'the result of KeySet'),
-      Value1: (): string => fromValue(value1(iface)) as string,
-      ModelRequest: (type_: Plain, key: Plain, n: Plain): Plain =>
-        fromValue(modelRequest(
-          iface,
-          toValue(type_, 'type of ModelRequest'),
-          toValue(key, 'key of ModelRequest'),
-          toValue(n, 'n of ModelRequest')
-        )),
-      Keyed: (request: Plain): Plain => fromValue(keyed(iface, toValue(request, 'request of Keyed'))),
-      AsGuest: (request: Plain): Plain => fromValue(asGuest(iface, toValue(request, 'request of AsGuest'))),
-      Sent: (link: Plain, message: Plain): Plain =>
-        fromValue(sent(iface, toValue(link, 'link of Sent'), toValue(message, 'message of Sent'))),
-      Received: (link: Plain, message: Plain): Plain =>
-        fromValue(received(iface, toValue(link, 'link of Received'), toValue(message, 'message of Received'))),
-      Persisted: (disk: Plain, command_2: Plain): Plain =>
-        fromValue(persisted(
-          iface,
-          toValue(disk, 'disk of Persisted'),
-          toValue(command_2, 'command of Persisted')
-        )),
-      ModelFitting: (entries: Plain): number =>
-        fromValue(modelFitting(iface, toValue(entries, 'entries of ModelFitting'))) as number,
-      ModelPart: (xsm: Plain, after: Plain): Plain =>
-        fromValue(modelPart(iface, toValue(xsm, 'xsm of ModelPart'), toValue(after, 'after of ModelPart'))),
-      ModelListing: (cmd: Plain, data: Plain, xsmDomain: Plain): Plain =>
-        fromValue(modelListing(
-          iface,
-          toValue(cmd, 'cmd of ModelListing'),
-          toValue(data, 'data of ModelListing'),
-          toValue(xsmDomain, 'xsmDomain of ModelListing')
-        )),
-      ModelWithoutKey: (f: Plain, key: Plain): Plain =>
-        fromValue(modelWithoutKey(
-          iface,
-          toValue(f, 'f of ModelWithoutKey'),
-          toValue(key, 'key of ModelWithoutKey')
-        )),
-      DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
-      DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
-      FoundedTerm: (): number => fromValue(foundedTerm(iface)) as number,
-      FoundedLogs: (): Plain => fromValue(foundedLogs(iface)),
-      LogsAfterLoss: (): Plain => fromValue(logsAfterLoss(iface)),
-      LogsAfterGrowth: (): Plain => fromValue(logsAfterGrowth(iface)),
-      ValueOf: (key: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(valueOf(
-          iface,
-          toValue(key, 'key of ValueOf'),
-          toValue(xsm, 'xsm of ValueOf'),
-          toValue(xsmDomain, 'xsmDomain of ValueOf')
-        )),
-    },
+        }>],
+      InitialKnownServers: [initialKnownServers, []],
+      Key1: [key1, [], schema.string],
+      Key2: [key2, [], schema.string],
+      KeySet: [keySet, [], schema.subset(schema.oneOf('key1', 'key2')) as Schema<ReadonlySet<'key1' | 'key2'>>],
+      Value1: [value1, [], schema.string],
+      ModelRequest: [modelRequest, ['type', 'key', 'n']],
+      Keyed: [keyed, ['request']],
+      AsGuest: [asGuest, ['request']],
+      Sent: [sent, ['link', 'message']],
+      Received: [received, ['link', 'message']],
+      Persisted: [persisted, ['disk', 'command']],
+      ModelFitting: [modelFitting, ['entries'], schema.integer],
+      ModelPart: [modelPart, ['xsm', 'after']],
+      ModelListing: [modelListing, ['cmd', 'data', 'xsmDomain']],
+      ModelWithoutKey: [modelWithoutKey, ['f', 'key']],
+      DivergedTerm: [divergedTerm, [], schema.integer],
+      DivergedLogs: [divergedLogs, []],
+      FoundedTerm: [foundedTerm, [], schema.integer],
+      FoundedLogs: [foundedLogs, []],
+      LogsAfterLoss: [logsAfterLoss, []],
+      LogsAfterGrowth: [logsAfterGrowth, []],
+      ValueOf: [valueOf, ['key', 'xsm', 'xsmDomain']],
+    }),
     initial: {
       get currentTerm(): Plain {
         return fromValue(perServer(iface, initialTerm(iface)));

@@ -6,8 +6,8 @@ import {
   defaultInitValue, difference, differenceWith, emptySet, emptyTuple, equals, except, exceptPath, fail,
   fieldOf, forAll, fromValue, functionSet, greaterOrEqual, greaterThan, intersection, lazy, len,
   lessOrEqual, lessThan, makeFunction, makeRecord, makeRecordSet, makeSet, makeTuple, memberOf,
-  multiply, newBoundContext, notEquals, powerSet, recordMaker, recordShape, schema, setFilter,
-  setOnDemand, site, subSeq, toValue, union, unionWith, withConstants,
+  multiply, newBoundContext, notEquals, plainOperators, powerSet, recordMaker, recordShape, schema,
+  setFilter, setOnDemand, site, subSeq, union, unionWith, withConstants,
 } from '../generated.ts';
 import type {
   ArchetypeInterface, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable, MPCalModule,
@@ -191,199 +191,123 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = { Ballot, ...set$schemas(iface) };
   return {
-    operators: {
-      NoBallot: (): { readonly round: 0; readonly life: 0 } =>
-        schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }).fromValue(
-          noBallot(iface),
-          'the result of NoBallot'
-        ),
-      IsBelow: (a: Plain, b: Plain): boolean =>
-        fromValue(isBelow(iface, toValue(a, 'a of IsBelow'), toValue(b, 'b of IsBelow'))) as boolean,
-      NoVote: (): { readonly ballot: { readonly round: 0; readonly life: 0 } } =>
-        schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) }).fromValue(
-          noVote(iface),
-          'the result of NoVote'
-        ),
-      Later: (a: Plain, b: Plain): Plain =>
-        fromValue(later(iface, toValue(a, 'a of Later'), toValue(b, 'b of Later'))),
-      Knowing: (life: Plain, entry_2: Plain): {
+    operators: plainOperators(iface, {
+      NoBallot: [noBallot, [], schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) as Schema<{
+        readonly round: 0;
+        readonly life: 0
+      }>],
+      IsBelow: [isBelow, ['a', 'b'], schema.boolean],
+      NoVote: [noVote, [], schema.record({
+        ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) })
+      }) as Schema<{ readonly ballot: { readonly round: 0; readonly life: 0 } }>],
+      Later: [later, ['a', 'b']],
+      Knowing: [knowing, ['life', 'entry'], schema.record({
+        life: schema.any,
+        entry: schema.any,
+        promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
+        vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
+      }) as Schema<{
         readonly life: Plain;
         readonly entry: Plain;
         readonly promised: { readonly round: 0; readonly life: 0 };
         readonly vote: { readonly ballot: { readonly round: 0; readonly life: 0 } }
-      } =>
-        schema.record({
-          life: schema.any,
-          entry: schema.any,
-          promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
-          vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
-        }).fromValue(
-          knowing(iface, toValue(life, 'life of Knowing'), toValue(entry_2, 'entry of Knowing')),
-          'the result of Knowing'
-        ),
-      Blank: (life: Plain, value: Plain): {
+      }>],
+      Blank: [blank, ['life', 'value'], schema.record({
+        life: schema.any,
+        entry: schema.any,
+        promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
+        vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
+      }) as Schema<{
         readonly life: Plain;
         readonly entry: Plain;
         readonly promised: { readonly round: 0; readonly life: 0 };
         readonly vote: { readonly ballot: { readonly round: 0; readonly life: 0 } }
-      } =>
-        schema.record({
-          life: schema.any,
-          entry: schema.any,
-          promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
-          vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
-        }).fromValue(
-          blank(iface, toValue(life, 'life of Blank'), toValue(value, 'value of Blank')),
-          'the result of Blank'
-        ),
-      Successor: (s: Plain, id: Plain, value: Plain): {
+      }>],
+      Successor: [successor, ['s', 'id', 'value'], schema.record({
+        version: schema.integer,
+        value: schema.any,
+        origin: schema.any,
+        members: schema.any
+      }) as Schema<{
         readonly version: number;
         readonly value: Plain;
         readonly origin: Plain;
         readonly members: Plain
-      } =>
-        schema.record({ version: schema.integer, value: schema.any, origin: schema.any, members: schema.any }).fromValue(
-          successor(
-            iface,
-            toValue(s, 's of Successor'),
-            toValue(id, 'id of Successor'),
-            toValue(value, 'value of Successor')
-          ),
-          'the result of Successor'
-        ),
-      IsAuthor: (s: Plain, id: Plain, version: Plain): boolean =>
-        fromValue(isAuthor(
-          iface,
-          toValue(s, 's of IsAuthor'),
-          toValue(id, 'id of IsAuthor'),
-          toValue(version, 'version of IsAuthor')
-        )) as boolean,
-      Authors: (entry_2: Plain): Plain => fromValue(authors(iface, toValue(entry_2, 'entry of Authors'))),
-      Counts: (s: Plain, id: Plain): boolean =>
-        fromValue(counts(iface, toValue(s, 's of Counts'), toValue(id, 'id of Counts'))) as boolean,
-      IsMajority: (ids: Plain): boolean =>
-        fromValue(isMajority(iface, toValue(ids, 'ids of IsMajority'))) as boolean,
-      HasQuorum: (s: Plain, id: Plain, backers: Plain): boolean =>
-        fromValue(hasQuorum(
-          iface,
-          toValue(s, 's of HasQuorum'),
-          toValue(id, 'id of HasQuorum'),
-          toValue(backers, 'backers of HasQuorum')
-        )) as boolean,
-      Leads: (s: Plain): boolean => fromValue(leads(iface, toValue(s, 's of Leads'))) as boolean,
-      HasProposed: (s: Plain): boolean =>
-        fromValue(hasProposed(iface, toValue(s, 's of HasProposed'))) as boolean,
-      HasTurn: (s: Plain, id: Plain, backers: Plain): boolean =>
-        fromValue(hasTurn(
-          iface,
-          toValue(s, 's of HasTurn'),
-          toValue(id, 'id of HasTurn'),
-          toValue(backers, 'backers of HasTurn')
-        )) as boolean,
-      IsChosen: (s: Plain, id: Plain, backers: Plain): boolean =>
-        fromValue(isChosen(
-          iface,
-          toValue(s, 's of IsChosen'),
-          toValue(id, 'id of IsChosen'),
-          toValue(backers, 'backers of IsChosen')
-        )) as boolean,
-      NoRequest: (): { readonly type: 'none' } =>
-        schema.record({ type: schema.oneOf('none') }).fromValue(noRequest(iface), 'the result of NoRequest'),
-      Retrying: (): { readonly type: 'retrying' } =>
-        schema.record({ type: schema.oneOf('retrying') }).fromValue(retrying(iface), 'the result of Retrying'),
-      Wants: (s: Plain, id: Plain, request: Plain): boolean =>
-        fromValue(wants(
-          iface,
-          toValue(s, 's of Wants'),
-          toValue(id, 'id of Wants'),
-          toValue(request, 'request of Wants')
-        )) as boolean,
-      LongestWaiting: (claims: Plain, members: Plain): Plain =>
-        fromValue(longestWaiting(
-          iface,
-          toValue(claims, 'claims of LongestWaiting'),
-          toValue(members, 'members of LongestWaiting')
-        )),
-      Founded: (id: Plain): {
+      }>],
+      IsAuthor: [isAuthor, ['s', 'id', 'version'], schema.boolean],
+      Authors: [authors, ['entry']],
+      Counts: [counts, ['s', 'id'], schema.boolean],
+      IsMajority: [isMajority, ['ids'], schema.boolean],
+      HasQuorum: [hasQuorum, ['s', 'id', 'backers'], schema.boolean],
+      Leads: [leads, ['s'], schema.boolean],
+      HasProposed: [hasProposed, ['s'], schema.boolean],
+      HasTurn: [hasTurn, ['s', 'id', 'backers'], schema.boolean],
+      IsChosen: [isChosen, ['s', 'id', 'backers'], schema.boolean],
+      NoRequest: [noRequest, [], schema.record({ type: schema.oneOf('none') }) as Schema<{
+        readonly type: 'none'
+      }>],
+      Retrying: [retrying, [], schema.record({ type: schema.oneOf('retrying') }) as Schema<{
+        readonly type: 'retrying'
+      }>],
+      Wants: [wants, ['s', 'id', 'request'], schema.boolean],
+      LongestWaiting: [longestWaiting, ['claims', 'members']],
+      Founded: [founded, ['id'], schema.record({
+        life: schema.any,
+        entry: schema.any,
+        promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
+        vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
+      }) as Schema<{
         readonly life: Plain;
         readonly entry: Plain;
         readonly promised: { readonly round: 0; readonly life: 0 };
         readonly vote: { readonly ballot: { readonly round: 0; readonly life: 0 } }
-      } =>
-        schema.record({
-          life: schema.any,
-          entry: schema.any,
-          promised: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }),
-          vote: schema.record({ ballot: schema.record({ round: schema.oneOf(0), life: schema.oneOf(0) }) })
-        }).fromValue(founded(iface, toValue(id, 'id of Founded')), 'the result of Founded'),
-      NoQueues: (): Plain => fromValue(noQueues(iface)),
-      Stopped: (now: Plain, id: Plain): Plain =>
-        fromValue(stopped(iface, toValue(now, 'now of Stopped'), toValue(id, 'id of Stopped'))),
-      HasCommand: (now: Plain, id: Plain): boolean =>
-        fromValue(hasCommand(iface, toValue(now, 'now of HasCommand'), toValue(id, 'id of HasCommand'))) as boolean,
-      Equal: (a: Plain, b: Plain): boolean =>
-        fromValue(equal(iface, toValue(a, 'a of Equal'), toValue(b, 'b of Equal'))) as boolean,
-      OneWriter: (): readonly [readonly [], readonly [], readonly ['write']] =>
-        schema.tuple(schema.tuple(), schema.tuple(), schema.tuple(schema.oneOf('write'))).fromValue(
-          oneWriter(iface),
-          'the result of OneWriter'
-        ),
-      WritesTwice: (): readonly [readonly [], readonly [], readonly ['write', 'write']] =>
-        schema.tuple(
-          schema.tuple(),
-          schema.tuple(),
-          schema.tuple(schema.oneOf('write'), schema.oneOf('write'))
-        ).fromValue(writesTwice(iface), 'the result of WritesTwice'),
-      TwoReplicas: (): readonly [readonly [], readonly ['write']] =>
-        schema.tuple(schema.tuple(), schema.tuple(schema.oneOf('write'))).fromValue(
-          twoReplicas(iface),
-          'the result of TwoReplicas'
-        ),
-      FiveReplicas: (): readonly [
+      }>],
+      NoQueues: [noQueues, []],
+      Stopped: [stopped, ['now', 'id']],
+      HasCommand: [hasCommand, ['now', 'id'], schema.boolean],
+      Equal: [equal, ['a', 'b'], schema.boolean],
+      OneWriter: [oneWriter, [], schema.tuple(
+        schema.tuple(),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('write'))
+      ) as Schema<readonly [readonly [], readonly [], readonly ['write']]>],
+      WritesTwice: [writesTwice, [], schema.tuple(
+        schema.tuple(),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('write'), schema.oneOf('write'))
+      ) as Schema<readonly [readonly [], readonly [], readonly ['write', 'write']]>],
+      TwoReplicas: [twoReplicas, [], schema.tuple(schema.tuple(), schema.tuple(schema.oneOf('write'))) as Schema<readonly [
+        readonly [],
+        readonly ['write']
+      ]>],
+      FiveReplicas: [fiveReplicas, [], schema.tuple(
+        schema.tuple(schema.oneOf('write')),
+        schema.tuple(schema.oneOf('write'), schema.oneOf('read')),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('read'), schema.oneOf('write')),
+        schema.tuple(schema.oneOf('write'), schema.oneOf('write'))
+      ) as Schema<readonly [
         readonly ['write'],
         readonly ['write', 'read'],
         readonly [],
         readonly ['read', 'write'],
         readonly ['write', 'write']
-      ] =>
-        schema.tuple(
-          schema.tuple(schema.oneOf('write')),
-          schema.tuple(schema.oneOf('write'), schema.oneOf('read')),
-          schema.tuple(),
-          schema.tuple(schema.oneOf('read'), schema.oneOf('write')),
-          schema.tuple(schema.oneOf('write'), schema.oneOf('write'))
-        ).fromValue(fiveReplicas(iface), 'the result of FiveReplicas'),
-      TwoWriters: (): readonly [readonly ['write'], readonly [], readonly ['write']] =>
-        schema.tuple(schema.tuple(schema.oneOf('write')), schema.tuple(), schema.tuple(schema.oneOf('write'))).fromValue(
-          twoWriters(iface),
-          'the result of TwoWriters'
-        ),
-      WriterAndReader: (): readonly [readonly ['read'], readonly [], readonly ['write']] =>
-        schema.tuple(schema.tuple(schema.oneOf('read')), schema.tuple(), schema.tuple(schema.oneOf('write'))).fromValue(
-          writerAndReader(iface),
-          'the result of WriterAndReader'
-        ),
-      Disk_Restart: (all: Plain, crash: Plain): Plain =>
-        fromValue(disk_Restart(
-          iface,
-          toValue(all, 'all of Disk_Restart'),
-          toValue(crash, 'crash of Disk_Restart')
-        )),
-      Network_Restart: (net: Plain, crash: Plain): Plain =>
-        fromValue(network_Restart(
-          iface,
-          toValue(net, 'net of Network_Restart'),
-          toValue(crash, 'crash of Network_Restart')
-        )),
-      Host_Restart: (all: Plain, crash: Plain): Plain =>
-        fromValue(host_Restart(
-          iface,
-          toValue(all, 'all of Host_Restart'),
-          toValue(crash, 'crash of Host_Restart')
-        )),
-      IsPrefix: (a: Plain, b: Plain): boolean =>
-        fromValue(isPrefix(iface, toValue(a, 'a of IsPrefix'), toValue(b, 'b of IsPrefix'))) as boolean,
-    },
+      ]>],
+      TwoWriters: [twoWriters, [], schema.tuple(
+        schema.tuple(schema.oneOf('write')),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('write'))
+      ) as Schema<readonly [readonly ['write'], readonly [], readonly ['write']]>],
+      WriterAndReader: [writerAndReader, [], schema.tuple(
+        schema.tuple(schema.oneOf('read')),
+        schema.tuple(),
+        schema.tuple(schema.oneOf('write'))
+      ) as Schema<readonly [readonly ['read'], readonly [], readonly ['write']]>],
+      Disk_Restart: [disk_Restart, ['all', 'crash']],
+      Network_Restart: [network_Restart, ['net', 'crash']],
+      Host_Restart: [host_Restart, ['all', 'crash']],
+      IsPrefix: [isPrefix, ['a', 'b'], schema.boolean],
+    }),
     initial: {
       get disks(): Plain {
         return fromValue(makeFunction(

@@ -3,13 +3,13 @@
 
 import {
   Nat, add, applyFunction, cardinality, countWhere, difference, divide, emptySet, emptyTuple, equals,
-  except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, fromValue, functionSet, greaterOrEqual,
-  greaterThan, head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany,
-  makeRecord, makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply,
-  notEquals, powerSet, recordMaker, recordShape, schema, setFilter, setMapMany, site, sortSeq, subSeq,
-  subtract, tail, toValue, tupleComponents, union, withConstants,
+  except, exceptPath, exists, fail, fieldOf, foldSeq, forAll, functionSet, greaterOrEqual, greaterThan,
+  head, interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeFunctionMany, makeRecord,
+  makeRecordSet, makeRecursiveFunction, makeSet, makeTuple, memberOf, modulo, multiply, notEquals,
+  plainOperators, powerSet, recordMaker, recordShape, schema, setFilter, setMapMany, site, sortSeq,
+  subSeq, subtract, tail, tupleComponents, union, withConstants,
 } from 'mpcal-ts/runtime/generated';
-import type { ArchetypeInterface, MPCalModule, Plain, Value } from 'mpcal-ts/runtime/generated';
+import type { ArchetypeInterface, MPCalModule, Plain, Schema, Value } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of Expressions. */
 export const mpcalModule: MPCalModule = {
@@ -35,63 +35,52 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {
-    operators: {
-      Nil: (): number => fromValue(nil(iface)) as number,
-      Kinds: (): ReadonlySet<'read' | 'write'> =>
-        schema.subset(schema.oneOf('read', 'write')).fromValue(kinds(iface), 'the result of Kinds'),
-      Origin: (): { readonly x: 0; readonly y: 0 } =>
-        schema.record({ x: schema.oneOf(0), y: schema.oneOf(0) }).fromValue(
-          origin(iface),
-          'the result of Origin'
-        ),
-      Majority: (): number => fromValue(majority(iface)) as number,
-      Heavy: (): Plain => fromValue(heavy(iface)),
-      Pairs: (): ReadonlySet<readonly [Plain, Plain]> =>
-        schema.subset(schema.tuple(schema.any, schema.any)).fromValue(pairs(iface), 'the result of Pairs'),
-      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
-      Fits: (s: Plain, limit: Plain): boolean =>
-        fromValue(fits(iface, toValue(s, 's of Fits'), toValue(limit, 'limit of Fits'))) as boolean,
-      Same: (p: Plain, q: Plain): boolean =>
-        fromValue(same(iface, toValue(p, 'p of Same'), toValue(q, 'q of Same'))) as boolean,
-      Related: (edges: Plain): boolean =>
-        fromValue(related(iface, toValue(edges, 'edges of Related'))) as boolean,
-      Point: (x: Plain, y: Plain): { readonly x: Plain; readonly y: Plain } =>
-        schema.record({ x: schema.any, y: schema.any }).fromValue(
-          point(iface, toValue(x, 'x of Point'), toValue(y, 'y of Point')),
-          'the result of Point'
-        ),
-      Moved: (p: Plain, dx: Plain): Plain =>
-        fromValue(moved(iface, toValue(p, 'p of Moved'), toValue(dx, 'dx of Moved'))),
-      Deep: (f: Plain, i: Plain): Plain =>
-        fromValue(deep(iface, toValue(f, 'f of Deep'), toValue(i, 'i of Deep'))),
-      Squares: (): Plain => fromValue(squares(iface)),
-      Table: (): Plain => fromValue(table(iface)),
-      Factorial: (): Plain => fromValue(factorial(iface)),
-      Points: (): Plain => fromValue(points(iface)),
-      Moves: (): Plain => fromValue(moves(iface)),
-      First: (s: Plain, default_: Plain): Plain =>
-        fromValue(first(iface, toValue(s, 's of First'), toValue(default_, 'default of First'))),
-      Last2: (s: Plain): Plain => fromValue(last2(iface, toValue(s, 's of Last2'))),
-      Guarded: (q: Plain): number => fromValue(guarded(iface, toValue(q, 'q of Guarded'))) as number,
-      Sign: (n: Plain): number => fromValue(sign(iface, toValue(n, 'n of Sign'))) as number,
-      Strict: (n: Plain): string => fromValue(strict(iface, toValue(n, 'n of Strict'))) as string,
-      Sum: (s: Plain): number => fromValue(sum(iface, toValue(s, 's of Sum'))) as number,
-      SumTo: (s: Plain, acc: Plain): Plain =>
-        fromValue(sumTo(iface, toValue(s, 's of SumTo'), toValue(acc, 'acc of SumTo'))),
-      Even: (n: Plain): Plain => fromValue(even(iface, toValue(n, 'n of Even'))),
-      Odd: (n: Plain): Plain => fromValue(odd(iface, toValue(n, 'n of Odd'))),
-      Twice: (Op: (x: Plain) => Plain, x_2: Plain): Plain =>
-        fromValue(twice(iface, (x) => toValue(Op(fromValue(x)), 'Op of Twice'), toValue(x_2, 'x of Twice'))),
-      Quadruple: (n: Plain): Plain => fromValue(quadruple(iface, toValue(n, 'n of Quadruple'))),
-      Total: (s: Plain): Plain => fromValue(total(iface, toValue(s, 's of Total'))),
-      Sorted: (s: Plain): Plain => fromValue(sorted(iface, toValue(s, 's of Sorted'))),
-      Count: (s: Plain, Test: (x: Plain) => Plain): number =>
-        fromValue(count(iface, toValue(s, 's of Count'), (x) => toValue(Test(fromValue(x)), 'Test of Count'))) as number,
-      Quorums: (): number => fromValue(quorums(iface)) as number,
-      '(+)': (a: Plain, b: Plain): number =>
-        fromValue(infixCirclePlus(iface, toValue(a, 'a of (+)'), toValue(b, 'b of (+)'))) as number,
-      Ring: (n: Plain): number => fromValue(ring(iface, toValue(n, 'n of Ring'))) as number,
-    },
+    operators: plainOperators(iface, {
+      Nil: [nil, [], schema.integer],
+      Kinds: [kinds, [], schema.subset(schema.oneOf('read', 'write')) as Schema<ReadonlySet<'read' | 'write'>>],
+      Origin: [origin, [], schema.record({ x: schema.oneOf(0), y: schema.oneOf(0) }) as Schema<{
+        readonly x: 0;
+        readonly y: 0
+      }>],
+      Majority: [majority, [], schema.integer],
+      Heavy: [heavy, []],
+      Pairs: [pairs, [], schema.subset(schema.tuple(schema.any, schema.any)) as Schema<ReadonlySet<readonly [
+        Plain,
+        Plain
+      ]>>],
+      IsQuorum: [isQuorum, ['s'], schema.boolean],
+      Fits: [fits, ['s', 'limit'], schema.boolean],
+      Same: [same, ['p', 'q'], schema.boolean],
+      Related: [related, ['edges'], schema.boolean],
+      Point: [point, ['x', 'y'], schema.record({ x: schema.any, y: schema.any }) as Schema<{
+        readonly x: Plain;
+        readonly y: Plain
+      }>],
+      Moved: [moved, ['p', 'dx']],
+      Deep: [deep, ['f', 'i']],
+      Squares: [squares, []],
+      Table: [table, []],
+      Factorial: [factorial, []],
+      Points: [points, []],
+      Moves: [moves, []],
+      First: [first, ['s', 'default']],
+      Last2: [last2, ['s']],
+      Guarded: [guarded, ['q'], schema.integer],
+      Sign: [sign, ['n'], schema.integer],
+      Strict: [strict, ['n'], schema.string],
+      Sum: [sum, ['s'], schema.integer],
+      SumTo: [sumTo, ['s', 'acc']],
+      Even: [even, ['n']],
+      Odd: [odd, ['n']],
+      Twice: [twice, ['Op()', 'x']],
+      Quadruple: [quadruple, ['n']],
+      Total: [total, ['s']],
+      Sorted: [sorted, ['s']],
+      Count: [count, ['s', 'Test()'], schema.integer],
+      Quorums: [quorums, [], schema.integer],
+      '(+)': [infixCirclePlus, ['a', 'b'], schema.integer],
+      Ring: [ring, ['n'], schema.integer],
+    }),
     initial: {},
     schemas,
   };

@@ -2,8 +2,8 @@
 // Comments and the names of sites ($line_column) give positions in Names.tla.
 
 import {
-  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fail, fromValue, head as head$, len,
-  makeSet, makeTuple, multiply, newBoundContext, site as site$, toValue, withConstants,
+  BLOCKED, DONE, Frame, add, defaultInitValue, emptyTuple, fail, head as head$, len, makeSet,
+  makeTuple, multiply, newBoundContext, plainOperators, schema, site as site$, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface as ArchetypeInterface$, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig,
@@ -73,25 +73,18 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {
-    operators: {
-      Nil: (): string => fromValue(nil(iface)) as string,
-      nil: (): string => fromValue(nil_2(iface)) as string,
-      NULL: (): number => fromValue(null_(iface)) as number,
-      Value: (): number => fromValue(value(iface)) as number,
-      Resource: (): number => fromValue(resource(iface)) as number,
-      Frame: (frame_3: Plain): number =>
-        fromValue(frame_2(iface, toValue(frame_3, 'frame of Frame'))) as number,
-      head: (s: Plain): Plain => fromValue(head(iface, toValue(s, 's of head'))),
-      site: (): string => fromValue(site(iface)) as string,
-      string: (constructor_: Plain): Plain =>
-        fromValue(string_(iface, toValue(constructor_, 'constructor of string'))),
-      undefined: (arguments_: Plain, this_: Plain): number =>
-        fromValue(undefined_(
-          iface,
-          toValue(arguments_, 'arguments of undefined'),
-          toValue(this_, 'this of undefined')
-        )) as number,
-    },
+    operators: plainOperators(iface, {
+      Nil: [nil, [], schema.string],
+      nil: [nil_2, [], schema.string],
+      NULL: [null_, [], schema.integer],
+      Value: [value, [], schema.integer],
+      Resource: [resource, [], schema.integer],
+      Frame: [frame_2, ['frame'], schema.integer],
+      head: [head, ['s']],
+      site: [site, [], schema.string],
+      string: [string_, ['constructor']],
+      undefined: [undefined_, ['arguments', 'this'], schema.integer],
+    }),
     initial: {},
     schemas,
   };

@@ -1,9 +1,9 @@
 /** Emits `model(constants)`, which gives a host program the spec's operators, initial values and schemas on plain data. */
 import type { Doc } from '../../layout/index.ts';
-import { blockOf, callOf, group, hardLine, indent, line, list } from '../../layout/index.ts';
+import { blockOf, callOf, hardLine, join, list } from '../../layout/index.ts';
 import { coreNodes, mapCore } from '../../lower/index.ts';
 import type { Core, LoweredAlgorithm, LoweredOperator, LoweredSpec } from '../../lower/index.ts';
-import type { OperatorParameterSymbol, VariableSymbol } from '../../resolve/index.ts';
+import type { VariableSymbol } from '../../resolve/index.ts';
 import { stepsWithin } from '../definitions.ts';
 import { Block } from '../expressions/block.ts';
 import type { ExpressionEmitter } from '../expressions/expressions.ts';
@@ -76,7 +76,11 @@ export class ModelFunctionEmitter {
       ({ symbol, isVariant }) =>
         isVariant !== true && (symbol.name.includes('!') || spec.outline.visible.get(symbol.name) === symbol),
     );
-    const functions = new Map(visible.map((operator) => [operator.symbol.name, this.operator(operator)]));
+    const rows = [...new Map(visible.map((operator) => [operator.symbol.name, this.row(operator)])).values()];
+    const table =
+      rows.length === 0
+        ? '{}'
+        : [`${module.use('plainOperators')}(${block.use('iface')}, `, blockOf(rows), ')'];
     const typed = spec.algorithm === undefined ? undefined : typesOfGlobals(spec.algorithm, exported);
     const getters = [...initialValues]
       .filter(([, value]) => !module.hasEffects(value))
@@ -95,7 +99,7 @@ export class ModelFunctionEmitter {
         [
           'return ',
           blockOf([
-            ['operators: ', blockOf([...functions.values()]), ','],
+            ['operators: ', table, ','],
             ['initial: ', blockOf(getters), ','],
             this.schemas === 'schemas' ? 'schemas,' : `schemas: ${this.schemas},`,
           ]),
@@ -105,46 +109,25 @@ export class ModelFunctionEmitter {
     ];
   }
 
-  private operator({ symbol, params, definition }: LoweredOperator): Doc {
-    const { module } = this;
-    const block = new Block(this.block);
-    const parameters = params.map((parameter) => this.parameter(symbol.name, parameter, block));
-    const call = callOf(module.operator(symbol).name, [
-      block.use('iface'),
-      ...parameters.map(({ value }) => value),
-    ]);
-    const result = widened(this.exported.types.resultOf(definition));
-    const { type, value } =
-      result.kind === 'any' || primitiveOf(result) !== undefined
-        ? this.plain(call, result)
-        : this.typed(call, result, `the result of ${symbol.name}`, block);
-    const head = list(
-      '(',
-      parameters.map(({ declaration }) => declaration),
-      ')',
-    );
-    return [`${propertyText(symbol.name)}: `, head, ': ', type, ' =>', group(indent([line, value])), ','];
+  /** A row of the table that runtime/kernel/plain-operators.ts reads. */
+  private row({ symbol, params, definition }: LoweredOperator): Doc {
+    const names = params.map(({ name, arity }) => quote(arity === 0 ? name : `${name}()`));
+    const result = this.resultSchema(widened(this.exported.types.resultOf(definition)));
+    const cells = [this.module.operator(symbol).name, list('[', names, ']'), ...result];
+    return [`${propertyText(symbol.name)}: [`, join(cells, ', '), '],'];
   }
 
-  private parameter(
-    owner: string,
-    parameter: OperatorParameterSymbol,
-    block: Block,
-  ): { readonly declaration: string; readonly value: string } {
-    const { module } = this;
-    const name = block.declare(parameter.name);
-    const plain = this.exported.plain();
-    const converted = (text: string): string =>
-      `${module.use('toValue')}(${text}, ${quote(`${parameter.name} of ${owner}`)})`;
-    if (parameter.arity === 0) return { declaration: `${name}: ${plain}`, value: converted(name) };
-    const inner = module.strictness
-      .ofParameter(parameter)
-      .map((isStrict) => ({ isStrict, x: block.declare('x') }));
-    const args = inner.map(({ x, isStrict }) => `${module.use('fromValue')}(${x}${isStrict ? '' : '()'})`);
-    return {
-      declaration: `${name}: (${inner.map(({ x }) => `${x}: ${plain}`).join(', ')}) => ${plain}`,
-      value: `(${inner.map(({ x }) => x).join(', ')}) => ${converted(`${name}(${args.join(', ')})`)}`,
-    };
+  private resultSchema(type: SpecType): readonly Doc[] {
+    if (type.kind === 'any') return [];
+    const primitive = primitiveOf(type);
+    if (primitive !== undefined)
+      return [this.schema({ kind: primitive === 'number' ? 'integer' : primitive })];
+    // The builders infer mutable types.
+    return [[this.schema(type), ` as ${this.module.useType('Schema')}<`, this.exported.typeOf(type), '>']];
+  }
+
+  private schema(type: SpecType, block = this.block): Doc {
+    return this.exported.schema(type, block, () => this.schemas);
   }
 
   /** A getter, because the value may read constants that only the model has. */
@@ -166,7 +149,7 @@ export class ModelFunctionEmitter {
 
   /** Converts a value by the schema of its type. */
   private typed(value: Doc, type: SpecType, place: string, block: Block): Converted {
-    const schema = this.exported.schema(type, block, () => this.schemas);
+    const schema = this.schema(type, block);
     return { type: this.exported.typeOf(type), value: callOf([schema, '.fromValue'], [value, quote(place)]) };
   }
 

@@ -6,13 +6,13 @@ import {
   defaultInitValue, differenceWith, elementAt, elementCount, emptyBag, emptySet, emptyTuple, equals,
   except, exists, fail, failAssertion, fieldOf, fromValue, greaterOrEqual, greaterThan, head, inDomain,
   interval, lazy, len, lessOrEqual, lessThan, makeFunction, makeRecord, makeSet, makeTuple, memberOf,
-  mergeWithPair, multiply, newBoundContext, notEquals, notMemberOf, recordMaker, recordShape, schema,
-  setFilter, setMap, site, subSeq, subtract, tail, toStringOf, toValue, union, unionWith,
+  mergeWithPair, multiply, newBoundContext, notEquals, notMemberOf, plainOperators, recordMaker,
+  recordShape, schema, setFilter, setMap, site, subSeq, subtract, tail, toStringOf, union, unionWith,
   withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
-  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Value, Writable,
+  MPCalModule, MPCalProcTable, Plain, Readable, Resource, Schema, Value, Writable,
 } from 'mpcal-ts/runtime/generated';
 
 /** Metadata shared by the archetypes of raftkvs1. */
@@ -324,221 +324,108 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
   const iface = withConstants(mpcalModule, constants);
   const schemas = {};
   return {
-    operators: {
-      Nil: (): number => fromValue(nil(iface)) as number,
-      ServerSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(serverSet(iface), 'the result of ServerSet'),
-      ServerRequestVoteSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverRequestVoteSet(iface),
-          'the result of ServerRequestVoteSet'
-        ),
-      ServerAppendEntriesSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverAppendEntriesSet(iface),
-          'the result of ServerAppendEntriesSet'
-        ),
-      ServerAdvanceCommitIndexSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverAdvanceCommitIndexSet(iface),
-          'the result of ServerAdvanceCommitIndexSet'
-        ),
-      ServerBecomeLeaderSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(
-          serverBecomeLeaderSet(iface),
-          'the result of ServerBecomeLeaderSet'
-        ),
-      ServerCrasherSet: (): ReadonlySet<number> | ReadonlySet<never> =>
-        schema.union(schema.subset(schema.integer), schema.subset(schema.oneOf())).fromValue(
-          serverCrasherSet(iface),
-          'the result of ServerCrasherSet'
-        ),
-      ClientSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(clientSet(iface), 'the result of ClientSet'),
-      NodeSet: (): ReadonlySet<number> =>
-        schema.subset(schema.integer).fromValue(nodeSet(iface), 'the result of NodeSet'),
-      Follower: (): string => fromValue(follower(iface)) as string,
-      Candidate: (): string => fromValue(candidate(iface)) as string,
-      Leader: (): string => fromValue(leader(iface)) as string,
-      RequestVoteRequest: (): string => fromValue(requestVoteRequest(iface)) as string,
-      RequestVoteResponse: (): string => fromValue(requestVoteResponse(iface)) as string,
-      AppendEntriesRequest: (): string => fromValue(appendEntriesRequest(iface)) as string,
-      AppendEntriesResponse: (): string => fromValue(appendEntriesResponse(iface)) as string,
-      ClientPutRequest: (): string => fromValue(clientPutRequest(iface)) as string,
-      ClientPutResponse: (): string => fromValue(clientPutResponse(iface)) as string,
-      ClientGetRequest: (): string => fromValue(clientGetRequest(iface)) as string,
-      ClientGetResponse: (): string => fromValue(clientGetResponse(iface)) as string,
-      ReadIndexRequest: (): string => fromValue(readIndexRequest(iface)) as string,
-      ReadIndexResponse: (): string => fromValue(readIndexResponse(iface)) as string,
-      Get: (): string => fromValue(get_(iface)) as string,
-      Put: (): string => fromValue(put(iface)) as string,
-      Key1: (): string => fromValue(key1(iface)) as string,
-      Key2: (): string => fromValue(key2(iface)) as string,
-      KeySet: (): ReadonlySet<'key1' | 'key2'> =>
-        schema.subset(schema.oneOf('key1', 'key2')).fromValue(keySet(iface), 'the result of KeySet'),
-      Value1: (): string => fromValue(value1(iface)) as string,
-      NoValue: (): string => fromValue(noValue(iface)) as string,
-      Lesser: (a: Plain, b: Plain): Plain =>
-        fromValue(lesser(iface, toValue(a, 'a of Lesser'), toValue(b, 'b of Lesser'))),
-      Greater: (a: Plain, b: Plain): Plain =>
-        fromValue(greater(iface, toValue(a, 'a of Greater'), toValue(b, 'b of Greater'))),
-      MinAcc: (s: Plain, e1: Plain): Plain =>
-        fromValue(minAcc(iface, toValue(s, 's of MinAcc'), toValue(e1, 'e1 of MinAcc'))),
-      MaxAcc: (s: Plain, e1: Plain): Plain =>
-        fromValue(maxAcc(iface, toValue(s, 's of MaxAcc'), toValue(e1, 'e1 of MaxAcc'))),
-      Min: (s: Plain): Plain => fromValue(min(iface, toValue(s, 's of Min'))),
-      Max: (s: Plain): Plain => fromValue(max(iface, toValue(s, 's of Max'))),
-      IsQuorum: (s: Plain): boolean => fromValue(isQuorum(iface, toValue(s, 's of IsQuorum'))) as boolean,
-      LastTerm: (xlog: Plain): Plain => fromValue(lastTerm(iface, toValue(xlog, 'xlog of LastTerm'))),
-      TermAt: (xlog: Plain, index: Plain): Plain =>
-        fromValue(termAt(iface, toValue(xlog, 'xlog of TermAt'), toValue(index, 'index of TermAt'))),
-      EntriesAfter: (xlog: Plain, prev: Plain): Plain =>
-        fromValue(entriesAfter(
-          iface,
-          toValue(xlog, 'xlog of EntriesAfter'),
-          toValue(prev, 'prev of EntriesAfter')
-        )),
-      InitialTerm: (): number => fromValue(initialTerm(iface)) as number,
-      InitialLogs: (): Plain => fromValue(initialLogs(iface)),
-      LastAgreed: (xlog: Plain, prev: Plain, entries: Plain, known: Plain): Plain =>
-        fromValue(lastAgreed(
-          iface,
-          toValue(xlog, 'xlog of LastAgreed'),
-          toValue(prev, 'prev of LastAgreed'),
-          toValue(entries, 'entries of LastAgreed'),
-          toValue(known, 'known of LastAgreed')
-        )),
-      LastOfOtherTerm: (xlog: Plain, index: Plain, term: Plain, low: Plain): Plain =>
-        fromValue(lastOfOtherTerm(
-          iface,
-          toValue(xlog, 'xlog of LastOfOtherTerm'),
-          toValue(index, 'index of LastOfOtherTerm'),
-          toValue(term, 'term of LastOfOtherTerm'),
-          toValue(low, 'low of LastOfOtherTerm')
-        )),
-      AgreementHint: (xlog: Plain, prev: Plain, low: Plain): Plain =>
-        fromValue(agreementHint(
-          iface,
-          toValue(xlog, 'xlog of AgreementHint'),
-          toValue(prev, 'prev of AgreementHint'),
-          toValue(low, 'low of AgreementHint')
-        )),
-      FindMaxAgreeIndexRec: (logLocal: Plain, i: Plain, matchIndex: Plain, index: Plain): Plain =>
-        fromValue(findMaxAgreeIndexRec(
-          iface,
-          toValue(logLocal, 'logLocal of FindMaxAgreeIndexRec'),
-          toValue(i, 'i of FindMaxAgreeIndexRec'),
-          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndexRec'),
-          toValue(index, 'index of FindMaxAgreeIndexRec')
-        )),
-      FindMaxAgreeIndex: (logLocal: Plain, i: Plain, matchIndex: Plain): Plain =>
-        fromValue(findMaxAgreeIndex(
-          iface,
-          toValue(logLocal, 'logLocal of FindMaxAgreeIndex'),
-          toValue(i, 'i of FindMaxAgreeIndex'),
-          toValue(matchIndex, 'matchIndex of FindMaxAgreeIndex')
-        )),
-      EmptyStateMachine: (): { readonly data: readonly []; readonly sessions: readonly [] } =>
-        schema.record({ data: schema.tuple(), sessions: schema.tuple() }).fromValue(
-          emptyStateMachine(iface),
-          'the result of EmptyStateMachine'
-        ),
-      IsNewRequest: (cmd: Plain, client: Plain, sessions: Plain): boolean =>
-        fromValue(isNewRequest(
-          iface,
-          toValue(cmd, 'cmd of IsNewRequest'),
-          toValue(client, 'client of IsNewRequest'),
-          toValue(sessions, 'sessions of IsNewRequest')
-        )) as boolean,
-      ApplyLogEntry: (xentry: Plain, xsm: Plain, xsmDomain: Plain): readonly [Plain, Plain]
+    operators: plainOperators(iface, {
+      Nil: [nil, [], schema.integer],
+      ServerSet: [serverSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerRequestVoteSet: [serverRequestVoteSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerAppendEntriesSet: [serverAppendEntriesSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerAdvanceCommitIndexSet: [serverAdvanceCommitIndexSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerBecomeLeaderSet: [serverBecomeLeaderSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      ServerCrasherSet: [serverCrasherSet, [], schema.union(
+        schema.subset(schema.integer),
+        schema.subset(schema.oneOf())
+      ) as Schema<ReadonlySet<number> | ReadonlySet<never>>],
+      ClientSet: [clientSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      NodeSet: [nodeSet, [], schema.subset(schema.integer) as Schema<ReadonlySet<number>>],
+      Follower: [follower, [], schema.string],
+      Candidate: [candidate, [], schema.string],
+      Leader: [leader, [], schema.string],
+      RequestVoteRequest: [requestVoteRequest, [], schema.string],
+      RequestVoteResponse: [requestVoteResponse, [], schema.string],
+      AppendEntriesRequest: [appendEntriesRequest, [], schema.string],
+      AppendEntriesResponse: [appendEntriesResponse, [], schema.string],
+      ClientPutRequest: [clientPutRequest, [], schema.string],
+      ClientPutResponse: [clientPutResponse, [], schema.string],
+      ClientGetRequest: [clientGetRequest, [], schema.string],
+      ClientGetResponse: [clientGetResponse, [], schema.string],
+      ReadIndexRequest: [readIndexRequest, [], schema.string],
+      ReadIndexResponse: [readIndexResponse, [], schema.string],
+      Get: [get_, [], schema.string],
+      Put: [put, [], schema.string],
+      Key1: [key1, [], schema.string],
+      Key2: [key2, [], schema.string],
+      KeySet: [keySet, [], schema.subset(schema.oneOf('key1', 'key2')) as Schema<ReadonlySet<'key1' | 'key2'>>],
+      Value1: [value1, [], schema.string],
+      NoValue: [noValue, [], schema.string],
+      Lesser: [lesser, ['a', 'b']],
+      Greater: [greater, ['a', 'b']],
+      MinAcc: [minAcc, ['s', 'e1']],
+      MaxAcc: [maxAcc, ['s', 'e1']],
+      Min: [min, ['s']],
+      Max: [max, ['s']],
+      IsQuorum: [isQuorum, ['s'], schema.boolean],
+      LastTerm: [lastTerm, ['xlog']],
+      TermAt: [termAt, ['xlog', 'index']],
+      EntriesAfter: [entriesAfter, ['xlog', 'prev']],
+      InitialTerm: [initialTerm, [], schema.integer],
+      InitialLogs: [initialLogs, []],
+      LastAgreed: [lastAgreed, ['xlog', 'prev', 'entries', 'known']],
+      LastOfOtherTerm: [lastOfOtherTerm, ['xlog', 'index', 'term', 'low']],
+      AgreementHint: [agreementHint, ['xlog', 'prev', 'low']],
+      FindMaxAgreeIndexRec: [findMaxAgreeIndexRec, ['logLocal', 'i', 'matchIndex', 'index']],
+      FindMaxAgreeIndex: [findMaxAgreeIndex, ['logLocal', 'i', 'matchIndex']],
+      EmptyStateMachine: [emptyStateMachine, [], schema.record({
+        data: schema.tuple(),
+        sessions: schema.tuple()
+      }) as Schema<{ readonly data: readonly []; readonly sessions: readonly [] }>],
+      IsNewRequest: [isNewRequest, ['cmd', 'client', 'sessions'], schema.boolean],
+      ApplyLogEntry: [applyLogEntry, ['xentry', 'xsm', 'xsmDomain'], schema.union(
+        schema.tuple(schema.any, schema.any),
+        schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any),
+        schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any)
+      ) as Schema<readonly [Plain, Plain]
         | readonly [{ readonly data: Plain; readonly sessions: Plain }, Plain]
-        | readonly [{ readonly data: Plain; readonly sessions: Plain }, Plain] =>
-        schema.union(
-          schema.tuple(schema.any, schema.any),
-          schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any),
-          schema.tuple(schema.record({ data: schema.any, sessions: schema.any }), schema.any)
-        ).fromValue(
-          applyLogEntry(
-            iface,
-            toValue(xentry, 'xentry of ApplyLogEntry'),
-            toValue(xsm, 'xsm of ApplyLogEntry'),
-            toValue(xsmDomain, 'xsmDomain of ApplyLogEntry')
-          ),
-          'the result of ApplyLogEntry'
-        ),
-      ApplyLog: (xlog: Plain, start: Plain, end: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(applyLog(
-          iface,
-          toValue(xlog, 'xlog of ApplyLog'),
-          toValue(start, 'start of ApplyLog'),
-          toValue(end, 'end of ApplyLog'),
-          toValue(xsm, 'xsm of ApplyLog'),
-          toValue(xsmDomain, 'xsmDomain of ApplyLog')
-        )),
-      ValueOf: (key: Plain, xsm: Plain, xsmDomain: Plain): Plain =>
-        fromValue(valueOf(
-          iface,
-          toValue(key, 'key of ValueOf'),
-          toValue(xsm, 'xsm of ValueOf'),
-          toValue(xsmDomain, 'xsmDomain of ValueOf')
-        )),
-      RequestVote: (term: Plain, xlog: Plain, source: Plain, dest: Plain): {
+        | readonly [{ readonly data: Plain; readonly sessions: Plain }, Plain]>],
+      ApplyLog: [applyLog, ['xlog', 'start', 'end', 'xsm', 'xsmDomain']],
+      ValueOf: [valueOf, ['key', 'xsm', 'xsmDomain']],
+      RequestVote: [requestVote, ['term', 'xlog', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rvq'),
+        mterm: schema.any,
+        mlastLogTerm: schema.any,
+        mlastLogIndex: schema.integer,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rvq';
         readonly mterm: Plain;
         readonly mlastLogTerm: Plain;
         readonly mlastLogIndex: number;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rvq'),
-          mterm: schema.any,
-          mlastLogTerm: schema.any,
-          mlastLogIndex: schema.integer,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          requestVote(
-            iface,
-            toValue(term, 'term of RequestVote'),
-            toValue(xlog, 'xlog of RequestVote'),
-            toValue(source, 'source of RequestVote'),
-            toValue(dest, 'dest of RequestVote')
-          ),
-          'the result of RequestVote'
-        ),
-      Vote: (term: Plain, granted: Plain, source: Plain, dest: Plain): {
+      }>],
+      Vote: [vote, ['term', 'granted', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rvp'),
+        mterm: schema.any,
+        mvoteGranted: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rvp';
         readonly mterm: Plain;
         readonly mvoteGranted: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rvp'),
-          mterm: schema.any,
-          mvoteGranted: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          vote(
-            iface,
-            toValue(term, 'term of Vote'),
-            toValue(granted, 'granted of Vote'),
-            toValue(source, 'source of Vote'),
-            toValue(dest, 'dest of Vote')
-          ),
-          'the result of Vote'
-        ),
-      AppendEntries: (
-        term: Plain,
-        xlog: Plain,
-        prev: Plain,
-        entries: Plain,
-        committed: Plain,
-        source: Plain,
-        dest: Plain
-      ): {
+      }>],
+      AppendEntries: [appendEntries, ['term', 'xlog', 'prev', 'entries', 'committed', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('apq'),
+        mterm: schema.any,
+        mprevLogIndex: schema.any,
+        mprevLogTerm: schema.any,
+        mentries: schema.any,
+        mcommitIndex: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'apq';
         readonly mterm: Plain;
         readonly mprevLogIndex: Plain;
@@ -547,37 +434,16 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mcommitIndex: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('apq'),
-          mterm: schema.any,
-          mprevLogIndex: schema.any,
-          mprevLogTerm: schema.any,
-          mentries: schema.any,
-          mcommitIndex: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          appendEntries(
-            iface,
-            toValue(term, 'term of AppendEntries'),
-            toValue(xlog, 'xlog of AppendEntries'),
-            toValue(prev, 'prev of AppendEntries'),
-            toValue(entries, 'entries of AppendEntries'),
-            toValue(committed, 'committed of AppendEntries'),
-            toValue(source, 'source of AppendEntries'),
-            toValue(dest, 'dest of AppendEntries')
-          ),
-          'the result of AppendEntries'
-        ),
-      AppendEntriesAnswer: (
-        term: Plain,
-        success: Plain,
-        match: Plain,
-        prev: Plain,
-        source: Plain,
-        dest: Plain
-      ): {
+      }>],
+      AppendEntriesAnswer: [appendEntriesAnswer, ['term', 'success', 'match', 'prev', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('app'),
+        mterm: schema.any,
+        msuccess: schema.any,
+        mmatchIndex: schema.any,
+        mprevLogIndex: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'app';
         readonly mterm: Plain;
         readonly msuccess: Plain;
@@ -585,74 +451,45 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mprevLogIndex: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('app'),
-          mterm: schema.any,
-          msuccess: schema.any,
-          mmatchIndex: schema.any,
-          mprevLogIndex: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          appendEntriesAnswer(
-            iface,
-            toValue(term, 'term of AppendEntriesAnswer'),
-            toValue(success, 'success of AppendEntriesAnswer'),
-            toValue(match, 'match of AppendEntriesAnswer'),
-            toValue(prev, 'prev of AppendEntriesAnswer'),
-            toValue(source, 'source of AppendEntriesAnswer'),
-            toValue(dest, 'dest of AppendEntriesAnswer')
-          ),
-          'the result of AppendEntriesAnswer'
-        ),
-      ReadIndex: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+      }>],
+      ReadIndex: [readIndex, ['term', 'round', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('riq'),
+        mterm: schema.any,
+        mround: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'riq';
         readonly mterm: Plain;
         readonly mround: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('riq'),
-          mterm: schema.any,
-          mround: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          readIndex(
-            iface,
-            toValue(term, 'term of ReadIndex'),
-            toValue(round, 'round of ReadIndex'),
-            toValue(source, 'source of ReadIndex'),
-            toValue(dest, 'dest of ReadIndex')
-          ),
-          'the result of ReadIndex'
-        ),
-      ReadIndexAnswer: (term: Plain, round: Plain, source: Plain, dest: Plain): {
+      }>],
+      ReadIndexAnswer: [readIndexAnswer, ['term', 'round', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('rip'),
+        mterm: schema.any,
+        mround: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'rip';
         readonly mterm: Plain;
         readonly mround: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('rip'),
-          mterm: schema.any,
-          mround: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          readIndexAnswer(
-            iface,
-            toValue(term, 'term of ReadIndexAnswer'),
-            toValue(round, 'round of ReadIndexAnswer'),
-            toValue(source, 'source of ReadIndexAnswer'),
-            toValue(dest, 'dest of ReadIndexAnswer')
-          ),
-          'the result of ReadIndexAnswer'
-        ),
-      ClientRequest: (req: Plain, idx: Plain, source: Plain, dest: Plain): {
+      }>],
+      ClientRequest: [clientRequest, ['req', 'idx', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('cpq', 'cgq'),
+        mcmd: schema.record({
+          session: schema.any,
+          idx: schema.any,
+          type: schema.any,
+          key: schema.any,
+          value: schema.any
+        }),
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'cpq' | 'cgq';
         readonly mcmd: {
           readonly session: Plain;
@@ -663,37 +500,21 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         };
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('cpq', 'cgq'),
-          mcmd: schema.record({
-            session: schema.any,
-            idx: schema.any,
-            type: schema.any,
-            key: schema.any,
-            value: schema.any
-          }),
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          clientRequest(
-            iface,
-            toValue(req, 'req of ClientRequest'),
-            toValue(idx, 'idx of ClientRequest'),
-            toValue(source, 'source of ClientRequest'),
-            toValue(dest, 'dest of ClientRequest')
-          ),
-          'the result of ClientRequest'
-        ),
-      ClientResponse: (
-        cmd: Plain,
-        success: Plain,
-        value: Plain,
-        ok: Plain,
-        hint: Plain,
-        source: Plain,
-        dest: Plain
-      ): {
+      }>],
+      ClientResponse: [clientResponse, ['cmd', 'success', 'value', 'ok', 'hint', 'source', 'dest'], schema.record({
+        mtype: schema.oneOf('cpp', 'cgp'),
+        msuccess: schema.any,
+        mresponse: schema.record({
+          session: schema.any,
+          idx: schema.any,
+          key: schema.any,
+          value: schema.any,
+          ok: schema.any
+        }),
+        mleaderHint: schema.any,
+        msource: schema.any,
+        mdest: schema.any
+      }) as Schema<{
         readonly mtype: 'cpp' | 'cgp';
         readonly msuccess: Plain;
         readonly mresponse: {
@@ -706,36 +527,10 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly mleaderHint: Plain;
         readonly msource: Plain;
         readonly mdest: Plain
-      } =>
-        schema.record({
-          mtype: schema.oneOf('cpp', 'cgp'),
-          msuccess: schema.any,
-          mresponse: schema.record({
-            session: schema.any,
-            idx: schema.any,
-            key: schema.any,
-            value: schema.any,
-            ok: schema.any
-          }),
-          mleaderHint: schema.any,
-          msource: schema.any,
-          mdest: schema.any
-        }).fromValue(
-          clientResponse(
-            iface,
-            toValue(cmd, 'cmd of ClientResponse'),
-            toValue(success, 'success of ClientResponse'),
-            toValue(value, 'value of ClientResponse'),
-            toValue(ok, 'ok of ClientResponse'),
-            toValue(hint, 'hint of ClientResponse'),
-            toValue(source, 'source of ClientResponse'),
-            toValue(dest, 'dest of ClientResponse')
-          ),
-          'the result of ClientResponse'
-        ),
-      DivergedTerm: (): number => fromValue(divergedTerm(iface)) as number,
-      DivergedLogs: (): Plain => fromValue(divergedLogs(iface)),
-    },
+      }>],
+      DivergedTerm: [divergedTerm, [], schema.integer],
+      DivergedLogs: [divergedLogs, []],
+    }),
     initial: {
       get network(): Plain {
         return fromValue(makeFunction(

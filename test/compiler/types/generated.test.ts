@@ -273,11 +273,25 @@ describe('model(constants)', () => {
       ['[n \\in 1..2 |-> n]', 'Plain', [1, 2]],
     ] as const;
     const definitions = results.map(([body], row) => `R${row} == ${body}`).join('\n');
-    const before = `CONSTANT Of \\* @values Of: [STRING -> Nat]\n${definitions}`;
+    const before = `CONSTANT Of \\* @values Of: [STRING -> Nat]\n${definitions}
+Sum(a, b) == a + b
+Either(f(_, _), a) == f(a, a + 1)`;
     const text = spec('archetype A() { a: skip }', { before });
     const { operators } = (load(text)['model'] as Model)({ Of: { a: 1 } });
-    const types = [...typescriptOf(text).matchAll(/R\d: \(\): (.*?) =>/g)].map((match) => match[1]);
-    expect(results.map(([body], row) => [body, types[row], operators[`R${row}`]?.()])).toEqual(results);
+    expect(results.map((_, row) => operators[`R${row}`]?.())).toEqual(results.map((result) => result[2]));
+    const signatures = [
+      ...results.map(([, type], row) => [`R${row}`, `() => ${type}`]),
+      ['Sum', '(a: Plain, b: Plain) => number'],
+      ['Either', '(f: (x: Plain, y: Plain) => Plain, a: Plain) => Plain'],
+    ];
+    const program = `${typescriptOf(text)}
+type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
+type Operators = ReturnType<typeof model>['operators'];
+export const same: true[] = [${signatures.map(([name, type]) => `true as Same<Operators['${name}'], ${type}>`).join(',\n')}];`;
+    expect(typeErrorsOf(program)).toEqual([]);
+    expect(operators['Either']?.((x: number, y: number) => x + y, 2)).toBe(5);
+    expect(() => operators['Either']?.(() => 1.5, 2)).toThrow('f of Either: the value is 1.5');
+    expect(() => operators['Sum']?.(1)).toThrow('b of Sum');
   });
 
   it('gives the initial values that are certain, in the form of their types', () => {
