@@ -75,9 +75,10 @@ export function tune(socket: Socket): Socket {
 
 /** The option with which a dialled socket passes its input to `receive`. */
 export function readingInto(receive: (bytes: Uint8Array) => void): { readonly onread: OnReadOpts } {
-  const callback = (length: number): boolean => {
+  // Bun passes a buffer of its own.
+  const callback = (length: number, filled: Uint8Array): boolean => {
     const bytes = Buffer.allocUnsafe(length);
-    bytes.set(new Uint8Array(readMemory, 0, length));
+    bytes.set(filled.subarray(0, length));
     receive(bytes);
     return true;
   };

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { nodeEnvironment } from '../../../runtime/kernel/node-environment.ts';
 import { startHub } from '../../../runtime/net/index.ts';
 import type { Hub, HubOptions } from '../../../runtime/net/index.ts';
+import { readingInto } from '../../../runtime/net/tcp-transport.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import { until } from '../../../runtime/testing/index.ts';
 import { TextInbox, channelOptions, sendText, texts } from './hub-world.ts';
@@ -179,4 +180,10 @@ describe('over TCP', () => {
     inbox.consume(11);
     await until(() => inbox.texts.length === 22);
   });
+});
+
+it('a dialled socket reads from the buffer that it is handed, which under Bun is not its own', () => {
+  const received: number[] = [];
+  readingInto((bytes) => received.push(...bytes)).onread.callback(2, Uint8Array.of(7, 8, 9));
+  expect(received).toEqual([7, 8]);
 });
