@@ -9,6 +9,7 @@ import {
 } from 'vscode-languageserver';
 import type { ClientCapabilities, Connection, ServerCapabilities } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
+import { hoverFor, offeredTo, outlineFor } from './plain-forms.ts';
 import { Refusal } from './refusal.ts';
 import { LanguageService } from './service.ts';
 import type { Files } from './workspace.ts';
@@ -57,7 +58,7 @@ export function startServer(connection: Connection, files: Files, modulePath: re
 
   connection.onInitialize((params) => {
     client = params.capabilities;
-    return { capabilities, serverInfo: { name: 'mpcal-ts' } };
+    return { capabilities: offeredTo(client, capabilities), serverInfo: { name: 'mpcal-ts' } };
   });
   connection.onInitialized(() => {
     if (client.workspace?.didChangeWatchedFiles?.dynamicRegistration !== true) return;
@@ -76,14 +77,20 @@ export function startServer(connection: Connection, files: Files, modulePath: re
     publishSoon();
   });
 
-  connection.onCodeAction(answer((uri, { range }) => service.quickFixes(uri, range)));
+  connection.onCodeAction(
+    answer((uri, { range, context }) =>
+      context.only?.some((kind) => kind === '' || kind === 'quickfix') === false
+        ? []
+        : service.quickFixes(uri, range),
+    ),
+  );
   connection.onDefinition(answer((uri, { position }) => service.definition(uri, position)));
   connection.onReferences(
     answer((uri, { position, context }) => service.references(uri, position, context.includeDeclaration)),
   );
   connection.onDocumentHighlight(answer((uri, { position }) => service.highlights(uri, position)));
-  connection.onHover(answer((uri, { position }) => service.hover(uri, position) ?? null));
-  connection.onDocumentSymbol(answer((uri) => service.outline(uri)));
+  connection.onHover(answer((uri, { position }) => hoverFor(client, service.hover(uri, position))));
+  connection.onDocumentSymbol(answer((uri) => outlineFor(client, uri, service.outline(uri))));
   connection.onCompletion(answer((uri, { position }) => service.completions(uri, position)));
   connection.onPrepareRename(answer((uri, { position }) => service.prepareRename(uri, position)));
   connection.onRenameRequest(

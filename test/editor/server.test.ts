@@ -61,6 +61,48 @@ describe('mpcal-ts lsp', () => {
     expect(await once(server, 'exit')).toEqual([0, null]);
   });
 
+  const rich = {
+    hover: { contentFormat: ['markdown'] },
+    documentSymbol: { hierarchicalDocumentSymbolSupport: true },
+    codeAction: { codeActionLiteralSupport: { codeActionKind: { valueSet: [] } } },
+    rename: { prepareSupport: true },
+  };
+  it.each([
+    {
+      announced: {},
+      offered: { codeActionProvider: false, renameProvider: true },
+      contents: { kind: 'plaintext', value: 'Limit == {3} \\ {}\n\nOperator of module M\n\nA *small* set' },
+      symbols: [{ name: 'M' }, { name: 'Limit', containerName: 'M' }, { name: 'A', location: {} }],
+    },
+    {
+      announced: rich,
+      offered: { codeActionProvider: {}, renameProvider: { prepareProvider: true } },
+      contents: { kind: 'markdown' },
+      symbols: [{ name: 'M', children: [{ name: 'Limit' }, { name: 'A' }] }],
+    },
+  ])('answers in the forms that the client announces: $contents.kind', async (expected) => {
+    const server = spawn(process.execPath, [main, 'lsp', '--stdio']);
+    onTestFinished(() => void server.kill());
+    const client = createMessageConnection(server.stdout, server.stdin);
+    client.listen();
+    const capabilities = { textDocument: expected.announced };
+    expect(await client.sendRequest('initialize', { processId: null, capabilities })).toMatchObject({
+      capabilities: expected.offered,
+    });
+    const text = module('M', 'Limit == {3} \\ {} \\* A *small* set\nA == Limti');
+    const textDocument = { uri: 'untitled:M.tla', version: 1, languageId: '', text };
+    void client.sendNotification('textDocument/didOpen', { textDocument });
+    const ask = (method: string, params = {}): Promise<unknown> =>
+      client.sendRequest(`textDocument/${method}`, { textDocument, ...params });
+    const [start, end] = [1, 2].map((line) => ({ line, character: 1 }));
+    expect(await ask('hover', { position: start })).toMatchObject({ contents: expected.contents });
+    expect(await ask('documentSymbol')).toMatchObject(expected.symbols);
+    const fixes = (only: string[]): Promise<unknown> =>
+      ask('codeAction', { range: { start, end }, context: { diagnostics: [], only } });
+    expect(await fixes(['quickfix'])).toHaveLength(1);
+    expect(await fixes(['source.organizeImports'])).toEqual([]);
+  });
+
   it('is in no script that other verbs load', () => {
     const hasServer = (name: string): boolean =>
       readFileSync(join(main, '../../programs', name), 'utf8').includes('textDocument/');
