@@ -1,4 +1,3 @@
-import type { TlaTuple } from '../../runtime/tla/index.ts';
 import { toTlaString } from '../../runtime/tla/index.ts';
 import { callText, elementChange } from '../trace/index.ts';
 import type { Change } from '../trace/index.ts';
@@ -18,12 +17,8 @@ export function boxChanges(change: Change): readonly BoxChange[] {
   const isLong = Math.max(old.length, now.length) > shortText;
   const elements = isLong ? elementChange(change) : undefined;
   // "Gains" and "loses" name no position, so they suit only a sequence that changes as a queue does.
-  const { starts, removed = [], added = [] } = elements ?? {};
-  const isQueue =
-    starts === undefined ||
-    ((removed.length === 0 || starts[0] === 0) &&
-      (added.length === 0 || (starts[1] + removed.length === (before as TlaTuple).length && starts[1] > 0)));
-  if (elements === undefined || !isQueue) return [[path, '=', now, old]];
+  if (elements === undefined || elements.isQueue === false) return [[path, '=', now, old]];
+  const { removed, added } = elements;
   return [
     ...removed.map((element): BoxChange => [path, '-', toTlaString(element)]),
     ...added.map((element): BoxChange => [path, '+', toTlaString(element)]),

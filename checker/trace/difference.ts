@@ -51,20 +51,17 @@ function comparable(f: TlaFunctionLike, g: TlaFunctionLike): boolean {
   if (!Number.isFinite(f.size) || !Number.isFinite(g.size)) return false;
   // Elements may have shifted in a sequence that changed length, so it is shown whole.
   if (f instanceof TlaTuple || g instanceof TlaTuple) {
-    return f instanceof TlaTuple && g instanceof TlaTuple && f.length === g.length && !hasMovedUp(f, g);
+    return f instanceof TlaTuple && g instanceof TlaTuple && f.length === g.length && !hasShifted(f, g);
   }
   for (let i = 0; i < f.size; i++) if (g.get(f.keyAt(i)) !== undefined) return true;
   return false;
 }
 
-/** True for `Append(Tail(f), e)`, if that changes more elements than the two that it removes and adds. */
-function hasMovedUp(f: TlaTuple, g: TlaTuple): boolean {
+/** True if a few elements were removed and added, and that moved many others, as in `Append(Tail(f), e)`. */
+function hasShifted(f: TlaTuple, g: TlaTuple): boolean {
   const [old, now] = [f.toArray(), g.toArray()];
-  return (
-    old.length === now.length &&
-    old.every((one, at) => at === 0 || sameValue(one, now[at - 1] as Value)) &&
-    old.filter((one, at) => !sameValue(one, now[at] as Value)).length > 3
-  );
+  const changed = old.filter((one, at) => !sameValue(one, now[at] as Value)).length;
+  return changed > 3 && edited(old, now, Math.min(changed / 2, mostEdits)) !== undefined;
 }
 
 function collectArguments(path: string, f: TlaFunctionLike, g: TlaFunctionLike, changes: Change[]): void {
@@ -102,37 +99,62 @@ export function isListable(value: Value | undefined): value is TlaSet {
 interface Elements {
   readonly removed: readonly Value[];
   readonly added: readonly Value[];
-  /** In a sequence, the number of elements before the removed ones, and before the added ones. */
-  readonly starts?: readonly [removed: number, added: number];
+  /** Set for a sequence: the index of each removed element in the old one, and of each added element in the new one. */
+  readonly indices?: readonly [removed: readonly number[], added: readonly number[]];
+  /** True if a sequence lost elements only at its front, and gained some only at its end. */
+  readonly isQueue?: boolean;
 }
 
+/** The search for the edits of a sequence takes time in proportion to their number and its length. */
+const mostEdits = 200;
+
 /**
- * The elements that a set or a sequence lost and gained. Undefined for other values, and if a set keeps none. It does not
- * use TLA+'s `\`, which fails if the old elements cannot be compared with the new ones.
+ * The elements that a set or a sequence lost and gained. Undefined for other values, if a set keeps none, and if a
+ * sequence changed too much. It does not use TLA+'s `\`, which fails if the old and new elements are not comparable.
  */
 export function elementChange({ before, after }: Change): Elements | undefined {
   if (before instanceof TlaTuple && after instanceof TlaTuple)
-    return hasMovedUp(before, after)
-      ? { removed: [before.valueAt(0)], added: after.toArray().slice(-1), starts: [0, after.length - 1] }
-      : spliced(before.toArray(), after.toArray());
+    return edited(before.toArray(), after.toArray(), mostEdits);
   if (!isListable(before) || !isListable(after)) return undefined;
   const removed = missingFrom(after.toArray(), before.toArray());
   if (removed.length === before.size) return undefined;
   return { removed, added: missingFrom(before.toArray(), after.toArray()) };
 }
 
-/** The elements between the common start and the common end of two sequences. */
-function spliced(old: readonly Value[], now: readonly Value[]): Elements {
-  const most = Math.min(old.length, now.length);
-  let [start, end] = [0, 0];
-  // Equal elements make several answers right. A queue loses its oldest.
-  const isTail =
-    now.length < old.length && now.every((one, at) => sameValue(one, old.at(at - most) as Value));
-  if (isTail) return { removed: old.slice(0, old.length - most), added: [], starts: [0, 0] };
-  while (start < most && sameValue(old[start] as Value, now[start] as Value)) start++;
-  while (start + end < most && sameValue(old.at(-1 - end) as Value, now.at(-1 - end) as Value)) end++;
-  const [removed, added] = [old.slice(start, old.length - end), now.slice(start, now.length - end)];
-  return { removed, added, starts: [start, start] };
+/** The fewest removals and additions that turn one sequence into another, by Myers' algorithm. */
+function edited(old: readonly Value[], now: readonly Value[], most: number): Elements | undefined {
+  /** It has turned the first `x` old elements into the first `y` new ones. */
+  type Script = {
+    x: number;
+    y: number;
+    readonly lost: readonly number[];
+    readonly gained: readonly number[];
+  };
+  const isKept = (x: number, y: number): boolean =>
+    x < old.length && y < now.length && sameValue(old[x] as Value, now[y] as Value);
+  // The furthest script for each number of removals.
+  let scripts: Script[] = [{ x: 0, y: 0, lost: [], gained: [] }];
+  for (let edits = 0; edits <= most; edits++) {
+    for (const script of scripts) for (; isKept(script.x, script.y); script.y++) script.x++;
+    const done = scripts.find(({ x, y }) => x === old.length && y === now.length);
+    if (done !== undefined) {
+      const { length } = done.lost;
+      // Equal elements make several answers right. Prefer that of a queue.
+      const isReplaced = length > 0 && length === old.length && now.length > 0;
+      const isQueue = !isReplaced && old.every((_, x) => x < length || isKept(x, x - length));
+      const lost = isQueue ? [...done.lost.keys()] : done.lost;
+      const gained = isQueue ? done.gained.map((_, at) => old.length - length + at) : done.gained;
+      const [removed, added] = [lost.map((x) => old[x] as Value), gained.map((y) => now[y] as Value)];
+      return { removed, added, indices: [lost, gained], isQueue };
+    }
+    scripts = [...scripts, undefined].map((adding, at, all) => {
+      const removing = all[at - 1] as Script;
+      return adding !== undefined && (at === 0 || adding.x > removing.x)
+        ? { ...adding, y: adding.y + 1, gained: [...adding.gained, adding.y] }
+        : { ...removing, x: removing.x + 1, lost: [...removing.lost, removing.x] };
+    });
+  }
+  return undefined;
 }
 
 /** The `elements` that are not among `others`. Both are sorted. */

@@ -1,5 +1,5 @@
 import { unlessStepFails } from '../model/index.ts';
-import type { DecisivePart } from '../model/machine/explanation.ts';
+import type { DecisivePart, NamedValue } from '../model/machine/explanation.ts';
 import type { Alternative, Formula, Model, State, StepFairness } from '../model/index.ts';
 import { areAllFaults, movesBy, possibleMoves } from './moves.ts';
 import { sameState } from './states.ts';
@@ -18,22 +18,26 @@ export function holdsOn(formula: Formula, lasso: Lasso): boolean {
 
 /**
  * The conjunct of a violated formula that the behaviour violates, with the elements that its quantifiers picked.
- * Undefined if that is the whole formula.
+ * Under a negation, it is a disjunct that holds. Undefined if that is the whole formula.
  */
 export function falsePartOn(formula: Formula, lasso: Lasso): DecisivePart | undefined {
-  const way: Formula[] = [];
-  let [position, chosen] = [0, 0];
-  const falseFrom = (part: Formula, first: number): number => truths(part, lasso).indexOf(false, first);
+  const bound: NamedValue[] = [];
+  let [position, value] = [0, false];
+  let chosen: Omit<DecisivePart, 'values'> | undefined;
+  const nextFrom = (part: Formula, first: number): number => truths(part, lasso).indexOf(value, first);
   for (let part: Formula | undefined = formula; part !== undefined;) {
-    way.push(part);
-    if (way.at(-2)?.kind === 'and') chosen = way.length;
-    if (part.kind === 'always') position = falseFrom(part.operand, Math.min(position, lasso.backTo));
-    if (part.kind === 'and')
-      part = part.operands.find((operand) => falseFrom(operand, position) === position);
-    else part = part.kind === 'always' ? part.operand : part.kind === 'implies' ? part.right : undefined;
+    bound.push(...(part.bound ?? []));
+    if (part.kind === 'not') [part, value] = [part.operand, !value];
+    else if (part.kind === 'implies' && !value) part = part.right;
+    else if ('operands' in part && part.kind === (value ? 'or' : 'and')) {
+      part = part.operands.find((operand) => nextFrom(operand, position) === position);
+      chosen = part?.span && { span: part.span, value };
+    } else if ('operand' in part && part.kind === (value ? 'eventually' : 'always')) {
+      part = part.operand;
+      position = nextFrom(part, Math.min(position, lasso.backTo));
+    } else break;
   }
-  const span = way[chosen - 1]?.span;
-  return span && { span, value: false, values: way.flatMap(({ bound = [] }) => bound) };
+  return chosen && { ...chosen, values: bound };
 }
 
 /** The truth value of a formula at each position of the behaviour. */

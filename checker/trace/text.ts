@@ -147,18 +147,16 @@ function changeText(change: Change, painter: Painter): string {
   if (after === undefined) return `${path}: removed ${old(before)}`;
   const [from, to] = [toTlaString(before), toTlaString(after)];
   const isShort = path.length + from.length + to.length + 8 <= columns;
-  const { removed = [], added = [], starts } = elementChange(change) ?? {};
+  const { removed = [], added = [], indices } = elementChange(change) ?? {};
   const count = removed.length + added.length;
   const isFew =
-    starts === undefined
-      ? count < smallSet && sizeOf(before) > smallSet
-      : !isShort && count <= Math.max(sizeOf(before), sizeOf(after)) / 2;
+    (indices === undefined && count < smallSet && sizeOf(before) > smallSet) ||
+    (!isShort && count <= Math.max(sizeOf(before), sizeOf(after)) / 2);
   if (count > 0 && isFew) {
-    const at = (offset: number, start?: number): string =>
-      start === undefined ? '' : ` at ${start + offset + 1}`;
+    const at = (index: number | undefined): string => (index === undefined ? '' : ` at ${index + 1}`);
     const parts = [
-      ...removed.map((value, offset) => `without ${old(value)}${at(offset, starts?.[0])}`),
-      ...added.map((value, offset) => `with ${current(value)}${at(offset, starts?.[1])}`),
+      ...removed.map((value, nth) => `without ${old(value)}${at(indices?.[0][nth])}`),
+      ...added.map((value, nth) => `with ${current(value)}${at(indices?.[1][nth])}`),
     ];
     return `${path}: now ${parts.join(count < smallSet ? ', ' : ',\n    ')}`;
   }

@@ -129,13 +129,20 @@ it.each([
   ['Tail(q)', 'q: now without 1 at 1'],
   ['Append(Tail(q), 0)', 'q: now without 1 at 1, with 0 at 30'],
   ['SubSeq(q, 1, 9) \\o SubSeq(q, 11, 30)', 'q: now without 10 at 10'],
+  ['<<0>> \\o SubSeq(q, 1, 29)', 'q: now without 30 at 30, with 0 at 1'],
+  ['SelectSeq(q, LAMBDA i : i \\notin {2, 29})', 'q: now without 2 at 2, without 29 at 29'],
+  ['Tail(q) \\o <<1, 1>>', 'q: now without 1 at 1,\n    with 1 at 30,\n    with 1 at 31'],
 ])('the terminal shows only what %s changes in a long sequence', async (next, line) => {
   const spec = textsOf(
     `VARIABLE q Init == q = [i \\in 1..30 |-> i] Next == q' = ${next} Same == q = [i \\in 1..30 |-> i]`,
     'INIT Init NEXT Next INVARIANT Same',
   );
   const found = (await checkModel(prepareModel(spec).value as PreparedModel)).report.trace as Trace;
-  expect(renderTrace(found).trimEnd().split('\n').at(-1)).toBe(`  ${line}`);
+  expect(
+    renderTrace(found)
+      .trimEnd()
+      .slice(-line.length - 3),
+  ).toBe(`\n  ${line}`);
 });
 
 const long = `"${'a'.repeat(40)}"`;
@@ -143,6 +150,8 @@ it.each([
   [`{${long}, "b"}`, `{${long}, "c"}`, '- "b", + "c"'],
   [`<<${long}>>`, `<<${long}, 1>>`, '+ 1'],
   [`<<1, ${long}>>`, `<<${long}>>`, '- 1'],
+  [`<<1, 1, ${long}>>`, `<<1, ${long}, ${long}, 2>>`, `- 1, + ${long}, + 2`],
+  [`<<${long}>>`, '<<1>>', '= <<1>>'],
   [`<<${long}, 1>>`, `<<${long}>>`, `= <<${long}>>`],
 ])('describes the change from %s to %s', (before, after, text) => {
   const changes = boxChanges({ path: 'q', before: parseTlaValue(before), after: parseTlaValue(after) });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { differences } from '../../../checker/trace/index.ts';
-import { exceptPath, parseTlaValue, sameValue, toTlaString } from '../../../runtime/index.ts';
+import { differences, elementChange } from '../../../checker/trace/index.ts';
+import { exceptPath, makeTuple, parseTlaValue, sameValue, toTlaString } from '../../../runtime/index.ts';
 import type { Value } from '../../../runtime/index.ts';
 
 function changed(before: string, after: string): readonly string[] {
@@ -55,4 +55,27 @@ describe('the difference of two states', () => {
       { seed: 11, numRuns: 200 },
     );
   });
+});
+
+it('the edits of a sequence keep a longest common subsequence', () => {
+  const longest = (a: readonly number[], b: readonly number[]): number => {
+    if (a.length === 0 || b.length === 0) return 0;
+    if (a[0] === b[0]) return 1 + longest(a.slice(1), b.slice(1));
+    return Math.max(longest(a.slice(1), b), longest(a, b.slice(1)));
+  };
+  const sequence = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 8 });
+  fc.assert(
+    fc.property(sequence, sequence, (old, now) => {
+      const change = elementChange({ path: 'q', before: makeTuple(...old), after: makeTuple(...now) });
+      const [lost = [], gained = []] = change?.indices ?? [];
+      const kept = old.filter((_, at) => !lost.includes(at));
+      expect(now.filter((_, at) => !gained.includes(at))).toEqual(kept);
+      expect(kept).toHaveLength(longest(old, now));
+      expect([change?.removed, change?.added]).toEqual([
+        lost.map((at) => old[at]),
+        gained.map((at) => now[at]),
+      ]);
+    }),
+    { seed: 11, numRuns: 1000 },
+  );
 });
