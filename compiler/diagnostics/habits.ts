@@ -147,7 +147,7 @@ function endOfLine(text: string, from: number, lines: number): number {
 }
 
 function habitIn({ code, severity, message, span }: Diagnostic): Habit | undefined {
-  if (severity !== 'error' || !causedByHabits.has(code)) return undefined;
+  if (severity !== 'error' || !causedByHabits.has(code) || message.includes(' until line ')) return undefined;
   const { text } = span.source;
   const lineStart = text.lastIndexOf('\n', span.start - 1) + 1;
   const lineEnd = text.indexOf('\n', span.start);

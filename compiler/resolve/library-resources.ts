@@ -91,8 +91,9 @@ ${crdtModel.definitions}`;
 
 const mailboxes = ['unread', 'NewMailboxes(ids), and map it with [_]'] as const;
 
-/** For a macro whose variable is a record: a field of that record, and the way to create it. */
+/** For a macro: a field of its variable, or '' if that is a sequence, and the way to create it. */
 export const resourceStates: Readonly<Record<string, readonly [field: string, initial: string]>> = {
+  ...{ OutputChannel: ['', '<<>>'], SingleOutputChannel: ['', '<<>>'] },
   ...{ TcpMailbox: mailboxes, RelaxedMailbox: mailboxes, MailboxLength: mailboxes },
   ...{ Timer: ['expired', 'NewTimer'], ElectionTimer: ['expired', 'NewTimer'] },
   Endpoint: ['calls', 'NewEndpoint(requests, most)'],

@@ -258,8 +258,7 @@ export class AlgorithmGrammar extends StatementGrammar {
         // To pcal.trans, `{` and `macro` continue an expression.
         const runsOn = variable.initial !== undefined && (this.next(t.LeftBrace) || this.next(t.MacroWord));
         const isJoined = runsOn || (this.next(t.Identifier) && !this.atLabel());
-        if (!this.RECORDING_PHASE && isJoined && !this.isDamaged)
-          this.refused(this.ahead(-1), 'pcal.trans requires a `;` after this variable.', 'Add the `;`.');
+        if (!this.RECORDING_PHASE && isJoined) this.refusedWithoutSemicolon('variable');
         this.OPTION(() =>
           this.OR([{ ALT: () => this.CONSUME(t.Semicolon) }, { ALT: () => this.CONSUME(t.Comma) }]),
         );

@@ -1,5 +1,5 @@
 import { errorAt, warningAt } from '../diagnostics/index.ts';
-import type { Diagnostic, DiagnosticDetails, RelatedSpan } from '../diagnostics/index.ts';
+import type { Diagnostic, DiagnosticDetails, Fix, RelatedSpan } from '../diagnostics/index.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import { EmbeddedActionsParser, isRecognitionException, tokenMatcher } from './chevrotain.ts';
@@ -189,9 +189,9 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
   }
 
   /** Warns about syntax that this parser accepts and pcal.trans rejects. */
-  protected refused(at: Token | Span, message: string, hint: string): void {
+  protected refused(at: Token | Span, message: string, hint: string, fix?: Fix): void {
     const span = 'image' in at ? this.name(at).span : at;
-    if (this.isForTranslator) this.diagnostics.push(warningAt('MP908', span, message, { hint }));
+    if (this.isForTranslator) this.diagnostics.push(warningAt('MP908', span, message, { hint, fix }));
   }
 
   private reportHere(diagnostic: () => Diagnostic): void {

@@ -12,6 +12,7 @@ import {
   Identifier,
   InvalidText,
   keywordType,
+  moduleSpellings,
   NumberSet,
   OperatorToken,
   statementSpellings,
@@ -94,7 +95,9 @@ export function readTokens(source: Source, window: Window, vocabulary: Vocabular
 
 /** Reports a keyword that is written as a label, and reads it as a name so that no further error follows. */
 function readReservedLabels(tokens: readonly Token[], source: Source, diagnostics: Diagnostic[]): void {
-  const reserved = new Set(statementSpellings());
+  // A value may come before a colon: `{TRUE : x \in S}`.
+  const words = [...statementSpellings(), ...moduleSpellings()];
+  const reserved = new Set(words.filter((word) => !/^(?:TRUE|FALSE|BOOLEAN|STRING)$/.test(word)));
   const isKeyword = (token: Token): boolean => reserved.has(token.image) && !tokenMatcher(token, Identifier);
   // A field may have any name: `[end : Nat]`, `\A x \in r.end : P`.
   const labels = tokens.filter(

@@ -209,8 +209,16 @@ export abstract class StatementRecovery extends GrammarBase {
     }
     if (this.atSequenceEnd()) return;
     const last = this.ahead(-1);
-    if (this.braces && last.tokenType === t.RightBrace && compound.has(statement.kind)) return;
-    this.reportMissingSemicolon(last);
+    if (!this.braces || last.tokenType !== t.RightBrace || !compound.has(statement.kind))
+      this.reportMissingSemicolon(last);
+    else if (!this.next(t.LeftBrace)) this.refusedWithoutSemicolon('block');
+  }
+
+  protected refusedWithoutSemicolon(what: string): void {
+    if (this.isDamaged) return;
+    const { span } = this.name(this.ahead(-1));
+    const fix = insertAfter(span, ';', 'Insert ;');
+    this.refused(span, `pcal.trans requires a \`;\` after this ${what}.`, 'Add the `;`.', fix);
   }
 
   private reportMissingSemicolon(last: Token): void {

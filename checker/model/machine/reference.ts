@@ -220,7 +220,10 @@ export class MappedReference implements Reference {
           index,
         ]);
     }
-    if (value instanceof TlaRecord && value.get(field) !== undefined) throw error;
+    if (
+      value instanceof TlaRecord ? value.get(field) !== undefined : field === '' && value instanceof TlaTuple
+    )
+      throw error;
     return refuse(`${this.nameAt(indices)} is {0}, which ${this.macro} cannot use.`, [value]);
   }
 

@@ -21,6 +21,8 @@ describe('syntax that pcal.trans rejects', () => {
       'procedure',
     ],
     ['variables without a separator', '{ variables m n; { a: n := m } }', 'm'],
+    ['a statement directly after a block', '{ { a: if (TRUE) { skip } skip } }', '}'],
+    ['a label directly after a block', '{ { a: while (FALSE) { skip } b: skip } }', '}'],
     ['a comma before the semicolon after variables', '{ variables n = 0, ; { a: n := 1 } }', ';'],
     ['a process without parentheses in C syntax', '{ process P = 1 { a: skip } }', 'P'],
     [

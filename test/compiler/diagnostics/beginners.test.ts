@@ -71,6 +71,7 @@ it.each([
   ['switch', algorithm('x = 1', 'switch (x) { case 1: skip; };'), 'CASE'],
   ['throw', algorithm('x = 1', 'throw "bad";'), '`assert condition`'],
   ['begin as a label', algorithm('x = 1', 'skip; begin: x := 2;'), '`begin` is a reserved word'],
+  ['CHOOSE as a label', algorithm('x = 1', 'skip; CHOOSE: x := 2;'), '`CHOOSE` is a reserved word'],
   ['end as a label', algorithm('x = 1', 'goto end; end: x := 2;'), '`end` is a reserved word'],
   ['end as a variable', algorithm('end = 0'), '`end` is a reserved word'],
   ['call as a variable', algorithm('x = 0, call'), '`call` is a reserved word'],
@@ -116,6 +117,8 @@ it.each([
   ],
   ['no instance', '(* --mpcal A { archetype B() { a: skip } } *)', 'Archetype B was not checked'],
   ['a mailbox that is a sequence', mapped('<<>>', 'TcpMailbox'), 'Initialise v with NewMailboxes'],
+  ['an output that is a number', mapped('0', 'OutputChannel', 'r := 1;'), 'Initialise v with <<>>'],
+  ['a symbol that is defined below', 'A == 1 ++ 2\na ++ b == a', 'Move ++ above'],
   ['a timer that is a Boolean', mapped('FALSE', 'Timer'), 'Initialise v with NewTimer'],
   ['a channel that is a sequence', mapped('<<>>', 'Channel', 'r := 1;'), 'Initialise v with NewChannel'],
   ...['Wire_UnSent', 'Wire_Unsend', 'wire_Unsent', 'WireUnsent'].map((name) => [

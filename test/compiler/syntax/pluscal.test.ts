@@ -98,8 +98,10 @@ describe('compound statements', () => {
     expect(statements(text)).toEqual([expected]);
   });
 
-  it('C-syntax needs no semicolon before or after a closing brace', () => {
-    expect(statements('if (a) { skip } while (b) { skip; } skip')).toHaveLength(3);
+  it('C-syntax needs no semicolon before a closing brace, and MPCal none after it', () => {
+    expect(statements('if (a) { skip }; while (b) { skip; } { skip }')).toHaveLength(3);
+    const { archetypes } = algorithm('--mpcal A { archetype B() { b: if (a) { skip } skip } }');
+    expect(archetypes[0]?.body).toHaveLength(2);
     expect(statements('x := {1}; skip;')).toHaveLength(2);
   });
 
