@@ -3,7 +3,8 @@ import type { Span } from '../compiler/internals.ts';
 import type { Config } from './config/index.ts';
 import { explore, statisticsAfter } from './explore.ts';
 import type { Exploration, ExploreOptions } from './explore.ts';
-import { ExpressionProblem } from './model/index.ts';
+import { startSampler } from './host.ts';
+import { ExpressionProblem, Phase, ProfiledModel, newProfileMemory } from './model/index.ts';
 import type { Model } from './model/index.ts';
 import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
@@ -13,6 +14,7 @@ import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
 import { minimizeFinding, minimizeNotes } from './report/minimize-finding.ts';
 import { counterexampleNotes, withPossible, withPostconditions } from './report/postcondition.ts';
+import { profileOf } from './report/profile.ts';
 import type { CheckReport, Finding } from './report/report.ts';
 import { coverageOfSteps, hasPassed, traceOfFinding } from './report/report.ts';
 import { withRestarts } from './report/restart-report.ts';
@@ -67,7 +69,42 @@ export interface Checked {
 
 /** Explores a model and returns the report. Runs of one prepared model take turns. */
 export function checkModel(prepared: PreparedModel, options: CheckOptions = {}): Promise<Checked> {
+  const { model } = prepared;
+  if (model instanceof ProfiledModel) return profiled(prepared, model, options);
   return inOwnRun(prepared, options, (threads) => checked(prepared, options, threads));
+}
+
+async function profiled(
+  prepared: PreparedModel,
+  model: ProfiledModel,
+  options: CheckOptions,
+): Promise<Checked> {
+  const { profiler, steps, formulas } = model;
+  const memory = newProfileMemory(
+    Math.max(1, options.workers ?? 1),
+    steps.length,
+    formulas.expressions.length,
+  );
+  const sampler = await startSampler(memory);
+  const { checkpoint } = options;
+  const save = async (...pieces: Parameters<NonNullable<Checkpoint['save']>>): Promise<void> => {
+    const outer = profiler.enter(Phase.saving);
+    await checkpoint?.save?.(...pieces);
+    profiler.enter(outer);
+  };
+  const timed =
+    checkpoint?.save === undefined ? options : { ...options, checkpoint: { ...checkpoint, save } };
+  try {
+    return await inOwnRun(prepared, options, async (threads) => {
+      profiler.join(memory, 0);
+      profiler.enter(Phase.search);
+      const { report, graph } = await checked(prepared, timed, threads);
+      profiler.leave();
+      return { report: { ...report, profile: profileOf(prepared, await sampler.stop()) }, graph };
+    });
+  } finally {
+    await sampler.stop();
+  }
 }
 
 async function checked(prepared: PreparedModel, options: CheckOptions, threads: number): Promise<Checked> {
@@ -95,6 +132,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...options.checkpoint,
     },
   });
+  model.profiler?.enter(Phase.report);
   const limited = qualifyVerdict(model, finding, outcome.statistics);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
   const figures = statisticsAfter(outcome, order, workers, (performance.now() - begin) / 1000);

@@ -2,7 +2,7 @@ import { CheckerError } from './errors.ts';
 import { checkProperties } from './liveness/index.ts';
 import type { CheckedModel, LivenessResult, Work } from './liveness/index.ts';
 import type { TlcStatistics, Model, TemporalProperty } from './model/index.ts';
-import { readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
+import { Phase, readsStatistics, statisticOf, prints, setsRegisters } from './model/index.ts';
 import type { WorkerPool, ModelRecipe, ParallelOptions } from './parallel/index.ts';
 import { parallelSearch, pause } from './host.ts';
 import type { Finding } from './report/report.ts';
@@ -89,6 +89,7 @@ export async function explore(model: Model, options: ExploreOptions): Promise<Ex
   if (graph === undefined || temporal.length === 0)
     return { finding, outcome, graph, workers, notes: ownNotes, hasSeenCycles: false };
   supplyStatistics(model, () => statisticsAfter(outcome, options.order, workers, undefined));
+  model.profiler?.enter(Phase.liveness);
   const checked = await describingOutOfMemory(
     () => `the liveness check of ${graph.stateCount} states`,
     () => checkTemporal(model, temporal, graph, finding, options),

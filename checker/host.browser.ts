@@ -11,6 +11,10 @@ function refuseThreads(): never {
   );
 }
 
+export function startSampler(): never {
+  throw new CheckerError('NEEDS_NODE', 'A profile needs Node. In a browser, leave out the option profile.');
+}
+
 /** The text itself: browsers hash only asynchronously, and nothing is saved. */
 export function identityOf(text: string): string {
   return text;

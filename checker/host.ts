@@ -4,6 +4,7 @@ export {
   parallelSearch,
   parallelSimulation,
   processSurroundings as hostSurroundings,
+  startSampler,
 } from './parallel/index.ts';
 
 /** Yields to the event loop, so that signals, timers and messages are handled. */

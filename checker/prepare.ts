@@ -35,6 +35,8 @@ export interface SpecTexts {
   readonly bigIntegers?: boolean | undefined;
   /** `false` runs every step and formula on the generated code, without caches. This gives a slower second opinion. */
   readonly optimize?: boolean | undefined;
+  /** Adds a `profile` to the report of each check: where its time went. */
+  readonly profile?: boolean | undefined;
   /** Checks the TLA+ translation in the file instead of the algorithm, as TLC does. */
   readonly translation?: boolean | undefined;
   /** Seeds the constant definitions that draw at random. Default: 0. */
@@ -57,12 +59,15 @@ export interface PreparedModel {
   readonly surroundings?: Surroundings | undefined;
   /** The files and environment variables that the spec has read. */
   readonly inputs: Inputs;
+  /** The time that the preparation took. */
+  readonly seconds?: number;
 }
 
 const unoptimized = { packs: false, remembers: false, splits: false, skipsUntouched: false };
 
 /** Compiles a spec under its configuration. `value` is undefined if either has errors. */
 export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | undefined> {
+  const begin = performance.now();
   const { deadlock, surroundings } = texts;
   const unused = unusedAssumptions(texts);
   if (unused.length > 0) return { value: undefined, diagnostics: unused };
@@ -89,7 +94,7 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     config,
     overrides,
     context: new EvaluationContext({ surroundings: inputs.surroundings() }),
-    ...(texts.optimize === false ? { tuning: unoptimized } : {}),
+    tuning: { ...(texts.optimize === false ? unoptimized : {}), profiles: texts.profile === true },
   });
   const all = [...parsed.diagnostics, ...diagnostics];
   const modules = recorder.found;
@@ -106,6 +111,7 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     recipe,
     surroundings,
     inputs,
+    seconds: (performance.now() - begin) / 1000,
     // Only checkpoints need the hash, and Node's crypto is slow to load.
     get identity() {
       return identityOf(JSON.stringify(recipe.spec));

@@ -9,7 +9,7 @@ import { RestartProblem } from './machine/nodes.ts';
 import { populationOf } from './machine/processes.ts';
 import { loadProgram } from './machine/program.ts';
 import { SymmetryProblem } from './machine/symmetry.ts';
-import type { LoweredModel } from './model-parts.ts';
+import type { LoweredModel, ModelParts } from './model-parts.ts';
 import { Expressions } from './plan/expressions.ts';
 import { LiveCode } from './plan/live-code.ts';
 import { Planner } from './plan/plan.ts';
@@ -18,6 +18,8 @@ import { purityOf } from './plan/purity.ts';
 import { Reads } from './plan/reads.ts';
 import { planRestarts } from './plan/restart-plan.ts';
 import type { Problems } from './problems.ts';
+import { ProfiledModel } from './profiled-model.ts';
+import { Profiler } from './profiler.ts';
 
 /** Plans the configuration's formulas. It evaluates nothing. */
 export function planned(
@@ -64,33 +66,35 @@ export function assemble(
   const wrongTypes = spec.wrongTypes(program);
   problems.add(...wrongTypes);
   if (wrongTypes.length > 0) return undefined;
-  return evaluated(
-    source,
-    problems,
-    () =>
-      new ExecutableModel({
-        lowered,
-        spec,
-        layout,
-        sections: spec.sections,
-        program,
-        population,
-        plan,
-        restarts,
-        reads: (kind, index) => {
-          const core = all[index]?.core;
-          if (core === undefined || !purity.ofExpression(index)) return undefined;
-          return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
-        },
-        impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),
-        loadAgain: () => loadProgram(loaded, spec.runtime),
-        analysis,
-        tuning,
-        expressions: all,
-        purity,
-        transitions,
-      }),
+  return evaluated(source, problems, () =>
+    newModel({
+      lowered,
+      spec,
+      layout,
+      sections: spec.sections,
+      program,
+      population,
+      plan,
+      restarts,
+      reads: (kind, index) => {
+        const core = all[index]?.core;
+        if (core === undefined || !purity.ofExpression(index)) return undefined;
+        return kind === 'state' ? reads.of(core) : reads.ofSubscript(core);
+      },
+      impurities: liveImpurities(spec, loaded, expressions, plan, lowered.drawn),
+      loadAgain: () => loadProgram(loaded, spec.runtime),
+      analysis,
+      tuning,
+      profiler: tuning.profiles === true ? new Profiler() : undefined,
+      expressions: all,
+      purity,
+      transitions,
+    }),
   );
+}
+
+function newModel(parts: ModelParts): ExecutableModel {
+  return parts.profiler === undefined ? new ExecutableModel(parts) : new ProfiledModel(parts, parts.profiler);
 }
 
 /** The impure uses that the constants do not switch off. A constant that was drawn counts among the initial values. */

@@ -17,6 +17,8 @@ import {
   ObservedMachine,
   ObservedSections,
   ObservedTransitions,
+  ProfiledFormula,
+  ProfiledRunner,
   RememberedFormulas,
   RowFormula,
   RowLayout,
@@ -67,7 +69,7 @@ function rowEngineOf(
   parts: ModelParts,
   { machine, oracle, evaluator, stepping, instances }: ValueEngine,
 ): RowEngine {
-  const { layout, sections, purity } = parts;
+  const { layout, sections, purity, profiler } = parts;
   const { places, procSet } = parts.population;
   const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
   const keys = splits ? splitKeys(layout, sections, parts.transitions, places, stepping) : new Map();
@@ -81,6 +83,7 @@ function rowEngineOf(
     return observed;
   };
   const steps = {
+    profiler,
     isPure: (step: number) =>
       remembers && purity.ofStep(instances?.[step]?.index) && stepping.mayMeetBound?.(step) !== true,
     observer: once(() => {
@@ -93,6 +96,7 @@ function rowEngineOf(
     }),
   };
   const formulas = new RememberedFormulas(rows, evaluator, {
+    profiler,
     isPure: (index) => remembers && purity.ofExpression(index),
     observer: once(() => {
       const observed = observedMachine();
@@ -100,10 +104,14 @@ function rowEngineOf(
     }),
   });
   const labels = sections.map(({ section }) => section.label);
+  const ofRunner = [rows, stepping, packed, steps, labels] as const;
   return {
     rows,
-    runner: new RowRunner(rows, stepping, packed, steps, labels),
-    formula: (index, bound) => new RowFormula(rows.heap, packed, formulas, formulas.add(index, bound)),
+    runner: profiler ? new ProfiledRunner(profiler, ...ofRunner) : new RowRunner(...ofRunner),
+    formula: (index, bound) => {
+      const ofFormula = [rows.heap, packed, formulas, formulas.add(index, bound)] as const;
+      return profiler ? new ProfiledFormula(profiler, index, ...ofFormula) : new RowFormula(...ofFormula);
+    },
   };
 }
 

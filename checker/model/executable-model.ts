@@ -256,7 +256,7 @@ export class ExecutableModel implements Model {
   }
 
   /** Takes the faults from step `from` up to step `to`, exclusive. The specification's Next does not restrict them. */
-  private crash(crashes: CrashSteps, state: State, from: number, to: number, sink: SuccessorSink): void {
+  protected crash(crashes: CrashSteps, state: State, from: number, to: number, sink: SuccessorSink): void {
     const { rows, runner } = this.engine;
     const row = asRow(state);
     const history = historyIn(rows.valueIn(row, crashes.historySlot));

@@ -17,6 +17,7 @@ import type { NamedRole, Plan } from './plan/plan.ts';
 import type { Purity } from './plan/purity.ts';
 import type { ReadVariables } from './plan/reads.ts';
 import type { RestartPlan, RestartRequest } from './plan/restart-plan.ts';
+import type { Profiler } from './profiler.ts';
 import type { HeapLimits } from './words/heap.ts';
 
 /** Switches off optimisations, for a second opinion and for benchmarks. No result depends on it. */
@@ -26,6 +27,8 @@ export interface Tuning {
   readonly splits?: boolean;
   readonly skipsUntouched?: boolean;
   readonly heap?: HeapLimits;
+  /** Gives the model a profiler. */
+  readonly profiles?: boolean;
 }
 
 /** The result of the front end for a spec and its configuration. `V` represents the values of constants. */
@@ -57,6 +60,7 @@ export interface ModelParts {
   readonly impurities: ModelImpurities;
   readonly purity: Purity;
   readonly tuning: Tuning;
+  readonly profiler: Profiler | undefined;
   /** The variables that an expression reads. For an action `[A]_v`, those of v. */
   reads(kind: 'state' | 'action', index: number): ReadVariables;
   /** Loads a second copy of the program, which V8 optimises separately. */

@@ -3,6 +3,7 @@ import type { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import { CheckerError } from '../errors.ts';
 import type { Formula } from './formula.ts';
+import type { Profiler } from './profiler.ts';
 
 /**
  * A state in its model's own representation. Only that model, in its thread, can interpret the parts. Equal states have
@@ -209,6 +210,7 @@ export interface Model {
   readonly impurities?: ModelImpurities | undefined;
   /** The registers, files and output of those uses. */
   readonly context?: EvaluationContext | undefined;
+  readonly profiler?: Profiler | undefined;
 
   /** True while a state predicate is evaluated, rather than a step or an action. */
   isAboutState?(): boolean;

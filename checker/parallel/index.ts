@@ -16,3 +16,4 @@ export { parallelSimulation } from './parallel-simulation.ts';
 export { ModuleRecorder, specRecipe } from './recipe.ts';
 export { WorkerFailure } from './thread.ts';
 export { digestOf, processSurroundings } from './process-surroundings.ts';
+export { startSampler } from './sampler.ts';

@@ -1,7 +1,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Site } from '../../runtime/tla/index.ts';
 import type { CheckerErrorCode } from '../errors.ts';
-import type { StateMessage } from '../model/index.ts';
+import type { ProfileMemory, StateMessage } from '../model/index.ts';
 import type { CounterData, FingerprintMemory } from '../search/index.ts';
 import type { ControlMemory } from './control.ts';
 import type { SharePart } from './saving.ts';
@@ -16,6 +16,7 @@ export interface WorkerTask {
   /** The first free state id. Lower ids belong to the resumed checkpoint. */
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
+  readonly profile?: ProfileMemory | undefined;
   /** A port to each worker, for donating states. The worker's own entry is undefined. */
   readonly channels: readonly (MessagePort | undefined)[];
 }

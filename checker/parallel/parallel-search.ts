@@ -99,6 +99,7 @@ export async function parallelSearch(
     recordsGraph,
     firstNumber: earlier.size,
     spill: options.spill,
+    profile: model.profiler?.memory,
     heapMegabytesPerWorker: options.heapMegabytesPerWorker,
   });
   const spill = options.spill && new MemoryGuard(options.spill);

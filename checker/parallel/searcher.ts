@@ -1,6 +1,6 @@
 import { receiveMessageOnPort } from 'node:worker_threads';
 import type { StateCollector, Model, State } from '../model/index.ts';
-import { collectorOf } from '../model/index.ts';
+import { Phase, collectorOf, during } from '../model/index.ts';
 import {
   Ancestry,
   Explorer,
@@ -181,7 +181,9 @@ export class Searcher {
   }
 
   #await(awaited: Awaited, patienceMilliseconds: number): void {
-    const move = this.#control.waitFor(awaited, patienceMilliseconds);
+    const move = during(this.#model.profiler, Phase.waiting, () =>
+      this.#control.waitFor(awaited, patienceMilliseconds),
+    );
     if (move === undefined) return;
     this.#awaited = undefined;
     this.#visited.refresh();

@@ -21,6 +21,7 @@ export interface PoolPlan {
   readonly recordsGraph: boolean;
   readonly firstNumber: number;
   readonly spill: SpillPlan | undefined;
+  readonly profile?: WorkerTask['profile'];
   readonly heapMegabytesPerWorker: number | undefined;
 }
 
@@ -70,9 +71,11 @@ export class WorkerPool {
   }
 
   taskOf(worker: number): WorkerTask {
-    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill } = this.#plan as PoolPlan;
+    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill, profile } = this
+      .#plan as PoolPlan;
     return {
       worker,
+      profile,
       control,
       visited,
       maximumDepth,

@@ -2,7 +2,7 @@ import { getHeapStatistics } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
-import { listenToWarnings } from '../model/index.ts';
+import { Phase, during, listenToWarnings } from '../model/index.ts';
 import { isAllocationFailure, watched } from '../search/index.ts';
 import { Control } from './control.ts';
 import { MemoryGuard } from './memory-guard.ts';
@@ -55,9 +55,12 @@ function answer(searcher: Searcher, question: Extract<WorkerQuestion, { kind: 'o
 /** Runs this worker's share of the search, then serves the main thread's requests. */
 function work(model: Model, task: WorkerTask, control: Control): void {
   const searcher = new Searcher(model, task, task.spill && new MemoryGuard(task.spill, task.worker));
+  if (task.profile !== undefined) model.profiler?.join(task.profile, task.worker);
   const search = (): void => {
     try {
-      while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
+      during(model.profiler, Phase.search, () => {
+        while (!searcher.advance(Infinity, SLICE_GENERATED, Infinity));
+      });
       // The launcher of the built thread caches the bytecode now.
       (process as NodeJS.EventEmitter).emit('searched');
       say(searcher.result());

@@ -11,6 +11,7 @@ import type {
   StepCoverage,
   Verdict,
 } from '../search/index.ts';
+import type { Profile } from './profile.ts';
 import type { RestartReport } from './restart-report.ts';
 import { placeOf, placeText, traceOf, traceToJson } from '../trace/index.ts';
 import type {
@@ -85,6 +86,8 @@ export interface CheckReport {
   readonly restarts?: RestartReport | undefined;
   /** The formulas that were tested. Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas | undefined;
+  /** Present with the option `profile`. */
+  readonly profile?: Profile | undefined;
 }
 
 /** The shape of `--json`. Fields may be added; those here keep their meaning. */
@@ -117,6 +120,8 @@ export interface JsonReport {
   readonly restarts?: RestartReport;
   /** Present if the result is `ok` or `incomplete`. */
   readonly checked?: CheckedFormulas;
+  /** Present with the option `profile`. */
+  readonly profile?: Profile;
   readonly trace: JsonTrace | null;
 }
 
@@ -145,6 +150,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     ...(falsePart === undefined ? {} : { falsePart }),
     ...(explanation?.alsoViolated && { alsoViolated: explanation.alsoViolated }),
     ...(report.restarts === undefined ? {} : { restarts: report.restarts }),
+    ...(report.profile && { profile: report.profile }),
     trace: trace === undefined ? null : traceToJson(trace),
   };
 }

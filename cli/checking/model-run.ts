@@ -10,6 +10,7 @@ import {
 import type { WritableTrace } from '../../checker/internals.ts';
 import type { CheckOptions, CheckReport, PreparedModel, SpecTexts } from '../../checker/index.ts';
 import { checkedFormulas } from '../../checker/report/checked.ts';
+import { profileOf } from '../../checker/report/profile.ts';
 import type { SourcePosition } from '../../checker/trace/index.ts';
 import { diagnosticsToJson } from '../../compiler/index.ts';
 import type { Diagnostic } from '../../compiler/index.ts';
@@ -243,6 +244,7 @@ export class ModelRun {
           : ['The last checkpoint stays valid, but may be older than these figures']),
       ],
       seconds: this.stopper.limit.elapsedSeconds,
+      profile: this.#prepared && profileOf(this.#prepared),
     });
   }
 }

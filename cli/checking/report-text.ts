@@ -6,6 +6,7 @@ import { explanationLines, isAction } from '../../checker/report/explanation-tex
 import { columns, wrapped } from '../../checker/trace/fold.ts';
 import { duration, grouped } from './amounts.ts';
 import { painterFor } from './painter.ts';
+import { profileLines } from './profile-text.ts';
 
 export interface ReportTextOptions {
   readonly color: boolean;
@@ -21,6 +22,7 @@ export function reportText(report: CheckReport, options: ReportTextOptions): str
   const trace = shownTrace(report);
   if (trace !== undefined) blocks.push(renderTrace(trace, painter).trimEnd(), '');
   if (options.coverage) blocks.push(...coverageLines(report.coverage, report.walks === undefined), '');
+  if (report.profile !== undefined) blocks.push(...profileLines(report.profile, report.workers, painter), '');
   // The verdict already includes this note.
   const isUnclaimed = (note: string): boolean => report.result === 'ok' && note.startsWith(nothingClaimed);
   const notes = report.notes.filter((note) => !isUnclaimed(note));

@@ -18,6 +18,7 @@ export interface SpecArguments {
   readonly deadlock: boolean;
   readonly bigIntegers?: boolean;
   readonly optimize?: boolean;
+  readonly profile?: boolean;
   readonly translation?: boolean;
   readonly seed?: number | undefined;
   readonly modulePath: readonly string[];
@@ -41,6 +42,7 @@ export function readSpec(args: SpecArguments, terminal: Terminal): SpecTexts {
     deadlock: args.deadlock,
     bigIntegers: args.bigIntegers,
     optimize: args.optimize,
+    profile: args.profile,
     translation: args.translation,
     seed: args.seed,
   };

@@ -40,6 +40,7 @@ export class ActionCompiler {
   }
 
   action(core: Core, scope: Scope, rest: Rest): void {
+    scope.code.span = core.span;
     if (!determines(core, scope) || (isComplete(scope) && isBranching(core)))
       return provided(this.guard(core, scope), scope, rest);
     switch (core.kind) {
@@ -52,7 +53,7 @@ export class ActionCompiler {
       case 'if':
       case 'case':
         return firstArm(armsOf(core), scope, (arm) =>
-          arm === undefined ? bail(scope) : this.action(arm, scope, rest),
+          arm === undefined ? bail(scope, 'error') : this.action(arm, scope, rest),
         );
       case 'let':
         return this.action(core.body, enterLet(core, scope), rest);
@@ -69,7 +70,7 @@ export class ActionCompiler {
     }
     // Universal and recursive actions are compiled only where they are tests.
     if (isComplete(scope)) provided(boolOf(core, scope), scope, rest);
-    else bail(scope);
+    else bail(scope, 'looping-action');
   }
 
   private at(next: Determined, scope: Scope): Scope {

@@ -132,7 +132,10 @@ export function invoke({ definition, names }: Closure, args: readonly Binding[],
   switch (definition.kind) {
     case 'function':
       if (isRecursive(definition))
-        scope.code.bailIf(`cardinality(heap, ${lazyOf(domainOf(definition), outer)}) > ${MOST_TABULATED}`);
+        scope.code.bailIf(
+          `cardinality(heap, ${lazyOf(domainOf(definition), outer)}) > ${MOST_TABULATED}`,
+          'large-value',
+        );
       return scope.compile(valueOf(definition), outer);
     case 'operatorReference': {
       const { operator, span } = definition;
@@ -169,7 +172,7 @@ function recursiveCall(definition: CoreOperatorDefinition, args: readonly Bindin
     if (argument.type === 'thunk') {
       if (enclosing.length === 0 || enclosing.includes(argument)) return argument;
       // This argument is new at each level of the recursion, so only the generated code can postpone it.
-      if (costOf(argument.core, argument.scope) >= RECURSION_COST) bail(scope);
+      if (costOf(argument.core, argument.scope) >= RECURSION_COST) bail(scope, 'recursion');
     }
     words.push(toWord(force(argument, scope), scope));
     return undefined;

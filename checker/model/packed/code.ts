@@ -1,3 +1,6 @@
+import type { Span } from '../../../compiler/internals.ts';
+import type { Profiler, SlowReason } from '../profiler.ts';
+
 /** Inlining and branching made a function too large to be worth compiling. */
 export class TooLarge extends Error {}
 
@@ -26,7 +29,12 @@ export class Code {
   private names = 0;
   private budget = BUDGET;
 
-  constructor(inputs: readonly string[]) {
+  /** The construct that is being compiled. */
+  span: Span | undefined;
+  private readonly profiler: Profiler | undefined;
+
+  constructor(inputs: readonly string[], profiler?: Profiler) {
+    this.profiler = profiler;
     this.blocks = [{ known: new Map(), varying: inputs }];
   }
 
@@ -50,7 +58,23 @@ export class Code {
   /** Returns the index of the line. */
   add(line: string): number {
     this.spend();
-    return this.lines.push(line) - 1;
+    // A function that takes the heap bails out if it meets a value that is too large for it.
+    const calls = this.profiler !== undefined && line.includes('(heap,');
+    return (
+      this.lines.push(calls ? line.replaceAll('(heap,', `(${this.noting('large-value', 'heap')},`) : line) - 1
+    );
+  }
+
+  /** An expression with the value of `name`, which tells the profiler where the code is. */
+  private noting(reason: SlowReason, name: string): string {
+    const { profiler } = this;
+    if (profiler === undefined) return name;
+    return `(${this.external(profiler)}.site = ${profiler.siteOf(reason, this.span)}, ${name})`;
+  }
+
+  /** The statement that bails out. */
+  bailout(reason: SlowReason): string {
+    return `throw ${this.noting(reason, 'BAILOUT')};`;
   }
 
   /** Evaluates an expression into a new variable. */
@@ -65,14 +89,13 @@ export class Code {
     return this.once(expression, () => this.declare(expression));
   }
 
-  bailIf(condition: string): void {
-    const line = `if (${condition}) throw BAILOUT;`;
-    this.once(line, () => this.add(line));
+  bailIf(condition: string, reason: SlowReason = 'value'): void {
+    this.once(`if (${condition})`, () => this.add(`if (${condition}) ${this.bailout(reason)}`));
   }
 
   /** Bails out if the run has made too much garbage. JavaScript can collect that of the generated code at any time. */
   checkCeiling(): void {
-    this.add('if (heap.allocated > heap.ceiling) throw BAILOUT;');
+    this.add(`if (heap.allocated > heap.ceiling) ${this.bailout('garbage')}`);
   }
 
   /** Passes the finished successor to the sink. */

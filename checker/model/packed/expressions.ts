@@ -33,7 +33,16 @@ import { read } from './variables.ts';
 type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
 
 export function compileExpression(core: Core, scope: Scope): Operand {
-  scope.code.spend();
+  const { code } = scope;
+  const { span } = code;
+  code.spend();
+  code.span = core.span;
+  const operand = node(core, scope);
+  code.span = span;
+  return operand;
+}
+
+function node(core: Core, scope: Scope): Operand {
   switch (core.kind) {
     case 'integer':
       return Number.isSafeInteger(Number(core.value)) ? literal(Number(core.value), scope) : bail(scope);

@@ -47,7 +47,8 @@ export function iterable(set: Operand, scope: Scope, most = MOST_VISITED): Opera
     const text = toLazy(set, scope);
     return word(elementsOf(text, scope) ? text : scope.code.compute(`listed(heap, ${text}, ${most})`));
   }
-  if (!(Number(set.high) - Number(set.low) < most)) scope.code.bailIf(`${set.high} - ${set.low} >= ${most}`);
+  if (!(Number(set.high) - Number(set.low) < most))
+    scope.code.bailIf(`${set.high} - ${set.low} >= ${most}`, 'large-value');
   return set;
 }
 
@@ -163,7 +164,7 @@ export function choose(core: CoreOf<'choose'>, scope: Scope): Scalar {
   const result = scope.code.declare('0');
   scope.code.labelled((exit) => {
     forMatching(core, scope, (element) => `${result} = ${element}; ${exit}`);
-    bail(scope);
+    bail(scope, 'error');
   });
   return word(result);
 }

@@ -1,6 +1,7 @@
 /** Conversions between the forms of an operand. */
 import type { Core } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import type { SlowReason } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
 import { interval, popSet } from '../words/sets.ts';
 import type { Word } from '../words/word.ts';
@@ -49,8 +50,8 @@ export function setOf(words: readonly string[], scope: Scope): Scalar {
 }
 
 /** Leaves the evaluation to the generated code, if it ever gets here. The result is never used. */
-export function bail({ code }: Scope): Scalar {
-  code.add('throw BAILOUT;');
+export function bail({ code }: Scope, reason: SlowReason = 'construct'): Scalar {
+  code.add(code.bailout(reason));
   return word('0');
 }
 

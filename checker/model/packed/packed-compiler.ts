@@ -7,6 +7,8 @@ import type { ModelStep } from '../model.ts';
 import type { FormulaCode, PackedCode, RowLayout, StepCode } from '../rows/index.ts';
 import { Speculation } from '../rows/index.ts';
 import type { ModelParts } from '../model-parts.ts';
+import type { SlowReason } from '../profiler.ts';
+import { Phase, during } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
 import type { Purpose } from './actions.ts';
 import { ActionCompiler } from './actions.ts';
@@ -65,7 +67,7 @@ export class PackedCompiler implements PackedCode {
     const isPlain =
       layout.procedures.length === 0 && layout.declarations.every(({ instance }) => instance === undefined);
     if (!isPlain || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
-      return undefined;
+      return this.refuse(layout.procedures.length > 0 ? 'procedure' : 'construct');
     return this.compile('initial values', 'out', [], (scope) =>
       compileInitialValues(population.places, { ...scope, state: undetermined }),
     );
@@ -84,7 +86,8 @@ export class PackedCompiler implements PackedCode {
     ) as ModelSection;
     const { annotations } = this.parts.spec.bound.spec;
     const hasTypes = annotations.some(({ target }) => target.name.startsWith(`${body.name}.`));
-    if (own?.instance !== undefined || hasTypes || body.params.some(({ ref }) => ref)) return undefined;
+    if (own?.instance !== undefined) return this.refuse('archetype');
+    if (hasTypes || body.params.some(({ ref }) => ref)) return this.refuse('annotation');
     const firstPart = layout.isSequential ? 0 : this.subject.rows.firstPart(base);
     return this.compile(
       `section ${declaration} ${label}`,
@@ -128,7 +131,17 @@ export class PackedCompiler implements PackedCode {
     });
   }
 
-  private compile<Run>(
+  private refuse(reason: SlowReason): undefined {
+    this.parts.profiler?.noteRefusal(reason);
+    return undefined;
+  }
+
+  private compile<Run>(...request: Parameters<PackedCompiler['compiled']>): Speculation<Run> | undefined {
+    const compile = (): Speculation<Run> | undefined => this.compiled(...request);
+    return during(this.parts.profiler, Phase.startUp, compile) ?? this.refuse('code-size');
+  }
+
+  private compiled<Run>(
     key: string,
     second: 'out' | 'after',
     values: readonly Value[],
@@ -141,7 +154,10 @@ export class PackedCompiler implements PackedCode {
       if (!functions.has(key)) {
         functions.set(key, undefined);
         const args = values.map((_, index) => `a${index}`);
-        const code = new Code([...args, ...Array.from({ length: size }, (_, part) => `row[${part}]`)]);
+        const code = new Code(
+          [...args, ...Array.from({ length: size }, (_, part) => `row[${part}]`)],
+          this.parts.profiler,
+        );
         args.forEach((name, index) => code.add(`const ${name} = args[${index}];`));
         body(
           {
@@ -158,7 +174,7 @@ export class PackedCompiler implements PackedCode {
         functions.set(key, load(code, `row, ${second}, args`, subject.rows));
       }
       const run = functions.get(key) as Run | undefined;
-      return run && new Speculation(heap, run, words);
+      return run && new Speculation(heap, run, words, this.parts.profiler);
     } catch (error) {
       // A RangeError means that the code is nested too deeply for the stack.
       if (error instanceof TooLarge || error instanceof RangeError || error instanceof TlaEvaluationError)
@@ -169,7 +185,7 @@ export class PackedCompiler implements PackedCode {
 }
 
 function give(next: typeof undetermined, scope: Scope): void {
-  if (next.size < scope.subject.layout.variables.length) return void bail(scope);
+  if (next.size < scope.subject.layout.variables.length) return void bail(scope, 'error');
   for (const [variable, value] of next) write(variable, value, scope);
   scope.code.give();
 }

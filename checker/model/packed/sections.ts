@@ -59,6 +59,7 @@ function compileSteps(
   const { code } = scope;
   const proceed = (inner: Scope, first: readonly Step[] = []): void =>
     compileSteps([...first, ...later], inner, finish);
+  code.span = step?.span;
   switch (step?.kind) {
     case 'evaluate':
       return proceed(withName(scope, step.temporary, scope.compile(step.value, scope)));
@@ -78,14 +79,14 @@ function compileSteps(
     case 'await':
       return code.block(`if (${boolOf(step.condition, scope)})`, () => proceed(scope));
     case 'assert':
-      code.bailIf(`!${boolOf(step.condition, scope)}`);
+      code.bailIf(`!${boolOf(step.condition, scope)}`, 'error');
       return proceed(scope);
     case 'jump':
       if (step.target.kind === 'fellOff') break;
       return finish(step.target.kind === 'done' ? 'Done' : step.target.label, scope);
     default:
   }
-  bail(scope);
+  bail(scope, step?.kind === 'print' ? 'side-effect' : 'procedure');
 }
 
 type Initial = LoweredArchetype['variables'][number]['initial'];

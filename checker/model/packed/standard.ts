@@ -127,7 +127,7 @@ const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
   },
   assertThat: ([condition, message], scope) => {
     lazyOf(message, scope);
-    scope.code.bailIf(`!${boolOf(condition, scope)}`);
+    scope.code.bailIf(`!${boolOf(condition, scope)}`, 'error');
     return bool('true');
   },
   // A word does not know whether its set was written as 1..2 or as {1, 2}.
@@ -139,7 +139,8 @@ const fastPaths: Readonly<Partial<Record<keyof typeof tla, FastPath>>> = {
 
 export function standardApplication(core: Application, scope: Scope): Operand {
   const standard = scope.subject.analysis.standardOperator(core.operator);
-  if (standard === undefined || standard.impurity !== undefined) return bail(scope);
+  if (standard === undefined || standard.impurity !== undefined)
+    return bail(scope, standard === undefined ? 'construct' : 'side-effect');
   const name = standard.function as keyof typeof tla;
   if (standard.isValue) return pinned(packLazily(scope.subject.rows.heap, tla[name] as tla.Value), scope);
   const fastPath = fastPaths[name];

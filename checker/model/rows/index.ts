@@ -17,3 +17,4 @@ export { Speculation } from './speculation.ts';
 export type { FormulaCode, PackedCode, StepCode } from './speculation.ts';
 export { splitKeys } from './split-keys.ts';
 export { CachePolicy } from './cache-policy.ts';
+export { ProfiledFormula, ProfiledRunner } from './profiled.ts';

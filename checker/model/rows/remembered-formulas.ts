@@ -1,6 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import type { Evaluator } from '../machine/evaluator.ts';
+import type { Profiler } from '../profiler.ts';
 import { Decisions, UNKNOWN } from './decisions.ts';
 import { Inflater } from './inflater.ts';
 import type { ObservedMachine } from './observed-machine.ts';
@@ -9,6 +10,7 @@ import type { Row } from './row.ts';
 import { CachePolicy, observationPrices } from './cache-policy.ts';
 
 export interface FormulaObservation {
+  readonly profiler: Profiler | undefined;
   /** False for an expression that must be evaluated every time. */
   isPure(index: number): boolean;
   /** Loads the observed copy of the program on first use. */
@@ -61,6 +63,7 @@ export class RememberedFormulas {
 
   /** Evaluates without observing. */
   private run({ index, bound }: RememberedFormula, before: Row, after: Row): Value {
+    this.observation.profiler?.countSlowCall();
     const values = this.before.valuesOf(before);
     return this.evaluator.evaluate(
       index,
@@ -73,6 +76,7 @@ export class RememberedFormulas {
   private observe(formula: RememberedFormula, before: Row, after: Row): Value {
     const { machine, evaluator } = this.observation.observer();
     const { decisions } = this;
+    this.observation.profiler?.countSlowCall();
     machine.beginFormula(before, after);
     let value: Value;
     try {

@@ -1,6 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Stepping } from '../machine/section-runner.ts';
 import { StepFailure } from '../model.ts';
+import type { Profiler } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
 import type { Word } from '../words/word.ts';
 import { Decisions, UNKNOWN } from './decisions.ts';
@@ -18,6 +19,7 @@ const MOST_OUTCOMES = 1 << 12;
 const EARLY_MISSES = 1 << 15;
 
 export interface StepObservation {
+  readonly profiler: Profiler | undefined;
   /** False for a step that must run every time. */
   isPure(step: number): boolean;
   /** Loads the observed copy of the program on first use. */
@@ -68,6 +70,7 @@ export class RememberedSteps {
   /** Runs the generated code unobserved, and gives the successors that an earlier attempt did not get to. */
   finish(step: number, row: Row): void {
     const { out, rows } = this;
+    this.observation.profiler?.countSlowCall();
     const values = this.inflater.valuesOf(row);
     const slots = this.runner.writesOf(step);
     let toSkip = out.given;
@@ -90,6 +93,7 @@ export class RememberedSteps {
     const { machine, runner } = this.observation.observer();
     const { decisions } = this;
     const outcomes: Outcome[] = [];
+    this.observation.profiler?.countSlowCall();
     machine.beginStep(row);
     try {
       runner.observe(step, (outcome) => {

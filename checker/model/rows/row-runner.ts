@@ -120,7 +120,7 @@ export class RowRunner {
     return this.pcs.every(({ part }) => row[part] === this.done);
   }
 
-  private take(step: number, row: Row): void {
+  protected take(step: number, row: Row): void {
     const { out } = this;
     out.step = step;
     out.given = 0;

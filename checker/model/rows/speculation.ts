@@ -1,5 +1,6 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
+import type { Profiler } from '../profiler.ts';
 import { BAILOUT } from '../words/bailout.ts';
 import type { Heap } from '../words/heap.ts';
 import type { Word } from '../words/word.ts';
@@ -28,8 +29,10 @@ export class Speculation<Code> {
   runs = 0;
   private bailouts = 0;
   private readonly heap: Heap;
+  private readonly profiler: Profiler | undefined;
 
-  constructor(heap: Heap, run: Code, args: readonly Word[]) {
+  constructor(heap: Heap, run: Code, args: readonly Word[], profiler: Profiler | undefined) {
+    this.profiler = profiler;
     this.heap = heap;
     this.run = run;
     this.args = args;
@@ -39,6 +42,9 @@ export class Speculation<Code> {
   recover(error: unknown): boolean {
     if (error !== BAILOUT && !(error instanceof TlaEvaluationError || error instanceof RangeError))
       throw error;
+    this.profiler?.noteBailout(
+      error === BAILOUT ? undefined : error instanceof RangeError ? 'recursion' : 'error',
+    );
     this.heap.top = 0;
     this.bailouts += 1;
     return (this.bailouts - FREE_BAILOUTS) * RUNS_PER_BAILOUT < this.runs;

@@ -18,6 +18,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
   readonly 'depth-first': boolean;
   readonly depth: number | undefined;
   readonly optimize: boolean;
+  readonly profile: boolean;
   readonly memory: string | undefined;
   readonly checkpoint: string | undefined;
   readonly 'checkpoint-every': string | undefined;
@@ -72,6 +73,8 @@ export const checkCommand: Command<CheckArguments> = {
           ],
           'How to search:',
         )
+        .option('profile', flag('Print which actions and formulas take the time, and why'))
+        .group(['profile'], 'What to print:')
         .option('dump', {
           choices: ['dot', 'json'],
           requiresArg: true,
@@ -112,6 +115,8 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
+  if (args.profile && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
+    throw new UsageError('--profile cannot be combined with --replay, --init-cfg or --engine tlc');
   if (args.restarts !== undefined && args.engine === 'tlc')
     throw new UsageError('TLC cannot explore --restarts. Leave out --engine tlc.');
   if (args.watch && (args.initCfg || args.checkpoint !== undefined || args.resume !== undefined))
