@@ -24,14 +24,14 @@ export function editedSpecsPart(results: readonly SystemResults[]): string {
   const rejected = defects.filter(({ verdict }) => typeof verdict !== 'string').length;
   return `## Edited specs
 
-Validation rejected ${share(rejected, defects.length)} programs that were compiled from an edited spec. It accepted ${accepted} of ${runs.length} long correct runs.
+Validation rejected ${share(rejected, defects.length)} programs that were compiled from an edited spec. It accepted ${accepted} of ${runs.length} correct runs.
 
 An edit counts as rejected only if the real spec rejects a run that the edited spec explains. This is the easier test,
 because the log shows each value that the code reads or computes. A run needs only to reach the edit, and no harm needs
 to follow. The mutants of dqueue are left out: they edit only mapping macros and fairness, which no program runs.
 
-The edited locksvc runs over TCP. The edited raftkvs runs on its real servers and clients, in a seeded
-[simulation](../testing/simulation.md) whose faults suit the edit. Every simulated run, and the spec that judges it, has small limits:
+The edited programs run on their real hosts, in a seeded [simulation](../testing/simulation.md). For raftkvs, its faults
+suit the edit. Every simulated run of raftkvs, and the spec that judges it, has small limits:
 a batch has two entries, a snapshot has two parts, and a generation of receipts has two keys.
 
 Validation checks the invariant \`ElectionSafety\` of raftkvs. If a program skips a read of an input, the validator takes

@@ -6,11 +6,11 @@ import { specText, wholeSpec } from '../specs/compiled-spec.ts';
 import { mishandles } from './bindings/broken-parts.ts';
 import { trialOf } from './bindings/trial.ts';
 import { recordSimulation } from './raftkvs-simulation.ts';
-import { recordLocksvc } from './tcp-systems.ts';
+import { recordScenario } from './scenario-runs.ts';
 
 describe('a recorded run', { timeout: 120_000 }, () => {
-  it('a run of locksvc over TCP conforms', async () => {
-    expect(conformanceText((await recordLocksvc(10))(specText('locksvc/locksvc.tla')))).toContain(
+  it('a run of locksvc conforms', async () => {
+    expect(conformanceText((await recordScenario('locksvc', 1))(specText('locksvc/locksvc.tla')))).toContain(
       'explains all',
     );
   });

@@ -1,10 +1,8 @@
-import type * as locksvc from '../../generated/locksvc/locksvc.ts';
-import { loadCompiled } from '../specs/compiled-spec.ts';
 import { raftkvsMutants, usualTurmoil } from '../specs/mutants/raftkvs.ts';
 import { recordCluster } from './raftkvs-cluster.ts';
 import { recordSimulation, simulatedRuns } from './raftkvs-simulation.ts';
 import type { Recording } from './recording.ts';
-import { recordDqueue, recordLocksvc } from './tcp-systems.ts';
+import { recordScenario } from './scenario-runs.ts';
 
 /** The runs that `make conformance` makes of one system. */
 export interface System {
@@ -29,13 +27,13 @@ const simulatedControls = [
 export const systems: readonly System[] = [
   {
     name: 'locksvc',
-    runs: { '5 clients over TCP': () => recordLocksvc(1000) },
+    runs: { 'simulated: 4 clients': () => recordScenario('locksvc', 1) },
     async *defectiveRuns(_mutant, text) {
-      yield await recordLocksvc(100, (await loadCompiled('locksvc', text)) as typeof locksvc);
+      for (let seed = 1; seed <= mostSeeds; seed += 1) yield await recordScenario('locksvc', seed, text);
     },
     undetected: { lazy_server: 'It only drops fairness, and a finite run cannot violate fairness.' },
   },
-  { name: 'dqueue', runs: { '2 producers and 2 consumers over TCP': () => recordDqueue(1000) } },
+  { name: 'dqueue', runs: { 'simulated: 2 producers and 2 consumers': () => recordScenario('dqueue', 1) } },
   {
     name: 'raftkvs',
     runs: {

@@ -87,7 +87,7 @@ export async function withFlawedNodes<Result>(build: unknown, work: () => Promis
       name,
       flawed(flaw, name, given, this),
     ]);
-    const stale = flaw?.build && (build as Record<string, Method>)[factory.name];
+    const stale = flaw && (build as Record<string, Method> | undefined)?.[factory.name];
     return run.call(
       this,
       stale ?? factory,

@@ -1,13 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { LogReader, readLogs, validateRun } from '../../../checker/index.ts';
+import { readLogs, validateRun } from '../../../checker/index.ts';
 import type { ConformanceReport, Log, ValidationOptions } from '../../../checker/index.ts';
 import { loadValidation } from '../../../checker/internals.ts';
 import { simulate, SimulationError, SimulationFailure } from '../../../simulation/index.ts';
 import type { SimulatedRun } from '../../../simulation/index.ts';
 import { edited, loadCompiled } from '../../specs/compiled-spec.ts';
 import { rejectionOf } from '../page.ts';
+import { logsOf } from '../recording.ts';
 import { flawedWorld, withFlawedNodes } from './flaw.ts';
 import type { Flaw } from './flaw.ts';
 import { scenarios } from './scenarios.ts';
@@ -38,7 +39,7 @@ export interface Trial {
 
 const validations = new Map<SystemName, ReturnType<typeof loadValidation>>();
 
-function validationOf(system: SystemName): ReturnType<typeof loadValidation> {
+export function validationOf(system: SystemName): ReturnType<typeof loadValidation> {
   const validation =
     validations.get(system) ?? loadValidation({ ...scenarios[system].options, strict: true });
   validations.set(system, validation);
@@ -84,11 +85,6 @@ export async function trialOf(system: SystemName, flaw?: Flaw, seeds?: number): 
   } finally {
     rmSync(directory, { recursive: true });
   }
-}
-
-function logsOf({ logs }: SimulatedRun): readonly Log[] {
-  const reader = new LogReader();
-  return Object.entries(logs).map(([file, text]) => reader.read(file, text));
 }
 
 function otherCheckOf(failure: SimulationFailure): Check | undefined {
