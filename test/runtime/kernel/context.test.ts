@@ -187,7 +187,7 @@ describe('a parked context', () => {
     const turns = environment.turns;
     await environment.advance(60_000);
     expect(environment.turns).toBe(turns);
-    expect(environment.pendingTimers).toBe(0);
+    expect(environment.clock.timersPending).toBe(0);
     await context.stop();
   });
 
@@ -382,7 +382,7 @@ describe('atomic commit', () => {
     const run = newMPCalContext(1, writeBoth, refs({ x, y }), withScheduler(scheduler)).run();
     await environment.runUntilIdle();
     expect(x.aborts).toBeLessThan(10);
-    expect(environment.pendingTimers).toBe(1);
+    expect(environment.clock.timersPending).toBe(1);
     await environment.advance(1000);
     await run;
     expect(x.value).toBe(1);

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   DurabilityError,
   DurableStore,
@@ -57,17 +57,15 @@ function makeNode(rounds: number, sliceMilliseconds?: number): Node {
 }
 
 const onDisk = (storage: ManualStorage): number =>
-  Number(new TextDecoder().decode(storage.disk.get('x') ?? new Uint8Array()));
+  Number(new TextDecoder().decode(storage.contents.get('x') ?? new Uint8Array()));
 
 describe('a durable store', () => {
   it('releases the effects of a section only after its batch is synced', async () => {
     const { environment, storage, out, context } = makeNode(1);
     const run = context.run();
     await environment.runUntilIdle();
-    expect([storage.isWriting, out.seen]).toEqual([true, []]);
-    storage.applyToDisk();
-    expect(out.seen).toEqual([]);
-    storage.sync();
+    expect([storage.heldBatches, out.seen]).toEqual([1, []]);
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     await run;
     expect(out.seen).toEqual([1]);
@@ -98,7 +96,7 @@ describe('a durable store', () => {
     ).run();
     await node.environment.runUntilIdle();
     expect(seenByOther.seen).toEqual([]);
-    node.storage.sync();
+    node.storage.releaseSyncs(1);
     await node.environment.runUntilIdle();
     await other;
     expect(seenByOther.seen).toEqual([1]);
@@ -109,7 +107,7 @@ describe('a durable store', () => {
     const run = context.run();
     await environment.runUntilIdle();
     expect([storage.batches.length, out.seen.length]).toEqual([1, 0]);
-    storage.sync();
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     await run;
     expect(storage.batches.length).toBe(1);
@@ -153,43 +151,39 @@ describe('a durable store', () => {
     await step(2);
     await step(3);
     expect(storage.batches.length).toBe(1);
-    storage.sync();
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     expect([storage.batches.length, out.seen]).toEqual([2, [1]]);
-    storage.sync();
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     expect(out.seen).toEqual([1, 2, 3]);
   });
 
   it('never reveals data that a crash at any point would lose', async () => {
-    // A crash can follow any step: a section, a batch reaching the disk, or the acknowledgement of a sync.
+    // A crash can follow any step: a section or a sync.
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(fc.constantFrom('turn', 'apply', 'sync'), { maxLength: 40 }),
-        async (steps) => {
-          const { environment, storage, out, context } = makeNode(30, 0);
-          void context.run();
-          let largestSeen = 0;
-          for (const step of steps) {
-            if (step === 'turn') await environment.runUntilIdle();
-            else if (step === 'apply') storage.applyToDisk();
-            else {
-              storage.sync();
-              await environment.runUntilIdle();
-            }
-            largestSeen = (out.seen[out.seen.length - 1] as number | undefined) ?? 0;
-            // Recovering now must find every value that was output.
-            expect(onDisk(storage)).toBeGreaterThanOrEqual(largestSeen);
-            expect(out.seen).toEqual(Array.from({ length: out.seen.length }, (_, index) => index + 1));
-          }
-          const stopped = context.stop();
-          while (storage.isWriting) {
-            storage.sync();
+      fc.asyncProperty(fc.array(fc.constantFrom('turn', 'sync'), { maxLength: 40 }), async (steps) => {
+        const { environment, storage, out, context } = makeNode(30, 0);
+        void context.run();
+        let largestSeen = 0;
+        for (const step of steps) {
+          if (step === 'turn') await environment.runUntilIdle();
+          else {
+            storage.releaseSyncs(1);
             await environment.runUntilIdle();
           }
-          await stopped;
-        },
-      ),
+          largestSeen = (out.seen[out.seen.length - 1] as number | undefined) ?? 0;
+          // Recovering now must find every value that was output.
+          expect(onDisk(storage)).toBeGreaterThanOrEqual(largestSeen);
+          expect(out.seen).toEqual(Array.from({ length: out.seen.length }, (_, index) => index + 1));
+        }
+        const stopped = context.stop();
+        while (storage.heldBatches > 0) {
+          storage.releaseSyncs(1);
+          await environment.runUntilIdle();
+        }
+        await stopped;
+      }),
       { seed: 11, numRuns: 60 },
     );
   });
@@ -301,10 +295,10 @@ describe('a participant with a large value', () => {
     );
     await environment.runUntilIdle();
     expect(storage.batches.map((batch) => batch.map(({ key }) => key))).toEqual([['1.1', '1.2', '1.3']]);
-    storage.sync();
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     expect(seen).toEqual(['changed', 'first']);
-    storage.sync();
+    storage.releaseSyncs(1);
     await environment.runUntilIdle();
     expect(storage.batches[1]?.map(({ key }) => key)).toEqual(['2.1', '2.2', '2.3']);
     expect(seen).toEqual(['changed', 'first', 'second']);
@@ -324,14 +318,15 @@ describe('a participant with a large value', () => {
 describe('closing a store', () => {
   it('waits for the batch in progress', async () => {
     const { environment, storage, store, context } = makeNode(2);
+    const close = vi.spyOn(storage, 'close');
     void context.run();
     await environment.runUntilIdle();
     const closed = store.close();
     await environment.runUntilIdle();
-    expect(storage.closed).toBe(false);
-    storage.sync();
+    expect(close).not.toHaveBeenCalled();
+    storage.releaseSyncs(1);
     await closed;
-    expect(storage.closed).toBe(true);
+    expect(close).toHaveBeenCalledOnce();
   });
 
   it('fails contexts that write to it afterwards', async () => {

@@ -104,9 +104,9 @@ describe('a durable resource', () => {
       withScheduler(world.scheduler),
     ).run();
     expect(await outcomeOf(world, run)).toBe('pending');
-    storage.sync();
+    storage.releaseSyncs(1);
     expect(await outcomeOf(world, run)).toBe('resolved');
-    expect(storage.disk.size).toBe(1);
+    expect(storage.contents.size).toBe(1);
   });
 
   it.each(kinds)(
@@ -143,7 +143,7 @@ describe('a durable resource', () => {
     await target.close();
     const opened = open(store);
     expect(await outcomeOf(world, opened)).toBe('pending');
-    storage.sync();
+    storage.releaseSyncs(1);
     expect(((await opened) as unknown as { readonly value: Value }).value).toEqual(before);
   });
 
@@ -203,7 +203,7 @@ describe('a context without withDurability', () => {
     ).run();
     expect(await outcomeOf(world, reader)).toBe('pending');
     expect(out.seen).toEqual([]);
-    storage.sync();
+    storage.releaseSyncs(1);
     expect(await outcomeOf(world, reader)).toBe('resolved');
     expect(out.seen).toEqual([7]);
   });
@@ -244,10 +244,10 @@ describe('a context without withDurability', () => {
     const [a, b] = copies as [LocalSharedVariable, LocalSharedVariable];
     void newMPCalContext(9, sum, ...binding({ a, b, out }), scheduled).run();
     await world.environment.runUntilIdle();
-    disks[1]?.storage.sync();
+    disks[1]?.storage.releaseSyncs(1);
     await world.environment.runUntilIdle();
     expect(out.seen).toEqual([]);
-    disks[0]?.storage.sync();
+    disks[0]?.storage.releaseSyncs(1);
     await world.environment.runUntilIdle();
     expect(out.seen).toEqual([6]);
   });
@@ -393,7 +393,7 @@ describe('closing a context', () => {
     const closed = context.close();
     expect(await outcomeOf(world, closed)).toBe('pending');
     expect(log).toEqual([]);
-    storage.sync();
+    storage.releaseSyncs(1);
     expect(await outcomeOf(world, closed)).toBe('resolved');
     expect(await outcomeOf(world, run)).toBe('resolved');
     expect(log).toEqual(['x', 'store', 'hub']);

@@ -57,7 +57,9 @@ describe('the scheduler', () => {
       const { environment } = makeWorld();
       const seen = { clockReads: 0, slices: [] as number[], heartbeats: [] as number[] };
       let [now, position, sliceStart] = [0, 0, 0];
-      const clock = { ...environment.clock, nowMilliseconds: () => ((seen.clockReads += 1), now) };
+      const clock = Object.assign(environment.clock, {
+        nowMilliseconds: () => ((seen.clockReads += 1), now),
+      });
       const heartbeat: Runnable = { runSection: () => seen.heartbeats.push(now - (due.shift() as number)) };
       const due: number[] = [];
       const defer = (slice: () => void): void =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Environment } from '../../../runtime/kernel/index.ts';
+import { Harness } from '../../../runtime/testing/index.ts';
 import { RequestPool } from '../../../systems/raftkvs/client/request-pool.ts';
 import type { Lane } from '../../../systems/raftkvs/client/request-pool.ts';
 
@@ -34,43 +34,12 @@ class ManualLane implements Lane<string, string> {
   }
 }
 
-/** A clock that the test advances. */
-class ManualClock {
-  private now = 0;
-  private timers: { due: number; action: () => void }[] = [];
-
-  readonly environment: Environment = {
-    clock: {
-      nowMilliseconds: () => this.now,
-      setTimer: (delay, action) => {
-        const timer = { due: this.now + delay, action };
-        this.timers.push(timer);
-        return { cancel: () => (this.timers = this.timers.filter((other) => other !== timer)) };
-      },
-    },
-    random: () => 0.5,
-    defer: (action) => action(),
-    print: () => undefined,
-  };
-
-  pass(milliseconds: number): void {
-    this.now += milliseconds;
-    const due = this.timers.filter((timer) => timer.due <= this.now);
-    this.timers = this.timers.filter((timer) => timer.due > this.now);
-    for (const timer of due) timer.action();
-  }
-
-  get pending(): number {
-    return this.timers.length;
-  }
-}
-
 function setUp(laneCount: number, options: { timeout?: number; longestQueue?: number } = {}) {
-  const clock = new ManualClock();
+  const { clock, environment } = new Harness();
   const lanes = Array.from({ length: laneCount }, () => new ManualLane());
   const { timeout, longestQueue } = options;
   const pool = new RequestPool<string, string>(lanes, {
-    environment: clock.environment,
+    environment,
     requestTimeoutMilliseconds: timeout,
     ...(longestQueue === undefined ? {} : { longestQueue }),
   });
@@ -110,7 +79,7 @@ describe('a pool of clients', () => {
   it('abandons a request that times out, and warns that it may take effect', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const answer = pool.submit('a');
-    clock.pass(100);
+    clock.advance(100);
     expect(lane(lanes, 0).abandoned).toBe(1);
     await expect(answer).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
     await expect(answer).rejects.toThrow(/majority of the servers.*may still take effect/u);
@@ -119,7 +88,7 @@ describe('a pool of clients', () => {
   it('reports a request that timed out in the queue, and never sends it', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const answers = [pool.submit('a'), pool.submit('b')];
-    clock.pass(100);
+    clock.advance(100);
     await expect(answers[1]).rejects.toThrow(/was not sent/u);
     await expect(answers[0]).rejects.toThrow(/may still take effect/u);
     await lane(lanes, 0).answer('A');
@@ -129,7 +98,7 @@ describe('a pool of clients', () => {
   it('reuses a client only after its response arrives', async () => {
     const { clock, lanes, pool } = setUp(1, { timeout: 100 });
     const first = pool.submit('a');
-    clock.pass(100);
+    clock.advance(100);
     await expect(first).rejects.toThrow();
     const second = pool.submit('b');
     expect(lane(lanes, 0).log).toEqual(['a']);
@@ -143,7 +112,7 @@ describe('a pool of clients', () => {
     const answer = pool.submit('a');
     await lane(lanes, 0).answer('A');
     await answer;
-    expect(clock.pending).toBe(0);
+    expect(clock.timersPending).toBe(0);
   });
 
   it('rejects requests when the queue is full', async () => {
