@@ -20,7 +20,7 @@ const arrows = {
   runtime: ['catalogue'],
   'compiler/source': [],
   'compiler/layout': ['compiler/source'],
-  'compiler/diagnostics': ['compiler/source'],
+  'compiler/diagnostics': ['catalogue', 'compiler/source'],
   'compiler/syntax': ['compiler/diagnostics', 'compiler/source'],
   'compiler/resolve': ['catalogue', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],
   'compiler/analyze': ['compiler/resolve', 'compiler/syntax', 'compiler/diagnostics', 'compiler/source'],

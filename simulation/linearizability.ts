@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { numberFault } from '../runtime/number-option.ts';
+import { numberFault } from '../runtime/option-faults.ts';
 import { refuse, refuseUnknown, SimulationError } from './errors.ts';
 import { OrderSearch } from './order-search.ts';
 import type { Operation, SequentialModel } from './order-search.ts';

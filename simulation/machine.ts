@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import type { MPCalContext } from '../runtime/kernel/index.ts';
-import { numberFault } from '../runtime/number-option.ts';
+import { numberFault } from '../runtime/option-faults.ts';
 import type { CrashOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
 import { SimulatedDisk } from './disk.ts';
 import { refuse, refuseUnknown, SimulationError } from './errors.ts';

@@ -1,5 +1,5 @@
 import type { ValidateTraceOptions } from '../checker/index.ts';
-import { numberFault } from '../runtime/number-option.ts';
+import { numberFault } from '../runtime/option-faults.ts';
 import { refuse, refuseUnknown } from './errors.ts';
 import { allFaults, usualFaults } from './faults.ts';
 import type { FaultKind } from './faults.ts';

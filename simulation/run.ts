@@ -1,4 +1,4 @@
-import { numberFault } from '../runtime/number-option.ts';
+import { numberFault } from '../runtime/option-faults.ts';
 import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World } from './api.ts';
 import { refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';

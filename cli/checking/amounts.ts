@@ -1,22 +1,20 @@
+import { bytesIn, millisecondsIn } from '../../runtime/amounts.ts';
 import { UsageError } from '../failures.ts';
-
-const units: Readonly<Record<string, number>> = { '': 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
 /** Parses a size such as `4GB`, `500m` or `1.5G` into bytes. */
 export function bytesOf(option: string, text: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)\s*([kmg]?)i?b?$/i.exec(text) ?? [];
-  const factor = units[unit?.toLowerCase() ?? ''];
-  if (amount === undefined || factor === undefined)
+  const bytes = bytesIn(text.replace(/\s*([kmgt]?)i?b?$/i, '$1B'));
+  if (Number.isNaN(bytes))
     throw new UsageError(`${option}: expected an amount of memory such as 4GB or 500MB, not ${text}`);
-  return Math.round(Number(amount) * factor);
+  return Math.round(bytes);
 }
 
 /** Parses a time such as `30s`, `10min` or `1.5h` into seconds. */
 export function secondsOf(option: string, text: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?) ?(s|m|min|h)$/.exec(text) ?? [];
-  if (amount === undefined)
+  const milliseconds = millisecondsIn(text.replace(/ ?(?:(m)in|([smh]))$/, '$1$2'));
+  if (Number.isNaN(milliseconds))
     throw new UsageError(`${option}: expected a time such as 30s, 10min or 1h, not ${text}`);
-  return Number(amount) * (unit === 's' ? 1 : unit === 'h' ? 3600 : 60);
+  return milliseconds / 1000;
 }
 
 /** Validates an optional positive integer. */

@@ -1,3 +1,5 @@
+import { editDistance } from '../../catalogue/edit-distance.ts';
+
 /**
  * Finds the candidate with the fewest edits from a misspelt word: insertions, deletions, replacements and adjacent
  * swaps. Returns undefined if that takes more than `mostEdits` or more than a third of the letters. A difference in case
@@ -43,23 +45,4 @@ export function nameHint(
 export function countHint(wanted: number): string {
   if (wanted === 0) return 'Remove the arguments and their parentheses.';
   return wanted === 1 ? 'Pass 1 argument.' : `Pass ${wanted} arguments, one for each parameter.`;
-}
-
-function editDistance(a: string, b: string): number {
-  let beforePrevious: number[] = [];
-  let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i++) {
-    const current = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replace = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      let least = Math.min(replace, (previous[j] ?? 0) + 1, (current[j - 1] ?? 0) + 1);
-      if (i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
-        least = Math.min(least, (beforePrevious[j - 2] ?? 0) + 1);
-      }
-      current.push(least);
-    }
-    beforePrevious = previous;
-    previous = current;
-  }
-  return previous[b.length] ?? 0;
 }

@@ -1,4 +1,4 @@
-import { numberFault } from '../number-option.ts';
+import { numberFault } from '../option-faults.ts';
 import { clear } from './clear.ts';
 import { ContextConfigError } from './errors.ts';
 import type { Environment } from './environment.ts';

@@ -1,4 +1,4 @@
-import { numberFault } from '../number-option.ts';
+import { numberFault } from '../option-faults.ts';
 
 /**
  * - `ADDRESS_INVALID`: the text is not `host:port`.

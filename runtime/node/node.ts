@@ -12,6 +12,7 @@ import type { Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import { OwnedResources, partsOf } from '../kernel/owned-resources.ts';
 import type { Hub, Transport } from '../net/index.ts';
+import { unknownFault } from '../option-faults.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
 import { closedError, requireNumber } from '../resources/errors.ts';
@@ -369,10 +370,11 @@ export class SystemNode<Self = Plain> {
   }
 
   private stateHome({ name = 'main', ...options }: DurableOptions): Promise<StateHome> {
-    if (Object.keys(options).some((key) => key !== 'version' && key !== 'migrate')) {
-      const problem = `durable takes true, or an object with name, version and migrate. The rest is ignored`;
-      this.environment.warn?.(new ContextConfigError(`${problem}, and the state is stored as "${name}".`));
-    }
+    const fault = unknownFault(options, ['name', 'version', 'migrate'], 'durable.');
+    if (fault !== undefined)
+      this.environment.warn?.(
+        new ContextConfigError(`${fault} It is ignored, and the state is stored as "${name}".`),
+      );
     return this.opened(openStateHome(this.storeFor('a durable archetype'), name, options));
   }
 

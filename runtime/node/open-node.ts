@@ -2,6 +2,7 @@ import { ContextConfigError, DurableStore, nameNode, nodeEnvironment, Scheduler 
 import type { Environment, SchedulerOptions, Storage } from '../kernel/index.ts';
 import { newTlsTransport, startHub } from '../net/index.ts';
 import type { HubOptions, TlsOptions, Transport } from '../net/index.ts';
+import { unknownFault } from '../option-faults.ts';
 import { requireNumber } from '../resources/errors.ts';
 import { RedoLog } from '../resources/files/redo-log.ts';
 import { openLevelStorage } from '../resources/index.ts';
@@ -118,17 +119,12 @@ function secureTransport(options: NodeOptions<Plain>, environment: Environment):
   );
 }
 
-function unknownIn(options: object | undefined, names: readonly string[], place: string): string | undefined {
-  const unknown = Object.keys(options ?? {}).find((name) => !names.includes(name));
-  return unknown && `${place}${unknown} is not an option. Use ${names.join(', ')}.`;
-}
-
 function faultOf(options: NodeOptions<Plain>): string | undefined {
   const { self, listen, advertise, directory, storage, tls, transport } = options;
   const unknown =
-    unknownIn(options, optionNames.node, '') ??
-    unknownIn(options.hub, optionNames.hub, 'hub.') ??
-    unknownIn(options.scheduler, optionNames.scheduler, 'scheduler.');
+    unknownFault(options, optionNames.node) ??
+    unknownFault(options.hub, optionNames.hub, 'hub.') ??
+    unknownFault(options.scheduler, optionNames.scheduler, 'scheduler.');
   if (unknown !== undefined) return unknown;
   if (directory !== undefined && storage !== undefined) return 'give either directory or storage, not both';
   if (tls !== undefined && transport !== undefined) return 'give either tls or transport, not both';

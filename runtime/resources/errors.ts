@@ -1,4 +1,4 @@
-import { numberFault } from '../number-option.ts';
+import { numberFault } from '../option-faults.ts';
 
 /** Stable codes for resource failures. Messages may change, but codes do not. */
 export type ResourceErrorCode =

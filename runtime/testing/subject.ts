@@ -1,5 +1,6 @@
 import { nodeEnvironment } from '../kernel/index.ts';
 import type { Resource } from '../kernel/index.ts';
+import { unknownFault } from '../option-faults.ts';
 import type { Value } from '../tla/index.ts';
 import type { Harness } from './harness.ts';
 
@@ -70,11 +71,8 @@ export function requireKnown(name: string, capabilities: ResourceCapabilities): 
       throw mistake(`${key} must be one of ${values.join(', ')}.`);
   if (capabilities.reads === 'results' && capabilities.writes !== 'sends')
     throw mistake("a write starts the work, so reads: 'results' needs writes: 'sends'.");
-  const known: readonly string[] = [...Object.keys(choices), ...others];
-  for (const key of Object.keys(capabilities).filter((one) => !known.includes(one)))
-    nodeEnvironment().warn?.(
-      mistake(`${key} is not a capability, and selects no test. Use ${known.join(', ')}.`),
-    );
+  const fault = unknownFault(capabilities, [...Object.keys(choices), ...others]);
+  if (fault !== undefined) nodeEnvironment().warn?.(mistake(`${fault} It selects no test.`));
 }
 
 /** A fresh resource for one test, with the hooks that the suite needs to drive it. */

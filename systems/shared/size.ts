@@ -1,11 +1,10 @@
-const units = ['B', 'KB', 'MB', 'GB', 'TB'];
+import { bytesIn, sizeUnits } from '../../runtime/amounts.ts';
 
 export const sizeExpectation = 'a positive size with its unit, such as 500MB or 1.5GB';
 
-/** Parses a size into bytes. `MB` and `MiB` both mean 2^20. Returns undefined if it is malformed or not positive. */
+/** Parses a size into bytes. Returns undefined if it is malformed or not positive. */
 export function parseSize(text: string): number | undefined {
-  const [, amount, prefix = ''] = /^(\d+(?:\.\d+)?) ?(?:([KMGT])I?)?B$/u.exec(text.toUpperCase()) ?? [];
-  const bytes = Math.floor(Number(amount) * 1024 ** units.indexOf(`${prefix}B`));
+  const bytes = Math.floor(bytesIn(text));
   return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : undefined;
 }
 
@@ -13,7 +12,7 @@ export function parseSize(text: string): number | undefined {
 export function showSize(bytes: number): string {
   const power = Math.max(
     0,
-    units.findLastIndex((_unit, index) => bytes >= 1024 ** index),
+    sizeUnits.findLastIndex((_unit, index) => bytes >= 1024 ** index),
   );
-  return `${Number((bytes / 1024 ** power).toFixed(1))} ${units[power]}`;
+  return `${Number((bytes / 1024 ** power).toFixed(1))} ${sizeUnits[power]}`;
 }

@@ -1,3 +1,4 @@
+import { unknownFault } from '../../option-faults.ts';
 import { NetworkError } from '../errors.ts';
 import type { PeerPolicy } from './authenticator.ts';
 import { greetingLimitBytes } from './connection.ts';
@@ -38,8 +39,8 @@ export function checkTlsOptions(options: TlsOptions): void {
 function faultOf(options: TlsOptions): string | undefined {
   if (typeof options !== 'object' || options === null) return 'tls expects { ca, cert, key }: three paths';
   const { cert, key, mode = 'require', token, hosts = [], nameOf } = options;
-  const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
-  if (unknown !== undefined) return `tls.${unknown} is not an option. Use ${optionNames.join(', ')}.`;
+  const unknown = unknownFault(options, optionNames, 'tls.');
+  if (unknown !== undefined) return unknown;
   const wanted =
     cert === undefined && key === undefined ? (['ca'] as const) : (['ca', 'cert', 'key'] as const);
   const wrong = wanted.find((name) => typeof options[name] !== 'string' || !/^[^\n]+$/.test(options[name]));

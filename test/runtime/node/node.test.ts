@@ -149,7 +149,8 @@ describe('a node', () => {
   it.each<[object, string]>([
     [{}, 'the node needs an id'],
     [{ listen: ':0' }, 'peers cannot dial :0'],
-    [{ self: 1, dir: 'data' }, 'dir is not an option'],
+    [{ self: 1, dir: 'data' }, 'dir is not an option. Use self, '],
+    [{ self: 1, lisetn: ':1' }, 'lisetn is not an option. Did you mean listen?'],
     [{ self: 1, hub: { listenAddress: ':1' } }, 'hub.listenAddress is not an option'],
     [{ self: 1, hub: { connectionLimit: 0 } }, 'connectionLimit'],
     [{ self: 1, scheduler: { slice: 1 } }, 'scheduler.slice is not an option'],
