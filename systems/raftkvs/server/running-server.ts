@@ -1,7 +1,7 @@
 import { asSet, fieldOf } from 'mpcal-ts/runtime';
 import type { Environment, Monitor, SystemNode, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
-import { messageOf } from '../../shared/text.ts';
+import { codeOf, messageOf } from '../../shared/text.ts';
 import { packageVersion } from '../../shared/version.ts';
 import { BackupSource } from '../backup/source.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
@@ -350,7 +350,10 @@ export class Server implements RunningServer {
     try {
       await node.close();
     } catch (cause) {
-      const message = `server ${this.id} did not stop cleanly: ${messageOf(cause)}`;
+      // The node's own message advises an option that a server lacks.
+      const isHung = codeOf(cause) === 'CLOSE_TIMED_OUT';
+      const reason = isHung ? 'its disk hangs. No acknowledged write is lost.' : messageOf(cause);
+      const message = `server ${this.id} did not stop cleanly: ${reason}`;
       if (!hasReportedLoss) throw new RaftkvsError('RAFTKVS_FAILED', message, { cause });
     } finally {
       await monitor.close();

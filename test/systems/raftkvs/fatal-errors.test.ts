@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
-import type { Resource } from '../../../runtime/index.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { nodeEnvironment } from '../../../runtime/index.ts';
+import type { Clock, Resource } from '../../../runtime/index.ts';
+import { LevelStorage } from '../../../runtime/resources/durable/level-storage.ts';
 import { TestCluster } from './cluster.ts';
 
 /** Makes each read of one parameter throw. */
@@ -33,4 +35,30 @@ describe.concurrent('after an archetype has failed', () => {
       await expect(store.get(key)).rejects.toMatchObject({ code: 'RAFTKVS_FAILED' });
     await store.close();
   });
+});
+
+it('a server whose disk hangs fails to stop cleanly, and still releases its addresses', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1 });
+  await cluster.stopServer(1);
+  const real = nodeEnvironment();
+  let speed = 1;
+  const setTimer: Clock['setTimer'] = (time, ...rest) => real.clock.setTimer(time / speed, ...rest);
+  const environment = { ...real, clock: { ...real.clock, setTimer } };
+  const server = await cluster.startServer(1, { environment });
+  const store = await cluster.connect({ clientIds: [] });
+  await store.put('color', 'blue');
+
+  let recover = (): void => undefined;
+  const hung = new Promise<void>((resolve) => (recover = resolve));
+  const write = vi.spyOn(LevelStorage.prototype, 'write').mockReturnValue(hung);
+  onTestFinished(() => (write.mockRestore(), recover()));
+  store.put('color', 'red').catch(() => undefined);
+  await vi.waitUntil(() => write.mock.calls.length > 0, 20_000);
+  speed = 100;
+  await expect(cluster.stopServer(1)).rejects.toMatchObject({
+    code: 'RAFTKVS_FAILED',
+    message: 'server 1 did not stop cleanly: its disk hangs. No acknowledged write is lost.',
+  });
+  await expect(server.stop()).rejects.toThrow('its disk hangs');
+  await cluster.startServer(1, {}, { ...cluster.config, persist: false });
 });
