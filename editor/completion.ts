@@ -66,6 +66,9 @@ function meanings(
 /** These end a line after an expression. If they were not offered, Enter would turn `do` into `done` or DOMAIN. */
 const lineEnds = ['do', 'then', 'else', 'or', 'begin', 'end', 'define', 'variable', 'variables'];
 
+const beforeNewName =
+  /(?:\b(?:VARIABLES?|CONSTANTS?|MODULE|RECURSIVE|variables?)|--(?:fair\s+)?(?:algorithm|mpcal))\s+(?:\w+\s*,\s*)*$/;
+
 function inSpec(
   document: Document,
   start: number,
@@ -90,7 +93,7 @@ function inSpec(
       .filter((spelling) => spelling.startsWith('\\'))
       .map((spelling) => ({ label: spelling.slice(1), kind: completionKind('operator'), detail: spelling }));
   // A new name is no use of an old one.
-  if (/\b(?:VARIABLES?|CONSTANTS?|MODULE|variables?)\s+(?:\w+\s*,\s*)*$/.test(before)) return [];
+  if (beforeNewName.test(before.replace(/\\\*.*|\(\*(?:(?!\(\*)[^])*?\*\)|\([\s_,]*\)/g, ' '))) return [];
   if (/(?<!\.)\.$/.test(before)) return words('field', fieldsOf(names, placeholder));
   if (/\bEXTENDS\s+(?:\w+\s*,\s*)*$|\bINSTANCE\s+$/.test(before)) {
     const files = workspace.modulesAround(document).filter((other) => other !== document);

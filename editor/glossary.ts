@@ -20,6 +20,7 @@ IsFiniteSet | IsFiniteSet(S) | TRUE if the set is finite.
 Assert | Assert(condition, message) | TRUE if the condition is. Otherwise the evaluation fails with the message.
 Print | Print(shown, value) | Prints its first argument, and equals its second.
 PrintT | PrintT(shown) | Prints its argument, and equals TRUE.
+SortSeq | SortSeq(s, IsBefore(_, _)) | The elements of s, sorted by IsBefore.
 ToString | ToString(value) | The value as a string, in TLA+ notation.
 Permutations | Permutations(S) | The set of all one-to-one functions from S to S. It is used for SYMMETRY.
 BOOLEAN | BOOLEAN | The set {TRUE, FALSE}.
@@ -38,6 +39,16 @@ ENABLED | ENABLED A | TRUE in a state in which a step of the action A is possibl
 \subseteq | S \subseteq T | TRUE if every element of S is in T.
 \cup | S \cup T | The set of the elements that are in S or in T.
 \cap | S \cap T | The set of the elements that are in both S and T.
+\ | S \ T | The set of the elements of S that are not in T.
+/\ | P /\ Q | And. Bullets in one column form a list.
+\/ | P \/ Q | Or. In an action, each side that is true gives a step.
+~ | ~P | Not.
+=> | P => Q | Implies: TRUE unless P is TRUE and Q is FALSE.
+/= | a # b | TRUE if a and b are not equal.
+|-> | [x \in S |-> e] | Maps each x to e. With names before the arrows, as in [a |-> 1], it builds a record.
+' | x' | The value of x in the next state.
+LET | LET name == e IN body | The body, with definitions that only it can use.
+CASE | CASE p -> a [] OTHER -> b | The value of an arm whose condition is TRUE.
 \X | S \X T | The set of the pairs of an element of S and an element of T.
 [] | []P | Always: P is true now and in every later state. In a CASE, it separates the arms.
 <> | <>P | Eventually: P is true now or in some later state.

@@ -1,5 +1,5 @@
 import type { Hover } from 'vscode-languageserver';
-import { commentBefore, parseModuleOnce, spanText } from '../compiler/internals.ts';
+import { canonicalSpelling, commentBefore, parseModuleOnce, spanText } from '../compiler/internals.ts';
 import type { Span } from '../compiler/internals.ts';
 import { glossary } from './glossary.ts';
 import { positionOf } from './names/algorithm-names.ts';
@@ -10,6 +10,7 @@ import { rangeOf, touches } from './positions.ts';
 import type { Document, Workspace } from './workspace.ts';
 
 const mostLines = 16;
+const wordOrSymbol = /\/\\|\\\/|[WS]F_|\\?\w+|\[\]|<=>|<>|[~=]>|\|->|\/=|\\\*|##|\S/g;
 const shownInFull: ReadonlySet<DeclarationKind> = new Set(['operator', 'function', 'macro', 'mapping macro']);
 
 export function hoverAt(document: Document, offset: number, workspace: Workspace): Hover | undefined {
@@ -26,9 +27,12 @@ export function hoverAt(document: Document, offset: number, workspace: Workspace
 /** Explains a word or symbol of the language itself. */
 function keywordAt(document: Document, offset: number, workspace: Workspace): Hover | undefined {
   const { line, column } = document.positionAt(offset);
-  for (const { 0: word, index } of document.lineText(line).matchAll(/\/\\|[WS]F_|\\?\w+|\[\]|<>|~>/g)) {
+  for (const { 0: word, index } of document.lineText(line).matchAll(wordOrSymbol)) {
     const start = offset - column + 1 + index;
-    const [span, entry] = [{ source: document, start, end: start + word.length }, glossary.get(word)];
+    const [span, entry] = [
+      { source: document, start, end: start + word.length },
+      glossary.get(canonicalSpelling(word)),
+    ];
     if (entry === undefined || !touches(span, document, offset)) continue;
     if (workspace.remember(namesOfSpec, document).isProse(start)) return undefined;
     const value = `\`\`\`tlaplus\n${entry.usage}\n\`\`\`\n\n${escaped(entry.meaning)}`;

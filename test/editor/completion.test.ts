@@ -17,6 +17,15 @@ describe('completion', () => {
     for (const hidden of ['journal', 'Inv', 'counter', 'while']) expect(found).not.toContain(hidden);
   });
 
+  it.each([
+    'VARIABLES a, \\* the first\n  b▮',
+    'CONSTANTS F(_, _), (* a comment *) b▮',
+    'RECURSIVE F▮',
+    '(* --fair algorithm A▮\nbegin skip; end algorithm *)',
+  ])('offers nothing that Enter would put in place of the new name in %j', (units) => {
+    expect(labels({ 'M.tla': module('M', units) })).toEqual([]);
+  });
+
   it('offers the parameters of a definition, but no later definition', () => {
     const found = inShop('2 * n', 'LET half == 1 IN 2 * (▮');
     expect(found.slice(0, 2)).toEqual(['half', 'n']);

@@ -154,6 +154,10 @@ describe('built-in names', () => {
   it.each([
     ['EXTENDS Sequences\nA == L▮en(<<>>)', 'The length of a sequence'],
     ['A == SUB▮SET {}', 'all subsets'],
+    ['A == {} \\uni▮on {}', 'in S or in T'],
+    ['A == ▮∀ x \\in {} : x', 'every element'],
+    ['A == 1 ▮# 2', 'not equal'],
+    ['A == TRUE <=▮> TRUE', undefined],
     ['A == \\▮E x \\in {} : x', 'some element'],
     ['VARIABLE x\nA == x ~▮> x', 'Leads to'],
     ['(* --algorithm A { { a: aw▮ait TRUE } } *)', 'only if the condition'],
