@@ -17,6 +17,7 @@ export {
   isSlotBeside,
   modelLayout,
   modelSections,
+  parameterVariables,
   programCounter,
   slotOf,
   variablesBeside,

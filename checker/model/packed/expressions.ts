@@ -2,7 +2,6 @@
 import type { Core } from '../../../compiler/internals.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import { packLazily } from '../words/lazy.ts';
-import { FUNCTION, SEQUENCE } from '../words/word.ts';
 import { enabled, isUnchanged } from './actions.ts';
 import { cached } from './caching.ts';
 import { application, enterLet, force, recursiveElement } from './calls.ts';
@@ -18,10 +17,10 @@ import {
   lazyOf,
   literal,
   pinned,
-  pushAll,
+  recordOf,
   setOf,
   toWord,
-  word,
+  tupleOf,
   wordOf,
 } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
@@ -101,15 +100,14 @@ function costly(core: Core, scope: Scope): Operand {
   const words = (cores: readonly Core[]): readonly string[] => cores.map((each) => wordOf(each, scope));
   switch (core.kind) {
     case 'tuple':
-      return tuple(words(core.elements), scope);
+      return tupleOf(words(core.elements), scope);
     case 'set':
       return setOf(words(core.elements), scope);
-    case 'record': {
-      const fields = core.fields.toSorted((a, b) => tla.compare(a.name, b.name));
-      const domain = literal(tla.makeSet(fields.map((field) => field.name)), scope).text;
-      const start = pushAll(words(fields.map(({ value }) => value)), scope);
-      return word(scope.code.declare(`popCollection(heap, ${FUNCTION}, ${domain}, ${start})`));
-    }
+    case 'record':
+      return recordOf(
+        core.fields.map((field) => [field.name, wordOf(field.value, scope)]),
+        scope,
+      );
     case 'product':
       return callRuntime((...sets) => tla.cartesianProduct(sets), core.factors, scope);
     case 'functionSet':
@@ -137,10 +135,6 @@ function costly(core: Core, scope: Scope): Operand {
   }
 }
 
-function tuple(items: readonly string[], scope: Scope): Scalar {
-  return word(scope.code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${pushAll(items, scope)})`));
-}
-
 function name(core: CoreOf<'name'>, scope: Scope): Operand {
   const { symbol } = core;
   const { layout, constants, procSet, rows } = scope.subject;
@@ -156,7 +150,7 @@ function name(core: CoreOf<'name'>, scope: Scope): Operand {
     case 'ProcSet':
       return literal(procSet, scope);
     case 'vars':
-      return tuple(
+      return tupleOf(
         layout.variables.flatMap((each) =>
           each.isBeside ? [] : [toWord(read(each, scope.state, scope), scope)],
         ),

@@ -1,11 +1,23 @@
 /** Conversions between the forms of an operand. */
 import type { Core } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
+import { compare, makeSet } from '../../../runtime/tla/index.ts';
 import type { SlowReason } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
 import { interval, popSet } from '../words/sets.ts';
 import type { Word } from '../words/word.ts';
-import { ABSENT, BASE, FALSE, LAZY, MODEL_VALUE, SET, STRING, TRUE } from '../words/word.ts';
+import {
+  ABSENT,
+  BASE,
+  FALSE,
+  FUNCTION,
+  LAZY,
+  MODEL_VALUE,
+  SEQUENCE,
+  SET,
+  STRING,
+  TRUE,
+} from '../words/word.ts';
 import type { Operand, Scalar, Scope, Spread } from './scope.ts';
 import { entryOf } from './storage.ts';
 
@@ -47,6 +59,20 @@ export function setOf(words: readonly string[], scope: Scope): Scalar {
   const start = heap.top;
   for (const text of words) heap.push(Number(text));
   return pinned(popSet(heap, start), scope);
+}
+
+export function tupleOf(items: readonly string[], scope: Scope): Scalar {
+  return word(scope.code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${pushAll(items, scope)})`));
+}
+
+export function recordOf(fields: readonly (readonly [name: string, word: string])[], scope: Scope): Scalar {
+  const sorted = fields.toSorted(([a], [b]) => compare(a, b));
+  const domain = literal(makeSet(sorted.map(([name]) => name)), scope).text;
+  const start = pushAll(
+    sorted.map(([, value]) => value),
+    scope,
+  );
+  return word(scope.code.declare(`popCollection(heap, ${FUNCTION}, ${domain}, ${start})`));
 }
 
 /** Leaves the evaluation to the generated code, if it ever gets here. The result is never used. */

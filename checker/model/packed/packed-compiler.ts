@@ -20,6 +20,7 @@ import { MOST_CHOSEN, bind, forEach, iterable } from './loops.ts';
 import { bail, word, wordOf } from './operands.ts';
 import type { Scope } from './scope.ts';
 import { noNames, undetermined, withName } from './scope.ts';
+import { hasSimpleValues, isPlain } from './procedures.ts';
 import { compileInitialValues, compileSection } from './sections.ts';
 import { storageOf } from './storage.ts';
 import type { Subject } from './subject.ts';
@@ -47,6 +48,7 @@ export class PackedCompiler implements PackedCode {
     this.instances = instances;
     this.subject = {
       layout,
+      annotations: parts.spec.bound.spec.annotations,
       rows,
       analysis,
       runtime: parts.spec.runtime,
@@ -64,10 +66,12 @@ export class PackedCompiler implements PackedCode {
     const { layout, plan, population } = this.parts;
     const { initial } = plan.specification;
     if (initial !== undefined) return this.transition(initial.index, [], 'initial');
-    const isPlain =
-      layout.procedures.length === 0 && layout.declarations.every(({ instance }) => instance === undefined);
-    if (!isPlain || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
-      return this.refuse(layout.procedures.length > 0 ? 'procedure' : 'construct');
+    if (layout.declarations.some(({ instance }) => instance !== undefined)) return this.refuse('archetype');
+    const isSimple = layout.procedures.every(
+      (each) => isPlain(each, this.subject) && hasSimpleValues(each, this.subject),
+    );
+    if (!isSimple || layout.pc === undefined || layout.variables.some(({ isBeside }) => isBeside))
+      return this.refuse('construct');
     return this.compile('initial values', 'out', [], (scope) =>
       compileInitialValues(population.places, { ...scope, state: undetermined }),
     );
@@ -84,17 +88,15 @@ export class PackedCompiler implements PackedCode {
       (each) =>
         each.section.label === label && (each.body === own?.body || layout.procedures.includes(each.body)),
     ) as ModelSection;
-    const { annotations } = this.parts.spec.bound.spec;
-    const hasTypes = annotations.some(({ target }) => target.name.startsWith(`${body.name}.`));
     if (own?.instance !== undefined) return this.refuse('archetype');
-    if (hasTypes || body.params.some(({ ref }) => ref)) return this.refuse('annotation');
+    if (!isPlain(body, this.subject)) return this.refuse('annotation');
     const firstPart = layout.isSequential ? 0 : this.subject.rows.firstPart(base);
     return this.compile(
       `section ${declaration} ${label}`,
       'out',
       [self, firstPart],
       (scope, [identity = '', first = '']) =>
-        compileSection(section.body, declaration, identity, first, scope),
+        compileSection(body, section.body, declaration, identity, first, scope),
     );
   }
 

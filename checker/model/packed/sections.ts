@@ -1,21 +1,23 @@
 /**
- * Compiles the sections and initial values of PlusCal processes. Choices become loops. Calls, prints and failures bail
+ * Compiles the sections and initial values of PlusCal processes. Choices become loops. Prints and failures bail
  * out. Archetypes are not compiled: they always run the code that programs run.
  */
 import type { LoweredArchetype, ModelDeclaration, ModelVariable, Step } from '../../../compiler/internals.ts';
-import { programCounter, slotOf } from '../../../compiler/internals.ts';
+import { parameterVariables, programCounter, slotOf } from '../../../compiler/internals.ts';
 import type { ProcessPlace } from '../machine/machine.ts';
 import { delay } from './calls.ts';
 import { MOST_CHOSEN, forEach, iterable } from './loops.ts';
 import { bail, boolOf, literal, toWord, word } from './operands.ts';
+import { compileCall, compileReturn } from './procedures.ts';
 import type { Binding, Operand, Scope } from './scope.ts';
 import type { undetermined } from './scope.ts';
 import { SELF, withName } from './scope.ts';
-import { write } from './variables.ts';
-import { defaultInitValue } from '../../../runtime/tla/index.ts';
+import { read, write } from './variables.ts';
+import { defaultInitValue, emptyTuple } from '../../../runtime/tla/index.ts';
 
 /** `self` is the identity of the process, and `base` the first of its parts. */
 export function compileSection(
+  body: LoweredArchetype,
   steps: readonly Step[],
   declaration: number,
   self: string,
@@ -34,15 +36,35 @@ export function compileSection(
     if (variable.place.kind === 'shared') write(variable, value, outer);
     else code.add(`out.put(${base} + ${variable.place.offset}, ${toWord(value, outer)});`);
   };
-  const finish = (label: string, scope: Scope): void => {
+  const stack = (scope: Scope): string => {
+    const variable = layout.stack as ModelVariable;
+    const { place } = variable;
+    return place.kind === 'shared'
+      ? toWord(read(variable, 'row', scope), scope)
+      : `row[${base} + ${place.offset}]`;
+  };
+  const finish = (pc: Operand, scope: Scope): void => {
     for (const [symbol, variable] of layout.bySymbol) {
       const value = scope.names.get(symbol);
       if (value !== names.get(symbol)) store(variable, value as Operand);
     }
-    store(programCounter(layout), literal(label, scope));
+    store(programCounter(layout), pc);
     code.give();
   };
-  compileSteps(steps, { ...outer, names }, finish);
+  compileSteps(steps, { ...outer, names }, (last, scope) => {
+    if (last.kind === 'jump') {
+      const { target } = last;
+      if (target.kind === 'fellOff') return void bail(scope, 'error');
+      return finish(literal(target.kind === 'done' ? 'Done' : target.label, scope), scope);
+    }
+    const transfer =
+      last.kind === 'call'
+        ? compileCall(last, body, stack(scope), scope)
+        : compileReturn(body, stack(scope), scope);
+    if (transfer === undefined) return;
+    store(layout.stack as ModelVariable, word(transfer.stack));
+    finish(word(transfer.pc), transfer.scope);
+  });
 }
 
 /** A variable of other processes. Reading it bails out. */
@@ -54,7 +76,7 @@ function unreadable([first]: readonly Step[], scope: Scope): Binding {
 function compileSteps(
   [step, ...later]: readonly Step[],
   scope: Scope,
-  finish: (label: string, scope: Scope) => void,
+  finish: (last: Extract<Step, { kind: 'jump' | 'call' | 'return' }>, scope: Scope) => void,
 ): void {
   const { code } = scope;
   const proceed = (inner: Scope, first: readonly Step[] = []): void =>
@@ -82,11 +104,12 @@ function compileSteps(
       code.bailIf(`!${boolOf(step.condition, scope)}`, 'error');
       return proceed(scope);
     case 'jump':
-      if (step.target.kind === 'fellOff') break;
-      return finish(step.target.kind === 'done' ? 'Done' : step.target.label, scope);
+    case 'call':
+    case 'return':
+      return finish(step, scope);
     default:
   }
-  bail(scope, step?.kind === 'print' ? 'side-effect' : 'procedure');
+  bail(scope, step?.kind === 'print' ? 'side-effect' : 'construct');
 }
 
 type Initial = LoweredArchetype['variables'][number]['initial'];
@@ -98,7 +121,7 @@ interface Initialiser {
   readonly process?: ProcessPlace;
 }
 
-/** The initial states of an algorithm without archetypes or procedures, in the order of `SectionRunner.initialStates`. */
+/** The initial states of an algorithm without archetypes, in the order of `SectionRunner.initialStates`. */
 export function compileInitialValues(processes: readonly ProcessPlace[], outer: Scope): void {
   const { code } = outer;
   const { layout } = outer.subject;
@@ -133,8 +156,20 @@ export function compileInitialValues(processes: readonly ProcessPlace[], outer: 
   const locals = processes.flatMap((process) =>
     bodyOf(process).variables.map((variable) => ({ ...variable, process })),
   );
-  const labels = processes.map((process) =>
-    put(programCounter(layout), process, literal(bodyOf(process).sections[0]?.label ?? 'Done', outer)),
+  const ofProcedures = processes.flatMap((place) =>
+    layout.procedures.flatMap((procedure) => {
+      // The copy gives each procedure its own names.
+      const process = { ...place };
+      return [...parameterVariables(procedure), ...procedure.variables].map((variable) => ({
+        ...variable,
+        process,
+      }));
+    }),
   );
-  initialise([...layout.globals, ...locals], outer, labels);
+  const control = processes.flatMap((process) => [
+    put(programCounter(layout), process, literal(bodyOf(process).sections[0]?.label ?? 'Done', outer)),
+    ...(layout.stack === undefined ? [] : [put(layout.stack, process, literal(emptyTuple, outer))]),
+  ]);
+  const own = layout.isSequential ? [...locals, ...ofProcedures] : [...ofProcedures, ...locals];
+  initialise([...layout.globals, ...own], outer, control);
 }

@@ -1,4 +1,10 @@
-import type { Core, ModelAnalysis, ModelLayout, ModelVariable } from '../../../compiler/internals.ts';
+import type {
+  Core,
+  LoweredSpec,
+  ModelAnalysis,
+  ModelLayout,
+  ModelVariable,
+} from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
 import type { CachePolicy, RowLayout } from '../rows/index.ts';
@@ -16,6 +22,7 @@ export interface Caches {
 /** The model that is being compiled. */
 export interface Subject {
   readonly layout: ModelLayout;
+  readonly annotations: LoweredSpec['annotations'];
   readonly rows: RowLayout;
   readonly analysis: ModelAnalysis;
   readonly runtime: Runtime;

@@ -48,7 +48,29 @@ const withAlgorithm = (algorithm: string, invariant = 'TRUE'): SpecTexts => ({
   config: 'SPECIFICATION Spec INVARIANT Inv',
 });
 
+/** Calls with assignments before them, recursion, both kinds of tail call, and initial values that read the arguments. */
+const withProcedures = (main: string): SpecTexts => ({
+  spec: pluscal(tla`variables total \in 0..1, f = [i \in 1..2 |-> 0];
+procedure Count(n = 7, m) variables twice = 2 * n + total, next = twice + 1, unset; begin
+  c1: if n > 0 then total := total + 1; twice := 0; call Count(n - 1, next); end if;
+  c2: either f[1] := next; return or await n = 1; call Count(0, n); return or call Other(twice); return end either;
+end procedure;
+procedure Other(k) variables seen = {k, f[2]}; begin
+  o1: f[2] := k % 3; k := 0; return;
+end procedure;
+${main}`),
+  config: 'SPECIFICATION Spec CONSTANT defaultInitValue = defaultInitValue',
+});
+
+export const procedureSpecs: Readonly<Record<string, SpecTexts>> = {
+  'procedures without processes': withProcedures('begin m1: call Count(2, 0); m2: call Other(total);'),
+  'procedures of processes': withProcedures(tla`process P \in 1..2 variables own \in {self, 1}; begin
+  p1: own := own - 1; call Count(own, self);
+end process;`),
+};
+
 export const cornerSpecs: Readonly<Record<string, SpecTexts>> = {
+  ...procedureSpecs,
   'equal prefixes':
     withValues(tla`SubSeq(<<1, x>>, 1, y) = SubSeq(<<1, 1, 2>>, 1, y); SubSeq(<<1, 1>>, 1, x) # SubSeq(<<1, 1>>, 1, y);
     SubSeq(<<x>>, 1, y - 2) = SubSeq(<<1>>, 1, x - 2); SubSeq(<<1>>, 1, x) = SubSeq(<<1>>, 1, x);

@@ -4,7 +4,7 @@ import { Speculation } from '../../../../checker/model/rows/index.ts';
 import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
 import type { SpecTexts } from '../specs.ts';
 import { explore, modelOf, pluscal } from '../specs.ts';
-import { withAction, withValue } from './corner-specs.ts';
+import { procedureSpecs, withAction, withValue } from './corner-specs.ts';
 
 const tla = String.raw;
 
@@ -34,6 +34,7 @@ Sum(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE i \in S : TRUE IN e + Sum(S \ {e
         tla`LET f[n \in Nat] == IF n < 2 THEN x ELSE f[n - 1] + f[n - 2] IN f[20]`,
       ),
       'an instance': withAction(tla`I!Up /\ UNCHANGED <<y, z>>`, 'I == INSTANCE Inner WITH v <- x'),
+      ...procedureSpecs,
       'PlusCal processes with queues': {
         spec: pluscal(
           tla`variables queue = [i \in 1..2 |-> <<>>];
