@@ -97,7 +97,7 @@ async function profiled(
   try {
     return await inOwnRun(prepared, options, async (threads) => {
       profiler.join(memory, 0);
-      profiler.enter(Phase.search);
+      profiler.enter(Phase.betweenSlices);
       const { report, graph } = await checked(prepared, timed, threads);
       profiler.leave();
       return { report: { ...report, profile: profileOf(prepared, await sampler.stop()) }, graph };

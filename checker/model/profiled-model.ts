@@ -62,7 +62,7 @@ export class ProfiledModel extends ExecutableModel {
     const { profiler } = this;
     const collector = super.newCollector(liveStates);
     return (slice) => {
-      const outer = profiler.activity;
+      const outer = profiler.activity === Phase.betweenSlices ? Phase.search : profiler.activity;
       return during(profiler, Phase.collection, () => collector(() => during(profiler, outer, slice)));
     };
   }

@@ -16,7 +16,8 @@ export const Phase = {
   liveness: 7,
   saving: 8,
   report: 9,
-  initialStates: 10,
+  betweenSlices: 10,
+  initialStates: 11,
 } as const;
 
 /** A phase, a step or a formula. The numbers are the same in every thread. */
@@ -30,7 +31,6 @@ export const formulaActivity = (index: number): Activity => PHASES + 2 * index +
 export type SlowReason =
   | 'archetype'
   | 'annotation'
-  | 'procedure'
   | 'code-size'
   | 'side-effect'
   | 'large-value'

@@ -52,6 +52,7 @@ const phaseNames: ReadonlyMap<Activity, string> = new Map([
   [Phase.waiting, 'waiting for other threads'],
   [Phase.liveness, 'liveness'],
   [Phase.saving, 'checkpoints'],
+  [Phase.betweenSlices, 'progress and time limit'],
   [Phase.report, 'trace and report'],
 ]);
 
@@ -61,10 +62,6 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
     'Let the label read fewer variables, and reset those that are no longer needed.',
   ],
   annotation: ['Packed code does not check @type annotations, or follow ref parameters.'],
-  procedure: [
-    'Packed code cannot run this part of an algorithm with procedures.',
-    'Use a macro, if that is possible.',
-  ],
   'code-size': [
     'Its code is too large, with all its operators and branches written out.',
     'Split it into several actions, labels or invariants.',
@@ -75,7 +72,7 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
   ],
   'large-value': [
     'This needs a set or a function that is infinite or too large to list, or a very long sequence.',
-    'Build the elements that you need, instead of filtering a larger set.',
+    'Build only the elements that you need, or test membership instead of searching.',
   ],
   garbage: [
     'This builds more than 32 MB of values in one call.',

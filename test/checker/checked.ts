@@ -12,7 +12,15 @@ export async function checked(
   options: CheckOptions &
     Pick<
       SpecTexts,
-      'surroundings' | 'bigIntegers' | 'invariants' | 'properties' | 'restarts' | 'durable' | 'assumptions'
+      | 'profile'
+      | 'optimize'
+      | 'surroundings'
+      | 'bigIntegers'
+      | 'invariants'
+      | 'properties'
+      | 'restarts'
+      | 'durable'
+      | 'assumptions'
     > & {
       readonly modules?: Readonly<Record<string, string>>;
     } = {},
