@@ -1,4 +1,5 @@
 /** Connects the layers of a model: the generated code on its machine, rows, and packed code. */
+import { isSlotBeside } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { CrashSteps } from './machine/crash-steps.ts';
@@ -13,7 +14,9 @@ import { instancesOf } from './machine/transition-instances.ts';
 import { TransitionRunner } from './machine/transition-runner.ts';
 import type { ModelParts } from './model-parts.ts';
 import { PackedCompiler } from './packed/index.ts';
+import type { StepSet } from './rows/index.ts';
 import {
+  NamedSteps,
   ObservedMachine,
   ObservedSections,
   ObservedTransitions,
@@ -36,13 +39,15 @@ interface ValueEngine {
   readonly stepping: Stepping;
   /** The steps of a specification without an algorithm. */
   readonly instances: readonly TransitionInstance[] | undefined;
-  /** Takes all steps if the specification adds actions to its algorithm. */
+  /** The actions of a specification that goes beyond the steps of its algorithm. */
   readonly ownSteps: OwnSteps | undefined;
 }
 
 interface RowEngine {
   readonly rows: RowLayout;
   readonly runner: RowRunner;
+  namedSteps(): NamedSteps;
+  stepsNamed(name: string, self: Value | undefined): StepSet;
   formula(index: number, bound: readonly Value[]): RowFormula;
 }
 
@@ -67,14 +72,28 @@ export function engineOf(parts: ModelParts): Engine {
 
 function rowEngineOf(
   parts: ModelParts,
-  { machine, oracle, evaluator, stepping, instances }: ValueEngine,
+  { machine, oracle, evaluator, stepping, instances, ownSteps }: ValueEngine,
 ): RowEngine {
   const { layout, sections, purity, profiler } = parts;
   const { places, procSet } = parts.population;
   const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
   const keys = splits ? splitKeys(layout, sections, parts.transitions, places, stepping) : new Map();
   const rows = new RowLayout(sizeOf(layout, places), keys, new Heap(heap));
-  const packed = packs ? new PackedCompiler(parts, machine, rows, stepping.steps, instances) : undefined;
+  const whole = ownSteps?.beside(stepping, rows.slotCount) ?? stepping;
+  const stepsNamed = (name: string, self: Value | undefined): StepSet => {
+    const named = new Set(oracle().stepsNamed(name, self));
+    return { allowed: whole.steps.map((_, step) => named.has(step)), mayIdle: oracle().mayIdle(name) };
+  };
+  const namedSteps = once((): NamedSteps => {
+    const runner = runnerOf(parts.spec.newRunner(parts, parts.spec.newMachine(parts)));
+    const slots = [...new Array<unknown>(rows.slotCount).keys()].filter(
+      (slot) => !isSlotBeside(layout, slot),
+    );
+    return new NamedSteps(rows, runner, parts.spec.context, slots);
+  });
+  const packed = packs
+    ? new PackedCompiler(parts, machine, rows, stepping.steps, instances, { steps: namedSteps, stepsNamed })
+    : undefined;
   const observedProgram = once(parts.loadAgain);
   const observedMachine = (): ObservedMachine => {
     const observed = new ObservedMachine(parts.spec, oracle, rows);
@@ -82,18 +101,23 @@ function rowEngineOf(
     observed.memo = machine.memo;
     return observed;
   };
-  const steps = {
-    profiler,
-    isPure: (step: number) =>
-      remembers && purity.ofStep(instances?.[step]?.index) && stepping.mayMeetBound?.(step) !== true,
-    observer: once(() => {
+  const labels = sections.map(({ section }) => section.label);
+  const isPure = (step: number): boolean =>
+    remembers &&
+    step < stepping.steps.length &&
+    purity.ofStep(instances?.[step]?.index) &&
+    stepping.mayMeetBound?.(step) !== true;
+  const runnerOf = (onValues: Stepping, profiler?: ModelParts['profiler']): RowRunner => {
+    const observer = once(() => {
       const observed = observedMachine();
       const runner =
         instances === undefined
           ? new ObservedSections(observed, observedProgram(), layout, sections, places)
           : new ObservedTransitions(observed, observedProgram(), instances);
       return { machine: observed, runner };
-    }),
+    });
+    const ofRunner = [rows, onValues, packed, { profiler, isPure, observer }, labels] as const;
+    return profiler ? new ProfiledRunner(profiler, ...ofRunner) : new RowRunner(...ofRunner);
   };
   const formulas = new RememberedFormulas(rows, evaluator, {
     profiler,
@@ -103,11 +127,11 @@ function rowEngineOf(
       return { machine: observed, evaluator: new Evaluator(observed, observedProgram()) };
     }),
   });
-  const labels = sections.map(({ section }) => section.label);
-  const ofRunner = [rows, stepping, packed, steps, labels] as const;
   return {
     rows,
-    runner: profiler ? new ProfiledRunner(profiler, ...ofRunner) : new RowRunner(...ofRunner),
+    runner: runnerOf(whole, profiler),
+    namedSteps,
+    stepsNamed,
     formula: (index, bound) => {
       const ofFormula = [rows.heap, packed, formulas, formulas.add(index, bound)] as const;
       return profiler ? new ProfiledFormula(profiler, index, ...ofFormula) : new RowFormula(...ofFormula);

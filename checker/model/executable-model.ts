@@ -13,7 +13,6 @@ import { historyIn, unsentNames } from './machine/crash-history.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
-import type { SlotValuesSink } from './machine/section-runner.ts';
 import { sameStates } from './machine/step-oracle.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
@@ -51,6 +50,14 @@ import { siteOf } from './sites.ts';
 import { ValueModel } from './value-model.ts';
 import { pack, unpack } from './words/packing.ts';
 
+/** A disjunct of a next-state relation that goes beyond the algorithm's. */
+interface OwnAction {
+  readonly own: number;
+  readonly hasSteps: boolean;
+  /** By step, if the action is just a set of the algorithm's steps. */
+  readonly allowed: readonly boolean[] | undefined;
+}
+
 /** Presents an `Engine` as a `Model`, and applies the configuration's filters, VIEW and SYMMETRY. */
 export class ExecutableModel implements Model {
   readonly name: string;
@@ -83,6 +90,7 @@ export class ExecutableModel implements Model {
   private readonly stepFilters: readonly Test[];
   /** By step: true if the specification allows it. Undefined if it allows all. */
   private readonly allowed: readonly boolean[] | undefined;
+  private readonly actions: readonly OwnAction[];
   private readonly view: RowFormula | undefined;
   private readonly symmetry: RowSymmetry | undefined;
   private recorder: Recorder | undefined;
@@ -154,6 +162,11 @@ export class ExecutableModel implements Model {
       this.steps.length,
       specification.steps.map((steps) => binder.stepSet(steps)),
     );
+    this.actions = specification.actions.map(({ hasSteps, translated }, number) => ({
+      own: engine.stepping.steps.length + number,
+      hasSteps,
+      allowed: translated === undefined ? undefined : engine.stepsNamed(translated, undefined).allowed,
+    }));
 
     this.view = plan.view && engine.formula(plan.view.index, []);
     this.hasView = this.view !== undefined;
@@ -238,21 +251,31 @@ export class ExecutableModel implements Model {
   }
 
   successors(state: State, sink: SuccessorSink): void {
-    const { ownSteps, runner } = this.engine;
+    const { runner } = this.engine;
     const filtered = this.stepFilters.length === 0 ? sink : this.filtered(state, sink);
-    if (ownSteps !== undefined) ownSteps.successors(this.valuesOf(state), this.onValues(filtered));
-    else runner.successors(asRow(state), filtered, this.allowed);
+    if (this.actions.length === 0) runner.successors(asRow(state), filtered, this.allowed);
+    else
+      for (const { own, allowed } of this.actions)
+        if (allowed === undefined) runner.successorsOf(asRow(state), own, filtered);
+        else runner.successors(asRow(state), filtered, allowed);
     if (this.crashes !== undefined)
       this.crash(this.crashes, state, this.crashes.first, this.steps.length, sink);
   }
 
   successorsOf(state: State, step: number, sink: SuccessorSink): void {
-    const { ownSteps, runner } = this.engine;
+    const { runner, stepping } = this.engine;
     if (this.crashes !== undefined && step >= this.crashes.first)
       return this.crash(this.crashes, state, step, step + 1, sink);
     const filtered = this.stepFilters.length === 0 ? sink : this.filtered(state, sink);
-    if (ownSteps !== undefined) ownSteps.successorsOf(this.valuesOf(state), step, this.onValues(filtered));
-    else if (this.allowed?.[step] !== false) runner.successorsOf(asRow(state), step, filtered);
+    if (this.actions.length === 0 && this.allowed?.[step] !== false)
+      runner.successorsOf(asRow(state), step, filtered);
+    for (const { own, allowed, hasSteps } of this.actions) {
+      if (allowed?.[step] === true) runner.successorsOf(asRow(state), step, filtered);
+      else if (allowed === undefined && (step === own || (hasSteps && step < stepping.steps.length)))
+        runner.successorsOf(asRow(state), own, (next, taken) => {
+          if (taken === step) filtered(next, step);
+        });
+    }
   }
 
   /** Takes the faults from step `from` up to step `to`, exclusive. The specification's Next does not restrict them. */
@@ -265,12 +288,6 @@ export class ExecutableModel implements Model {
     for (let step = from; step < to; step += 1)
       for (const next of this.drawing(undefined, () => crashes.successorsOf(values, history, step)))
         runner.give(row, values, next, step, sink);
-  }
-
-  private onValues(sink: SuccessorSink): SlotValuesSink {
-    return (next, step) => {
-      sink(this.stateOf(next), step);
-    };
   }
 
   /** Drops the steps that the specification excludes. */

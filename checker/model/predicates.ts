@@ -26,7 +26,12 @@ export class Predicates {
   constructor(parts: ModelParts, engine: Engine, slots: readonly Slot[]) {
     const { layout, sections, population } = parts;
     const { actions, steps, stepFilters } = parts.plan.specification;
-    const { oracle, rows, runner, stepping } = engine;
+    const { oracle, runner, stepping } = engine;
+    const labelOf = (step: number): string => stepping.steps[step]?.label ?? '';
+    // With fair choices, a process must take its own steps, although another action may make the same change.
+    const takesNext =
+      actions.length === 0 ||
+      (layout.fairMark === undefined && actions.some(({ translated }) => translated === 'Next'));
     this.parts = parts;
     this.engine = engine;
     this.slots = slots;
@@ -35,12 +40,11 @@ export class Predicates {
       untouched: (kind, index) => this.untouched(kind, index),
       isTerminated: (state) => runner.isTerminated(asRow(state)),
       stepsNamed: (name, self) => oracle().stepsNamed(name, self),
-      labelOf: (step) => stepping.steps[step]?.label ?? '',
+      labelOf,
       algorithmFairness: () => algorithmFairness(layout, sections, population.places, stepping.steps),
-      areAllOfAlgorithm: [variablesBeside(layout), actions, steps, stepFilters].every(
-        ({ length }) => length === 0,
-      ),
-      asFormula: (fair) => oracle().asFormula(fair, (state) => rows.valuesOf(asRow(state))),
+      areAllOfAlgorithm:
+        takesNext && variablesBeside(layout).length + steps.length + stepFilters.length === 0,
+      asFormula: (fair) => engine.namedSteps().asFormula(fair, [...fair.steps].map(labelOf).join(', ')),
     });
   }
 

@@ -1,6 +1,7 @@
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
+  asBoolean,
   asEvaluationError,
   elements,
   fail,
@@ -25,7 +26,7 @@ export interface StepNames {
   /** Expands a fairness condition on steps into a formula. */
   asFormula(fairness: StepFairness): Formula;
   /**
-   * True if the specification has exactly the steps and variables of the algorithm. A state's successors then determine
+   * True if the specification has all steps of the algorithm, and no other variables. A state's successors then determine
    * which steps are enabled.
    */
   readonly areAllOfAlgorithm: boolean;
@@ -166,6 +167,10 @@ export class FormulaBinder {
         return this.stepSet(plan.part, bound).filter(
           (step) => !plan.labels.includes(this.steps.labelOf(step)),
         );
+      case 'if': {
+        const holds = asBoolean(this.evaluator.evaluate(plan.condition, [], [], bound));
+        return this.stepSet(holds ? plan.then : plan.else, bound);
+      }
       case 'union':
         return plan.parts.flatMap((part) => this.stepSet(part, bound));
       case 'exists':

@@ -1,6 +1,6 @@
 import { TlaEvaluationError, sameValue } from '../../../runtime/tla/index.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import type { SlotValuesSink } from './section-runner.ts';
+import type { SlotValuesSink, Stepping } from './section-runner.ts';
 import type { Action } from './actions.ts';
 import type { Machine } from './machine.ts';
 import type { ModelStep, SlotValues } from '../model.ts';
@@ -41,52 +41,64 @@ export class OwnSteps {
     }));
   }
 
-  /** Throws StepFailure. */
-  successors(state: SlotValues, sink: SlotValuesSink): void {
-    this.actions.forEach((action, number) => {
-      for (const { next, step, noted } of this.found(state, action, this.first + number)) {
-        this.machine.noted = noted;
-        sink(next, step);
-      }
-    });
+  /** Adds these steps to the algorithm's. Each gives all successors of its action, also those that it attributes to others. */
+  beside(algorithm: Stepping, size: number): Stepping {
+    const { first } = this;
+    const slots = [...new Array<unknown>(size).keys()];
+    return {
+      steps: [...algorithm.steps, ...this.steps],
+      pcSlots: algorithm.pcSlots,
+      stepAt: (process, label) => algorithm.stepAt(process, label),
+      writesOf: (step) => (step < first ? algorithm.writesOf(step) : slots),
+      initialStates: (visit) => algorithm.initialStates(visit),
+      successorsOf: (state, step, sink) =>
+        step < first ? algorithm.successorsOf(state, step, sink) : this.take(state, step, sink),
+    };
   }
 
+  /** The successors that are attributed to a step. Throws StepFailure. */
   successorsOf(state: SlotValues, wanted: number, sink: SlotValuesSink): void {
-    this.successors(state, (next, step) => {
-      if (step === wanted) sink(next, step);
-    });
+    for (let own = this.first; own < this.first + this.actions.length; own += 1)
+      this.take(state, own, (next, step) => {
+        if (step === wanted) sink(next, step);
+      });
   }
 
   /** True if a terminated algorithm may stutter. The specification's Next must allow that through the algorithm's Next. */
   mayStutter(state: SlotValues): boolean {
-    return this.actions.some((action, number) => {
+    return this.actions.some((_, number) => {
       let stutters = false;
-      this.find(state, action, this.first + number, (next, step) => {
+      this.find(state, this.first + number, (next, step) => {
         stutters ||= step === TERMINATED && isSame(state, next);
       });
       return stutters;
     });
   }
 
-  /** Collects all successors before any is delivered, because the receiver may reuse the machine. */
-  private found(state: SlotValues, action: PlannedAction, own: number): readonly Successor[] {
+  /** Collects the successors before any is delivered, because the receiver may reuse the machine. A failure comes last. */
+  private take(state: SlotValues, own: number, sink: SlotValuesSink): void {
     const found: Successor[] = [];
-    this.find(state, action, own, (next, step, noted) => {
-      if (step !== TERMINATED) found.push({ next, step: step ?? own, noted });
-      // Variables outside a terminated algorithm may still change.
-      else if (!isSame(state, next)) found.push({ next, step: own, noted });
-    });
-    return found;
+    try {
+      this.find(state, own, (next, step, noted) => {
+        if (step !== TERMINATED) found.push({ next, step: step ?? own, noted });
+        // Variables outside a terminated algorithm may still change.
+        else if (!isSame(state, next)) found.push({ next, step: own, noted });
+      });
+    } finally {
+      for (const { next, step, noted } of found) {
+        this.machine.noted = noted;
+        sink(next, step);
+      }
+    }
   }
 
   private find(
     state: SlotValues,
-    { index }: PlannedAction,
     own: number,
     sink: (next: Value[], step: number | undefined, noted: Successor['noted']) => void,
   ): void {
     const { machine } = this;
-    const code = this.code[index];
+    const code = this.code[(this.actions[own - this.first] as PlannedAction).index];
     if (code === undefined) throw new Error('model: an action that was not compiled');
     try {
       machine.evaluate(

@@ -3,8 +3,7 @@ import { isSlotBeside } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue } from '../../../runtime/tla/index.ts';
 import type { SectionRunner } from './section-runner.ts';
-import type { Formula } from '../formula.ts';
-import type { SlotValues, State, StepFairness } from '../model.ts';
+import type { SlotValues } from '../model.ts';
 import type { ProcessPlace } from './machine.ts';
 
 /** The stuttering step of a terminated algorithm. */
@@ -45,19 +44,19 @@ export class StepOracle {
   }
 
   /** True if the action `name` lets a terminated algorithm stutter. */
-  private mayIdle(name: string, values: SlotValues): boolean {
-    return (
-      this.layout.stuttersWhenDone &&
-      (name === 'Next' || name === 'Terminating') &&
-      this.runner.isTerminated(values)
-    );
+  mayIdle(name: string): boolean {
+    return this.layout.stuttersWhenDone && (name === 'Next' || name === 'Terminating');
+  }
+
+  private idles(name: string, values: SlotValues): boolean {
+    return this.mayIdle(name) && this.runner.isTerminated(values);
   }
 
   /** True if a pair of states satisfies the formula that pcal.trans calls `name`. */
   holds(name: string, self: Value | undefined, before: SlotValues, after: SlotValues): boolean {
     const values = before.slice();
     if (name === 'Init') return this.isInitial(values);
-    if (this.mayIdle(name, values) && this.same(values, after)) return true;
+    if (this.idles(name, values) && this.same(values, after)) return true;
     return this.stepsNamed(name, self).some((step) => {
       let found = false;
       this.runner.successorsOf(values, step, (next) => {
@@ -81,7 +80,7 @@ export class StepOracle {
     const found: { readonly state: SlotValues; readonly step: number }[] = [];
     for (const step of this.stepsNamed(name, self))
       this.runner.successorsOf(values, step, (next) => found.push({ state: next.slice(), step }));
-    if (this.mayIdle(name, values)) found.push({ state: values, step: TERMINATED });
+    if (this.idles(name, values)) found.push({ state: values, step: TERMINATED });
     return found;
   }
 
@@ -93,33 +92,6 @@ export class StepOracle {
     const found: SlotValues[] = [];
     this.runner.initialStates((initial) => found.push(initial.slice()));
     return found;
-  }
-
-  /** Expands a fairness condition on steps into a formula. */
-  asFormula({ strong, steps }: StepFairness, valuesOf: (state: State) => SlotValues): Formula {
-    const text = [...steps].map((step) => this.runner.steps[step]?.label ?? '').join(', ');
-    const leads = (before: SlotValues, test: (after: SlotValues) => boolean): boolean =>
-      [...steps].some((step) => {
-        let found = false;
-        this.runner.successorsOf(before, step, (next) => {
-          found ||= !this.same(before, next) && test(next);
-        });
-        return found;
-      });
-    const taken: Formula = {
-      kind: 'action',
-      text: `<<${text}>>_vars`,
-      holds: (before, after) => leads(valuesOf(before), (next) => this.same(next, valuesOf(after))),
-    };
-    const disabled: Formula = {
-      kind: 'state',
-      text: `~ENABLED <<${text}>>_vars`,
-      holds: (state) => !leads(valuesOf(state), () => true),
-    };
-    const always = (operand: Formula): Formula => ({ kind: 'always', operand });
-    const eventually = (operand: Formula): Formula => ({ kind: 'eventually', operand });
-    const never = strong ? eventually(always(disabled)) : always(eventually(disabled));
-    return { kind: 'or', operands: [always(eventually(taken)), never] };
   }
 
   private isInitial(state: SlotValues): boolean {

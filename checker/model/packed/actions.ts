@@ -6,9 +6,11 @@
  *        \/ x' \in S                for (const v of S) if (v > row[1]) { out.put(0, v); out.give(); }
  *     /\ x' > y /\ UNCHANGED y
  */
-import type { Core, CoreArgument, DefinitionSymbol, ModelVariable } from '../../../compiler/internals.ts';
-import { anyCore, conjunctsOf, patternSymbols } from '../../../compiler/internals.ts';
+import type { Core, ModelVariable } from '../../../compiler/internals.ts';
+import { anyCore, conjunctsOf, isExpression, patternSymbols } from '../../../compiler/internals.ts';
+import { stepNameOf } from '../plan/translation.ts';
 import { LIST } from '../words/word.ts';
+import { takeSteps } from './algorithm-steps.ts';
 import { cached } from './caching.ts';
 import { enterLet } from './calls.ts';
 import { elementwise } from './elementwise.ts';
@@ -16,15 +18,15 @@ import { inputsOf } from './inputs.ts';
 import { armsOf, firstArm, shortCircuit } from './logic.ts';
 import type { Range } from './loops.ts';
 import { MOST_CHOSEN, bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
-import { areEqual, contains } from './membership.ts';
-import { bail, bool, boolOf, toLazy, word } from './operands.ts';
-import type { Operand, Scalar, Scope } from './scope.ts';
+import { areEqual } from './equality.ts';
+import { contains } from './membership.ts';
+import { bail, bool, boolOf, toLazy, word, wordOf } from './operands.ts';
+import type { Determined, Operand, Scalar, Scope } from './scope.ts';
 import { undetermined } from './scope.ts';
 import { variableOf } from './subject.ts';
 import { assignable, read } from './variables.ts';
 
 type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
-type Determined = ReadonlyMap<ModelVariable, Operand>;
 
 /** Writes the conjuncts to the right, given the next values so far. */
 type Rest = (next: Determined) => void;
@@ -41,8 +43,13 @@ export class ActionCompiler {
 
   action(core: Core, scope: Scope, rest: Rest): void {
     scope.code.span = core.span;
-    if (!determines(core, scope) || (isComplete(scope) && isBranching(core)))
+    if (!determines(core, scope)) return provided(this.guard(core, scope), scope, rest);
+    if (isComplete(scope) && isBranching(core)) {
+      // The generated code would attribute the successor to a step of the algorithm in the branch that holds.
+      if (this.purpose === 'step' && anyCore(core, (node) => stepNameOf(node) !== undefined)) bail(scope);
       return provided(this.guard(core, scope), scope, rest);
+    }
+    if (stepNameOf(core) !== undefined) return takeSteps(core, scope, rest);
     switch (core.kind) {
       case 'primitive':
         return this.primitive(core, scope, rest);
@@ -109,16 +116,18 @@ export class ActionCompiler {
 
   private assignment({ operator, args, span }: CoreOf<'primitive'>, scope: Scope, rest: Rest): void {
     const [left, right] = args as readonly [CoreOf<'primitive'>, Core];
-    const variable = variableOf(left.args[0], scope.subject.layout) as ModelVariable;
+    const target = left.args[0] as Core;
+    const variable = variableOf(target, scope.subject.layout);
     const value =
-      (operator === '=' ? elementwise(variable, right, scope) : undefined) ??
+      (operator === '=' && variable !== undefined ? elementwise(variable, right, scope) : undefined) ??
       scope.compile(
         operator === '\\subseteq' ? { kind: 'primitive', operator: 'SUBSET', args: [right], span } : right,
         scope,
       );
-    const known = determined(scope).get(variable);
+    const key = variable ?? instanceKey(target, scope);
+    const known = determined(scope).get(key);
     const assign = (chosen: Operand): void =>
-      rest(new Map(determined(scope)).set(variable, assignable(variable, chosen, scope)));
+      rest(new Map(determined(scope)).set(key, assignable(variable, chosen, scope)));
     if (known !== undefined)
       provided(operator === '=' ? areEqual(known, value, scope) : contains(value, known, scope), scope, rest);
     else if (operator === '=') assign(value);
@@ -220,28 +229,32 @@ export class ActionCompiler {
 }
 
 export function enabled(core: Core, scope: Scope): Scalar {
-  if (usesInstanceVariable(core, scope, new Set())) return bail(scope);
   const { code } = scope;
   const result = code.declare('false');
   code.labelled((exit) =>
-    new ActionCompiler('enabled').action(core, { ...scope, next: undetermined }, () =>
+    new ActionCompiler('enabled').action(core, { ...scope, next: undetermined, isEnabling: true }, () =>
       code.add(`${result} = true; ${exit}`),
     ),
   );
   return bool(result);
 }
 
-/** Under ENABLED, a variable of an instance is a variable of its own, which has no part in a row. */
-function usesInstanceVariable(core: CoreArgument, scope: Scope, seen: Set<DefinitionSymbol>): boolean {
-  return anyCore(core, (node) => {
-    if (node.kind !== 'apply' || node.operator.kind !== 'operator' || seen.has(node.operator)) return false;
-    seen.add(node.operator);
-    const body = scope.subject.analysis.definitions.get(node.operator)?.body;
-    return (
-      node.operator.isVariableOfInstance === true ||
-      (body !== undefined && usesInstanceVariable(body, scope, seen))
-    );
-  });
+/** `e'`. Under ENABLED, a variable of an instance is a variable of its own, which has no part in a row. */
+export function primed(core: Core, scope: Scope): Operand {
+  const operator = core.kind === 'apply' && core.operator.kind === 'operator' ? core.operator : undefined;
+  if (scope.isEnabling && operator?.isVariableOfInstance === true)
+    return determined(scope).get(instanceKey(core, scope)) ?? bail(scope, 'error');
+  return scope.compile(core, { ...scope, state: scope.next });
+}
+
+/** The name and the arguments of a variable of an instance. Bails out if other arguments may have the same values. */
+function instanceKey(core: Core, scope: Scope): string {
+  const { operator, args } = core as CoreOf<'apply'>;
+  const name = `${operator.name}(`;
+  const key = name + args.map((each) => (isExpression(each) ? wordOf(each, scope) : '')).join();
+  for (const other of determined(scope).keys())
+    if (other !== key && typeof other === 'string' && other.startsWith(name)) bail(scope);
+  return key;
 }
 
 export function isUnchanged(core: Core, scope: Scope): string {
@@ -267,12 +280,12 @@ function determined({ next }: Scope): Determined {
   return next as Determined;
 }
 
-function determines(core: Core, { subject }: Scope): boolean {
-  return subject.analysis.determination.determines(core);
+function determines(core: Core, { subject: { analysis }, isEnabling }: Scope): boolean {
+  return (isEnabling ? analysis.determinationInEnabled : analysis.determination).determines(core);
 }
 
-function isComplete(scope: Scope): boolean {
-  return determined(scope).size === scope.subject.layout.variables.length;
+export function isComplete(scope: Scope): boolean {
+  return scope.subject.layout.variables.every((variable) => determined(scope).has(variable));
 }
 
 function isBranching(core: Core): boolean {

@@ -1,11 +1,12 @@
 /** Caches the values of costly expressions by their inputs, across states. */
-import type { CoreArgument } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument } from '../../../compiler/internals.ts';
+import { anyCore, operatorUsedBy } from '../../../compiler/internals.ts';
 import { CachePolicy } from '../rows/index.ts';
 import { ABSENT, LOW, MEMO } from '../words/word.ts';
 import { ResultCache } from '../words/result-cache.ts';
 import type { Inputs } from './inputs.ts';
-import { inputsOf, numberOf } from './inputs.ts';
-import { fromWord, isLiteral, pushAll, toScalar, wordText } from './operands.ts';
+import { LOOP_COST, inputsOf, numberOf } from './inputs.ts';
+import { fromWord, isLiteral, lazy, lazyOf, pushAll, toScalar, wordText } from './operands.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import type { Caches } from './subject.ts';
 
@@ -83,6 +84,25 @@ export function constant(scope: Scope, compile: () => Operand): Scalar {
   if (!isLiteral(value.text) || code.lines.length > start + 3) return fromWord(name, value.type);
   code.lines.length = start;
   return value;
+}
+
+/** Compiles a tested set. If it is a constant that packed code cannot build, the generated code builds just this set. */
+export function constantSet(set: Core, scope: Scope): Operand {
+  const { code, names, subject } = scope;
+  const inputs = inputsOf(set, scope);
+  const isLocal = (node: CoreArgument): boolean =>
+    node.kind === 'name'
+      ? node.symbol.kind === 'self' || names.has(node.symbol)
+      : node.kind === 'temporary' || node.kind === 'atSign' || names.has(operatorUsedBy(node) ?? node);
+  if (inputs?.words.length !== 0 || inputs.cost < LOOP_COST || anyCore(set, isLocal))
+    return scope.compile(set, scope);
+  return constant(scope, () => {
+    const [top, result] = [code.declare('heap.top'), code.declare('0')];
+    code.block('try', () => code.add(`${result} = ${lazyOf(set, scope)};`));
+    const evaluate = code.external(() => subject.constantValue(set));
+    code.add(`catch { heap.top = ${top}; ${result} = packLazily(heap, ${evaluate}()); }`);
+    return lazy(result);
+  });
 }
 
 /** Looks an expression up by `inputs` before evaluating it. Without a policy, the cache is never switched off. */

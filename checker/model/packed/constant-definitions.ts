@@ -1,4 +1,4 @@
-import type { DefinitionSymbol } from '../../../compiler/internals.ts';
+import type { Core, DefinitionSymbol } from '../../../compiler/internals.ts';
 import { impureDefinitions } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { LazyFunction, TlaSet } from '../../../runtime/tla/index.ts';
@@ -20,6 +20,13 @@ export function constantDefinitionsOf(
       return [symbol, () => (impure.has(symbol) ? finished(machine.memo[index]) : evaluate(machine))];
     }),
   );
+}
+
+export function constantValueOf(core: Core, parts: ModelParts): Value {
+  const loaded = parts.spec.program({ expressions: [{ core, bound: [] }], withBodies: false }).value;
+  const code = loaded?.program.expressions[0];
+  if (code === undefined || loaded?.impurities.formulas.length !== 0) throw BAILOUT;
+  return parts.spec.newMachine(parts).evaluate(code, [], []);
 }
 
 /** Bails out on a lazy value too, since that may print whenever it is used. */

@@ -1,14 +1,17 @@
 /** Compiles an expression to statements on words: one case for each kind of node. */
 import type { Core } from '../../../compiler/internals.ts';
 import * as tla from '../../../runtime/tla/index.ts';
+import { stepNameOf } from '../plan/translation.ts';
 import { packLazily } from '../words/lazy.ts';
-import { enabled, isUnchanged } from './actions.ts';
+import { enabled, isUnchanged, primed } from './actions.ts';
+import { isStep } from './algorithm-steps.ts';
 import { cached } from './caching.ts';
 import { application, enterLet, force, recursiveElement } from './calls.ts';
 import { elementOf, except } from './functions.ts';
 import { armsOf, conditional, shortCircuit } from './logic.ts';
-import { choose, functionLiteral, iterable, quantifier, setFilter, setMap, unionOfMap } from './loops.ts';
-import { areEqual, hasAll, isMember } from './membership.ts';
+import { choose, functionLiteral, quantifier, setFilter, setMap, unionOfMembers } from './loops.ts';
+import { areEqual } from './equality.ts';
+import { isMember, isSubset } from './membership.ts';
 import {
   bail,
   bool,
@@ -42,6 +45,7 @@ export function compileExpression(core: Core, scope: Scope): Operand {
 }
 
 function node(core: Core, scope: Scope): Operand {
+  if (stepNameOf(core) !== undefined) return isStep(core, scope);
   switch (core.kind) {
     case 'integer':
       return Number.isSafeInteger(Number(core.value)) ? literal(Number(core.value), scope) : bail(scope);
@@ -193,7 +197,7 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
     case 'DOMAIN':
       return lazy(scope.code.compute(`domain(heap, ${lazyOf(left, scope)})`));
     case "'":
-      return compileExpression(left, { ...scope, state: scope.next });
+      return primed(left, scope);
     case 'UNCHANGED':
       return bool(isUnchanged(left, scope));
     case 'ENABLED':
@@ -203,7 +207,7 @@ function primitive(core: CoreOf<'primitive'>, scope: Scope): Operand {
   }
 }
 
-function setOperation({ operator, args }: CoreOf<'primitive'>, scope: Scope): Scalar {
+function setOperation({ operator, args, onDemand }: CoreOf<'primitive'>, scope: Scope): Scalar {
   const [left, right] = args as readonly [Core, Core?];
   const call = (target: string): string =>
     scope.code.compute(`${target}(heap, ${args.map((operand) => lazyOf(operand, scope)).join(', ')})`);
@@ -222,17 +226,13 @@ function setOperation({ operator, args }: CoreOf<'primitive'>, scope: Scope): Sc
     case '\\cap':
       return lazy(call('intersection'));
     case '\\subseteq':
-      return bool(
-        right?.onDemand === true
-          ? hasAll(iterable(compileExpression(left, scope), scope), right, scope)
-          : call('isSubset'),
-      );
+      return bool(isSubset(left, right as Core, scope));
     case 'SUBSET':
       return callRuntime((set) => tla.powerSet(set), args, scope);
-    case 'UNION': {
-      const isFused = left.kind === 'setMap' && left.bounds.flatMap(({ patterns }) => patterns).length === 1;
-      return isFused ? unionOfMap(left, scope) : lazy(call('bigUnion'));
-    }
+    case 'UNION':
+      return left.kind === 'set' || left.kind === 'setMap'
+        ? unionOfMembers(left, onDemand === true, scope)
+        : lazy(call('bigUnion'));
     default:
       return bail(scope);
   }

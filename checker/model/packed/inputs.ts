@@ -3,8 +3,9 @@ import type {
   CoreDefinition,
   DefinitionSymbol,
   ModelVariable,
+  OperatorSymbol,
 } from '../../../compiler/internals.ts';
-import { coreChildren, definitionChildren } from '../../../compiler/internals.ts';
+import { coreChildren, definitionChildren, levelOf, levelOfTranslated } from '../../../compiler/internals.ts';
 import { isLiteral, wordText } from './operands.ts';
 import type { Binding, Operand, Scope } from './scope.ts';
 import { AT_SIGN, SELF, noNames } from './scope.ts';
@@ -85,7 +86,8 @@ class InputFinder {
         const { symbol } = core;
         const variable = scope.names.has(symbol) ? undefined : variableOf(core, layout);
         if (variable !== undefined) this.variable(variable, scope);
-        else if (symbol.kind === 'translation' && symbol.name === 'vars') this.isKnown = false;
+        else if (symbol.kind === 'translation' && levelOfTranslated(symbol.name) !== levelOf.constant)
+          this.isKnown = false;
         return this.binding(scope.names.get(symbol.kind === 'self' ? SELF : symbol), scope);
       }
       case 'temporary':
@@ -109,6 +111,7 @@ class InputFinder {
       if (stepOperators.has(operator)) this.isKnown = false;
       return setOperators.has(operator) ? BUILD_COST : 0;
     }
+    if ((operator as OperatorSymbol).kind === 'translation') this.isKnown = false;
     if (scope.names.has(operator)) return this.binding(scope.names.get(operator), scope);
     const { analysis, constantDefinitions } = scope.subject;
     const definition = analysis.definitions.get(operator as DefinitionSymbol);
@@ -139,7 +142,10 @@ class InputFinder {
       case 'spread':
         this.wiring.push(numberOf(binding.storage));
         return this.add(
-          [...partsOf(binding, scope), ...binding.updates.flatMap(({ index, word }) => [index, word])],
+          [
+            ...partsOf(binding.storage, scope).map((part) => `${binding.row}[${part}]`),
+            ...binding.updates.flatMap(({ index, word }) => [index, word]),
+          ],
           scope,
         );
       default:

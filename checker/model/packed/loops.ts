@@ -11,6 +11,7 @@ import {
   int,
   lazy,
   lazyOf,
+  pushAll,
   toLazy,
   toWord,
   word,
@@ -198,10 +199,21 @@ export function setMap({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Scalar
   return word(scope.code.declare(`popSet(heap, ${start})`));
 }
 
-/** `UNION {e : x \in S}`, whose members are never compared with each other. */
-export function unionOfMap({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Scalar {
-  const start = pushEach(rangesOf(bounds, scope), scope, (inner) => lazyOf(body, inner));
-  return lazy(scope.code.declare(`popUnion(heap, ${start})`));
+/** `UNION {a, b}` and `UNION {e : x \in S}`. Only with a single name x are the members never compared with each other. */
+export function unionOfMembers(sets: CoreOf<'set' | 'setMap'>, onDemand: boolean, scope: Scope): Scalar {
+  const ranges = sets.kind === 'set' ? [] : rangesOf(sets.bounds, scope);
+  const start =
+    sets.kind === 'set'
+      ? pushAll(
+          sets.elements.map((set) => lazyOf(set, scope)),
+          scope,
+        )
+      : pushEach(ranges, scope, (inner) => lazyOf(sets.body, inner));
+  return lazy(
+    scope.code.declare(
+      ranges.length === 1 ? `popUnion(heap, ${start})` : `popUnionOfSet(heap, ${start}, ${onDemand})`,
+    ),
+  );
 }
 
 /** The domain of a function with these bounds. Several arguments form a tuple. */

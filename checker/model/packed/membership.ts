@@ -1,17 +1,20 @@
-/** The tests `=` and `\in`, specialised by what is known of their operands. */
+/** The tests `\in` and `\subseteq`. A type such as `[S -> SUBSET T]` is tested part by part, and never built. */
 import type { Core, DefinitionSymbol } from '../../../compiler/internals.ts';
-import { Int, Nat } from '../../../runtime/tla/index.ts';
+import { Int, Nat, compare, makeSet } from '../../../runtime/tla/index.ts';
 import { unpack } from '../words/packing.ts';
-import { BASE, HEAD, MODEL_VALUE, SEQUENCE, SET, STRING } from '../words/word.ts';
-import { shortCircuit } from './logic.ts';
-import { bind, forAll, forEach, rangesOf } from './loops.ts';
+import { BASE, MODEL_VALUE, SEQUENCE } from '../words/word.ts';
+import { constantSet } from './caching.ts';
+import { inputsOf } from './inputs.ts';
+import { armsOf, firstArm, shortCircuit } from './logic.ts';
+import { bind, forAll, forEach, iterable, rangesOf } from './loops.ts';
 import {
+  bail,
   bool,
   boolOf,
   elementsOf,
   isLiteral,
   lazyOf,
-  toBool,
+  literal,
   toLazy,
   toWord,
   word,
@@ -20,61 +23,33 @@ import {
 import type { Operand, Scalar, Scope, Spread } from './scope.ts';
 import { MOST_COMPARED, elementAt } from './variables.ts';
 
-/** `a = b`. Values that cannot be compared make it throw, unless it `isTotal`, as UNCHANGED is. */
-export function areEqual(a: Operand, b: Operand, scope: Scope, isTotal = false): string {
-  const { code } = scope;
-  if (a === b) return 'true';
-  if (a.type === 'spread' && b.type === 'spread' && a.storage.domain === b.storage.domain) {
-    const tests = a.storage.keys.map((_, index) => {
-      const [left, right] = [a, b].map((side) => elementAt(side, String(index), scope).text);
-      return isTotal ? `${left} === ${right}` : `equal(heap, ${left}, ${right})`;
-    });
-    return code.compute(['true', ...tests].join(' && '));
-  }
-  const left = toWord(a, scope);
-  const right = toWord(b, scope);
-  const [known, other] = isLiteral(left) ? [left, right] : [right, left];
-  const kind = isLiteral(known) ? scope.subject.rows.heap.kindOf(Number(known)) : undefined;
-  const areAlike = a.type === b.type && (a.type === 'int' || a.type === 'bool');
-  if (isTotal || areAlike || kind === MODEL_VALUE) return `(${left} === ${right})`;
-  // The call only raises the error for operands of different types, so the common cases skip it.
-  let mayClash = `${left} !== ${right} && (${left} >= ${BASE} || ${right} >= ${BASE})`;
-  if (a.type === 'int' || b.type === 'int') mayClash = `${a.type === 'int' ? right : left} >= ${BASE}`;
-  else if (kind === STRING) mayClash = `${other} < ${BASE} || heap.cells[${other} + ${HEAD}] !== ${STRING}`;
-  code.add(`if (${mayClash}) equal(heap, ${left}, ${right});`);
-  return `(${left} === ${right})`;
-}
+type CoreOf<Kind> = Extract<Core, { kind: Kind }>;
+
+/** Writes the test of one element. */
+type Test = (element: Scalar) => string;
 
 /** `element \in set` */
 export function isMember(element: Operand, set: Core, scope: Scope): string {
-  const { code } = scope;
-  if (set.kind === 'setFilter') {
-    // As in TLC, the predicate is evaluated for this element only.
-    const value = word(toWord(element, scope));
-    const result = code.declare(isMember(value, set.set, scope));
-    code.block(`if (${result})`, () =>
-      code.add(`${result} = ${boolOf(set.predicate, bind(set.pattern, value, scope))};`),
-    );
-    return result;
-  }
-  if (element.type === 'spread' && (set.kind === 'functionSet' || set.kind === 'recordSet')) {
-    const tests = [
-      () => fitsByElements(element, set, scope),
-      () => isMember(word(toWord(element, scope)), set, scope),
-    ];
-    return shortCircuit(tests, true, scope).text;
-  }
-  const byParts =
-    set.onDemand === true ? isMemberByParts(word(toWord(element, scope)), set, scope) : undefined;
-  return byParts ?? contains(scope.compile(set, scope), element, scope);
+  const whole = (): string => {
+    const test =
+      set.kind === 'setFilter' || isTestedByParts(set, scope) ? testByParts(set, scope) : undefined;
+    return test?.(word(toWord(element, scope))) ?? contains(constantSet(set, scope), element, scope);
+  };
+  if (element.type !== 'spread' || (set.kind !== 'functionSet' && set.kind !== 'recordSet')) return whole();
+  return shortCircuit([() => fitsByElements(element, set, scope), whole], true, scope).text;
+}
+
+/** `subset \subseteq set` */
+export function isSubset(subset: Core, set: Core, scope: Scope): string {
+  if (isTestedByParts(set, scope))
+    return holdsForAll(iterable(scope.compile(subset, scope), scope), scope, testOf(set, scope));
+  return scope.code.compute(
+    `isSubset(heap, ${lazyOf(subset, scope)}, ${toLazy(constantSet(set, scope), scope)})`,
+  );
 }
 
 /** Tests a type such as `[S -> T]` without building the function. If the result is false, the usual test decides. */
-function fitsByElements(
-  f: Spread,
-  set: Extract<Core, { kind: 'functionSet' | 'recordSet' }>,
-  scope: Scope,
-): string {
+function fitsByElements(f: Spread, set: CoreOf<'functionSet' | 'recordSet'>, scope: Scope): string {
   const { keys, domain } = f.storage;
   const hasAt = (index: string, range: Core): string => isMember(elementAt(f, index, scope), range, scope);
   if (set.kind === 'recordSet') {
@@ -93,78 +68,143 @@ function fitsByElements(
   return shortCircuit([hasDomain, inRange], false, scope).text;
 }
 
-/** Tests a set that is marked `onDemand` without building it. Undefined for a kind of set that must be built. */
-function isMemberByParts(element: Scalar, set: Core, scope: Scope): string | undefined {
+/** A constant type is better built once, because the answers for its parts are cached. */
+function isTestedByParts(set: Core, scope: Scope): boolean {
+  if (set.onDemand === true) return true;
+  const isType =
+    ['functionSet', 'recordSet', 'product'].includes(set.kind) ||
+    (set.kind === 'primitive' && set.operator === 'SUBSET') ||
+    (set.kind === 'apply' && set.operator.kind === 'standard' && set.operator.name === 'Seq');
+  return isType && inputsOf(set, scope)?.words.length !== 0;
+}
+
+/** Evaluates as much of a set as the generated code does before it tests an element, so that both meet the same errors. */
+function testOf(set: Core, scope: Scope): Test {
+  const prepare = (): Test => {
+    const test = isTestedByParts(set, scope) ? testByParts(set, scope) : undefined;
+    if (test !== undefined) return test;
+    const value = constantSet(set, scope);
+    if (value.type !== 'interval') requireSet(toLazy(value, scope), scope);
+    return (element) => contains(value, element, scope);
+  };
+  return set.isSkippable === true ? (element) => prepare()(element) : prepare();
+}
+
+function requireSet(set: string, scope: Scope): string {
+  if (elementsOf(set, scope) === undefined) scope.code.bailIf(`!isSet(heap, ${set})`);
+  return set;
+}
+
+/** Undefined for a kind of set that must be built. */
+function testByParts(set: Core, scope: Scope): Test | undefined {
   const { code } = scope;
-  const isOfKind = (kind: number): void => code.bailIf(`heap.kindOf(${element.text}) !== ${kind}`);
+  const all = (...tests: readonly (() => string)[]): string => shortCircuit(tests, false, scope).text;
+  // A model value is in no type, and a value of the wrong kind is an error.
+  const isOfKind =
+    ({ text }: Scalar, condition: string) =>
+    (): string => {
+      code.bailIf(`!(${condition}) && heap.kindOf(${text}) !== ${MODEL_VALUE}`);
+      return `(heap.kindOf(${text}) !== ${MODEL_VALUE})`;
+    };
+  const isFunction = (f: Scalar): (() => string) => isOfKind(f, `isPackedFunction(heap, ${f.text})`);
+  const hasDomain = (f: Scalar, keys: string) => (): string =>
+    code.compute(`equal(heap, canonical(heap, domain(heap, ${f.text})), ${keys})`);
+  const hasItem = (f: Scalar, index: number, test: Test) => (): string =>
+    test(word(code.compute(`heap.itemOf(${f.text}, ${index})`)));
   switch (set.kind) {
-    case 'functionSet': {
-      code.bailIf(`!isPackedFunction(heap, ${element.text})`);
-      const hasDomain = (): string =>
-        code.compute(
-          `equal(heap, canonical(heap, domain(heap, ${element.text})), ${wordOf(set.domain, scope)})`,
+    case 'setFilter': {
+      // As in TLC, the predicate is evaluated for this element only.
+      const inBase = testOf(set.set, scope);
+      return (x) =>
+        all(
+          () => inBase(x),
+          () => boolOf(set.predicate, bind(set.pattern, x, scope)),
         );
-      return shortCircuit([hasDomain, () => hasAll(element, set.range, scope)], false, scope).text;
     }
-    case 'apply':
-      if (set.operator.kind === 'standard') {
-        isOfKind(SEQUENCE);
-        return hasAll(element, set.args[0] as Core, scope);
-      }
-      return testBody(
-        set,
-        scope.subject.analysis.definitions.get(set.operator as DefinitionSymbol)?.body,
-        element,
-        scope,
+    case 'functionSet': {
+      const [keys, inRange] = [requireSet(wordOf(set.domain, scope), scope), testOf(set.range, scope)];
+      return (f) => all(isFunction(f), hasDomain(f, keys), () => holdsForAll(f, scope, inRange));
+    }
+    case 'recordSet': {
+      const names = set.fields.map(({ name }) => name).sort(compare);
+      const fields = set.fields.map(
+        ({ name, value }) => [names.indexOf(name), testOf(value, scope)] as const,
       );
+      const keys = literal(makeSet(names), scope).text;
+      return (f) => all(isFunction(f), hasDomain(f, keys), ...fields.map((field) => hasItem(f, ...field)));
+    }
+    case 'product': {
+      const tests = set.factors.map((factor) => testOf(factor, scope));
+      const isTuple = ({ text }: Scalar): string =>
+        `(heap.kindOf(${text}) === ${SEQUENCE} && heap.sizeOf(${text}) === ${tests.length})`;
+      return (f) =>
+        all(isFunction(f), () => isTuple(f), ...tests.map((test, index) => hasItem(f, index, test)));
+    }
+    case 'apply': {
+      if (set.operator.kind !== 'standard')
+        return testOfBody(
+          set,
+          scope.subject.analysis.definitions.get(set.operator as DefinitionSymbol)?.body,
+          scope,
+        );
+      const test = testOf(set.args[0] as Core, scope);
+      return (s) =>
+        all(isOfKind(s, `heap.kindOf(${s.text}) === ${SEQUENCE}`), () => holdsForAll(s, scope, test));
+    }
     case 'let':
-      return testBody(set, set.body, element, scope);
+      return testOfBody(set, set.body, scope);
+    case 'if': {
+      const inArm = (write: (test: Test) => void): void =>
+        firstArm(armsOf(set), scope, (arm) => write(testOf(arm as Core, scope)));
+      inArm(() => undefined);
+      return (x) => {
+        const result = code.declare('false');
+        inArm((test) => code.add(`${result} = ${test(x)};`));
+        return result;
+      };
+    }
     case 'primitive': {
       const [left, right] = set.args as readonly [Core, Core];
-      if (set.operator === 'UNION')
-        return left.kind === 'setMap' ? isInSome(element, left, scope) : undefined;
-      if (set.operator === 'SUBSET') {
-        isOfKind(SET);
-        return hasAll(element, left, scope);
-      }
-      const inRight = (): string => (set.operator === '\\' ? '!' : '') + isMember(element, right, scope);
-      return shortCircuit([() => isMember(element, left, scope), inRight], set.operator === '\\cup', scope)
-        .text;
+      if (set.operator === 'UNION') return left.kind === 'setMap' ? testOfMembers(left, scope) : undefined;
+      const inLeft = testOf(left, scope);
+      if (set.operator === 'SUBSET')
+        return (s) =>
+          all(isOfKind(s, `isSet(heap, ${s.text})`), () => holdsForAll(iterable(s, scope), scope, inLeft));
+      const [inRight, sign] = [testOf(right, scope), set.operator === '\\' ? '!' : ''];
+      return (x) =>
+        shortCircuit([() => inLeft(x), () => sign + inRight(x)], set.operator === '\\cup', scope).text;
     }
     default:
       return undefined;
   }
 }
 
-/** Compiles an application or a LET as usual, except that `body` becomes a test of the element. */
-function testBody(set: Core, body: Core | undefined, element: Scalar, scope: Scope): string {
+/** Compiles an application or a LET as usual, except that `body` becomes a test. */
+function testOfBody(set: Core, body: Core | undefined, scope: Scope): Test {
   const { compile } = scope;
-  const testing: Scope['compile'] = (core, inner) =>
-    core === body
-      ? bool(isMember(element, core, { ...inner, compile }))
-      : compile(core, { ...inner, compile });
-  return toBool(compile(set, { ...scope, compile: testing }), scope);
+  let test: Test = () => bail(scope).text;
+  const testing: Scope['compile'] = (core, inner) => {
+    if (core !== body) return compile(core, { ...inner, compile });
+    test = testOf(core, { ...inner, compile });
+    return bool('true');
+  };
+  compile(set, { ...scope, compile: testing });
+  return test;
 }
 
-function isInSome(
-  element: Scalar,
-  { bounds, body }: Extract<Core, { kind: 'setMap' }>,
-  scope: Scope,
-): string {
+/** `UNION {e : x \in S}` */
+function testOfMembers({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Test {
   const { code } = scope;
-  const result = code.declare('false');
   const ranges = rangesOf(bounds, scope);
-  code.labelled((exit) =>
-    forAll(ranges, scope, (inner) =>
-      code.add(`if (${isMember(element, body, inner)}) { ${result} = true; ${exit} }`),
-    ),
-  );
-  return result;
-}
-
-/** True if the set has all elements of a packed set, or all values of a packed function. */
-export function hasAll(collection: Operand, set: Core, scope: Scope): string {
-  return holdsForAll(collection, scope, (item) => isMember(item, set, scope));
+  return (element) => {
+    const result = code.declare('false');
+    code.labelled((exit) =>
+      forAll(ranges, scope, (inner) =>
+        code.add(`if (${testOf(body, inner)(element)}) { ${result} = true; ${exit} }`),
+      ),
+    );
+    return result;
+  };
 }
 
 function holdsForAll(items: Operand, scope: Scope, test: (item: Scalar) => string): string {

@@ -4,6 +4,7 @@ import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import type { Machine, ProcessPlace } from '../machine/machine.ts';
 import type { TransitionInstance } from '../machine/transition-instances.ts';
 import type { ModelStep } from '../model.ts';
+import { NOBODY } from '../model.ts';
 import type { FormulaCode, PackedCode, RowLayout, StepCode } from '../rows/index.ts';
 import { Speculation } from '../rows/index.ts';
 import type { ModelParts } from '../model-parts.ts';
@@ -11,20 +12,21 @@ import type { SlowReason } from '../profiler.ts';
 import { Phase, during } from '../profiler.ts';
 import { pack } from '../words/packing.ts';
 import type { Purpose } from './actions.ts';
-import { ActionCompiler } from './actions.ts';
+import { ActionCompiler, isComplete } from './actions.ts';
+import { giveStep, hasStep } from './algorithm-steps.ts';
 import { Code, TooLarge } from './code.ts';
-import { constantDefinitionsOf } from './constant-definitions.ts';
+import { constantDefinitionsOf, constantValueOf } from './constant-definitions.ts';
 import { compileExpression } from './expressions.ts';
 import { load } from './load.ts';
 import { MOST_CHOSEN, bind, forEach, iterable } from './loops.ts';
 import { bail, word, wordOf } from './operands.ts';
-import type { Scope } from './scope.ts';
+import type { Determined, Scope } from './scope.ts';
 import { noNames, undetermined, withName } from './scope.ts';
 import { hasSimpleValues, isPlain } from './procedures.ts';
 import { compileInitialValues, compileSection } from './sections.ts';
 import { storageOf } from './storage.ts';
-import type { Subject } from './subject.ts';
-import { write } from './variables.ts';
+import type { Algorithm, Subject } from './subject.ts';
+import { read, write } from './variables.ts';
 
 /** Compiles each step and formula when it is first used. The instances of an action share one function. */
 export class PackedCompiler implements PackedCode {
@@ -41,6 +43,7 @@ export class PackedCompiler implements PackedCode {
     rows: RowLayout,
     steps: readonly ModelStep[],
     instances: readonly TransitionInstance[] | undefined,
+    algorithm: Algorithm,
   ) {
     const { layout, analysis } = parts;
     this.parts = parts;
@@ -57,6 +60,10 @@ export class PackedCompiler implements PackedCode {
         analysis.constants.map((symbol, index) => [symbol, parts.spec.constants[index] as Value]),
       ),
       constantDefinitions: constantDefinitionsOf(parts, machine),
+      constantValue: (core) => constantValueOf(core, parts),
+      algorithm: parts.impurities.steps.every(({ operator }) => operator.startsWith('Print'))
+        ? algorithm
+        : undefined,
       procSet: parts.population.procSet,
       caches: new Map(),
     };
@@ -80,7 +87,9 @@ export class PackedCompiler implements PackedCode {
   step(step: number): Speculation<StepCode> | undefined {
     const instance = this.instances?.[step];
     if (instance !== undefined) return this.transition(instance.index, instance.ranges.flat(), 'step');
-    const { layout, population, sections } = this.parts;
+    const { layout, population, sections, plan } = this.parts;
+    const action = plan.specification.actions[step - this.steps.length];
+    if (action !== undefined) return this.transition(action.index, [], 'step', step);
     const { process, label } = this.steps[step] as ModelStep;
     const { declaration, base, self = false } = population.places[process] as ProcessPlace;
     const own = layout.declarations[declaration];
@@ -111,18 +120,20 @@ export class PackedCompiler implements PackedCode {
     });
   }
 
-  /** `elements` fix the outermost ranges. The others become loops. */
+  /** `elements` fix the outermost ranges. The others become loops. `own` is the step of an action beside an algorithm. */
   private transition(
     index: number,
     elements: readonly Value[],
     purpose: Purpose,
+    own = NOBODY,
   ): Speculation<StepCode> | undefined {
     const { core, ranges } = this.parts.transitions[index] as Transition;
     return this.compile(`transition ${index} ${elements.length}`, 'out', elements, (outer, args) => {
       const within = (depth: number, scope: Scope): void => {
         const range = ranges[depth];
         const fixed = args[depth];
-        if (range === undefined) new ActionCompiler(purpose).action(core, scope, (next) => give(next, scope));
+        if (range === undefined)
+          new ActionCompiler(purpose).action(core, scope, (next) => give(own, { ...scope, next }));
         else if (fixed !== undefined) within(depth + 1, bind(range.pattern, word(fixed), scope));
         else
           forEach(iterable(scope.compile(range.set, scope), scope, MOST_CHOSEN), scope, (element) =>
@@ -169,6 +180,7 @@ export class PackedCompiler implements PackedCode {
             names: noNames,
             state: 'row',
             next: undetermined,
+            isEnabling: false,
             recursions: [],
           },
           args,
@@ -186,8 +198,11 @@ export class PackedCompiler implements PackedCode {
   }
 }
 
-function give(next: typeof undetermined, scope: Scope): void {
-  if (next.size < scope.subject.layout.variables.length) return void bail(scope, 'error');
-  for (const [variable, value] of next) write(variable, value, scope);
-  scope.code.give();
+function give(own: number, scope: Scope): void {
+  if (!isComplete(scope)) return void bail(scope, 'error');
+  const next = scope.next as Determined;
+  for (const variable of scope.subject.layout.variables)
+    if (variable.isBeside || !hasStep(next)) write(variable, read(variable, next, scope), scope);
+  if (hasStep(next)) giveStep(next, own, scope);
+  else scope.code.give();
 }

@@ -1,4 +1,4 @@
-import type { Core, CoreArgument, CoreDefinition, ModelVariable } from '../../../compiler/internals.ts';
+import type { Core, CoreArgument, CoreDefinition } from '../../../compiler/internals.ts';
 import type { Code } from './code.ts';
 import type { Storage } from './storage.ts';
 import type { Subject } from './subject.ts';
@@ -45,8 +45,11 @@ export interface Closure {
 export type Binding = Operand | Thunk | Closure;
 export type Names = ReadonlyMap<object, Binding>;
 
-/** A state: the name of its row, or the variables that an action has determined so far. */
-export type StateView = string | ReadonlyMap<ModelVariable, Operand>;
+/** The values that an action has determined so far, by variable. Under ENABLED, also by variable of an instance. */
+export type Determined = ReadonlyMap<object | string, Operand>;
+
+/** A state: the name of its row, or its values so far. */
+export type StateView = string | Determined;
 
 /** A recursive definition whose JavaScript function is being written. */
 export interface Recursion {
@@ -64,6 +67,8 @@ export interface Scope {
   readonly names: Names;
   readonly state: StateView;
   readonly next: StateView;
+  /** True within ENABLED. */
+  readonly isEnabling: boolean;
   readonly recursions: readonly Recursion[];
 }
 
@@ -72,7 +77,7 @@ export const AT_SIGN = {};
 export const SELF = {};
 
 export const noNames: Names = new Map();
-export const undetermined: ReadonlyMap<ModelVariable, Operand> = new Map();
+export const undetermined: Determined = new Map();
 
 export function withName(scope: Scope, symbol: object, binding: Binding): Scope {
   return { ...scope, names: new Map(scope.names).set(symbol, binding) };

@@ -7,7 +7,7 @@ import type {
 } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
-import type { CachePolicy, RowLayout } from '../rows/index.ts';
+import type { CachePolicy, NamedSteps, RowLayout, StepSet } from '../rows/index.ts';
 import type { ResultCache } from '../words/result-cache.ts';
 import type { Storage } from './storage.ts';
 
@@ -17,6 +17,12 @@ export interface Caches {
   readonly recent: ResultCache | undefined;
   /** MEMO objects, which last until the next garbage collection. */
   readonly all: { readonly computation: number; readonly policy?: CachePolicy } | undefined;
+}
+
+/** The steps of an algorithm, for the actions and formulas that name them. */
+export interface Algorithm {
+  steps(): NamedSteps;
+  stepsNamed(name: string, self: Value | undefined): StepSet;
 }
 
 /** The model that is being compiled. */
@@ -32,6 +38,10 @@ export interface Subject {
   readonly constants: ReadonlyMap<object, Value>;
   /** Constant definitions, by symbol. The generated code evaluates each at most once, even if it prints or reads a file. */
   readonly constantDefinitions: ReadonlyMap<object, () => Value>;
+  /** Evaluates an expression without variables or bound names by generated code. Bails out if it has effects. */
+  constantValue(core: Core): Value;
+  /** Undefined if there is none, or if running a step twice would show. */
+  readonly algorithm: Algorithm | undefined;
   readonly procSet: Value;
   readonly caches: Map<unknown, Caches>;
 }

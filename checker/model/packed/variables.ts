@@ -59,10 +59,13 @@ export function elementAt(spread: Spread, index: string, scope: Scope): Scalar {
 export function write(variable: ModelVariable, value: Operand, scope: Scope): void {
   const { code, subject } = scope;
   const storage = subject.storages[variable.index];
-  if (value.type === 'spread' && value.storage === storage && !storage.isNested) {
+  if (
+    value.type === 'spread' &&
+    value.storage === storage &&
+    !(storage.isNested && value.updates.length > 0)
+  ) {
     if (value.row !== 'row')
-      for (const part of [storage.whole, ...storage.parts])
-        code.add(`out.put(${part}, ${value.row}[${part}]);`);
+      for (const part of partsOf(storage, scope)) code.add(`out.put(${part}, ${value.row}[${part}]);`);
     for (const update of value.updates)
       code.add(
         `out.put(${entryOf(storage.parts, update.index, (table) => code.external(table))}, ${update.word});`,
@@ -81,8 +84,8 @@ export function write(variable: ModelVariable, value: Operand, scope: Scope): vo
 }
 
 /** Prepares a value for `write`. A variable of processes must be a function on exactly these processes. */
-export function assignable(variable: ModelVariable, value: Operand, scope: Scope): Operand {
-  const storage = scope.subject.storages[variable.index];
+export function assignable(variable: ModelVariable | undefined, value: Operand, scope: Scope): Operand {
+  const storage = variable && scope.subject.storages[variable.index];
   const result = value.type === 'lazy' || value.type === 'interval' ? word(toWord(value, scope)) : value;
   if (storage?.slots !== undefined && !(value.type === 'spread' && value.storage === storage))
     requireDomain(toWord(result, scope), storage, scope);
@@ -94,13 +97,9 @@ export function requireDomain(f: string, { domain }: Spread['storage'], { code }
   code.bailIf(`!isPackedFunction(heap, ${f}) || domain(heap, ${f}) !== ${domain}`);
 }
 
-/** The code of the parts that hold a spread function. */
-export function partsOf({ storage, row }: Spread, { subject: { rows } }: Scope): readonly string[] {
-  const parts =
-    storage.slots === undefined
-      ? [storage.whole as number, ...storage.parts]
-      : [...storage.slots].flatMap((slot) =>
-          Array.from({ length: rows.partCount(slot) }, (_, index) => rows.firstPart(slot) + index),
-        );
-  return parts.map((part) => `${row}[${part}]`);
+/** The parts that hold a spread function. */
+export function partsOf(storage: Spread['storage'], { subject: { rows } }: Scope): readonly number[] {
+  return storage.slots === undefined
+    ? [storage.whole as number, ...storage.parts]
+    : [...storage.slots].flatMap((slot) => rows.partsOf(slot));
 }

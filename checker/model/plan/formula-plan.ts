@@ -56,5 +56,7 @@ export type StepsPlan =
   | { readonly kind: 'named'; readonly name: string; readonly self: number | undefined }
   /** The steps of `part`, except those from these labels. */
   | { readonly kind: 'without'; readonly part: StepsPlan; readonly labels: readonly string[] }
+  /** The steps of one part. `condition` is the index of a constant expression. */
+  | { readonly kind: 'if'; readonly condition: number; readonly then: StepsPlan; readonly else: StepsPlan }
   | { readonly kind: 'union'; readonly parts: readonly StepsPlan[] }
   | { readonly kind: 'exists'; readonly range: Range; readonly body: StepsPlan };

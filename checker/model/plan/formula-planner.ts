@@ -10,6 +10,7 @@ import type {
 import {
   anyCore,
   errorAt,
+  isExpression,
   isPatternTuple,
   isTranslation,
   levelOf,
@@ -26,6 +27,8 @@ import { translation } from './translation.ts';
 
 /** Each level doubles the cases that the automaton must tell apart. Ten levels already take seconds. */
 const mostNestedEquivalences = 10;
+
+const noSteps: StepsPlan = { kind: 'union', parts: [] };
 
 /** Turns temporal formulas into plans, and adds their leaves to the model's expressions. */
 export class FormulaPlanner {
@@ -250,7 +253,10 @@ export class FormulaPlanner {
       case 'apply': {
         const symbol = action.kind === 'name' ? action.symbol : action.operator;
         const [self] = action.kind === 'apply' ? action.args : [];
-        if (symbol.kind === 'translation' && self?.kind !== 'lambda' && self?.kind !== 'operatorReference')
+        if (
+          symbol.kind === 'translation' &&
+          (self === undefined || (isExpression(self) && this.isConstant(self)))
+        )
           return {
             kind: 'named',
             name: symbol.name,
@@ -266,6 +272,12 @@ export class FormulaPlanner {
         const known = parts.filter((part) => part !== undefined);
         return known.length === parts.length ? { kind: 'union', parts: known } : undefined;
       }
+      case 'if': {
+        const [then, otherwise] = [action.then, action.else].map((part) =>
+          part.kind === 'boolean' && !part.value ? noSteps : this.steps(part),
+        );
+        return this.either(action.condition, then, otherwise);
+      }
       case 'quantifier': {
         if (action.quantifier !== '\\E') return undefined;
         if (action.bounds.some(({ set }) => this.levels.of(set) > levelOf.constant)) return undefined;
@@ -280,7 +292,16 @@ export class FormulaPlanner {
     }
   }
 
-  /** `pc[self] # "l" /\ P(self)`, as pcal.trans writes the fair part of a process. */
+  private either(
+    condition: Core,
+    then: StepsPlan | undefined,
+    otherwise: StepsPlan | undefined,
+  ): StepsPlan | undefined {
+    if (then === undefined || otherwise === undefined || !this.isConstant(condition)) return undefined;
+    return { kind: 'if', condition: this.add(condition), then, else: otherwise };
+  }
+
+  /** `pc[self] # "l" /\ P(self)`, as pcal.trans writes the fair part of a process. It may have constant guards too. */
   private conjunction(parts: readonly Core[]): StepsPlan | undefined {
     const labels: string[] = [];
     const others: Core[] = [];
@@ -289,17 +310,25 @@ export class FormulaPlanner {
       if (label === undefined) others.push(part);
       else labels.push(label);
     }
-    const [only] = others;
-    const plan = others.length === 1 && only !== undefined ? this.steps(only) : undefined;
-    return plan === undefined ? undefined : { kind: 'without', part: plan, labels };
+    const guards = others.filter((part) => this.isConstant(part));
+    const [only, second] = others.filter((part) => !guards.includes(part));
+    const part = only !== undefined && second === undefined ? this.steps(only) : undefined;
+    return guards.reduceRight<StepsPlan | undefined>(
+      (plan, guard) => this.either(guard, plan, noSteps),
+      part && { kind: 'without', part, labels },
+    );
   }
 
   // --- leaves ---
 
   private leaf(kind: 'state' | 'action', core: Core): FormulaPlan {
-    const whole = withNeededDefinitions(core, [this.lets]);
-    const isConstant = this.levels.of(whole) === levelOf.constant && !this.unfolding.hasEffects(whole);
+    const isConstant = this.isConstant(core);
     return { kind, text: textOf(core), span: core.span, index: this.add(core), isConstant };
+  }
+
+  private isConstant(core: Core): boolean {
+    const whole = withNeededDefinitions(core, [this.lets]);
+    return this.levels.of(whole) === levelOf.constant && !this.unfolding.hasEffects(whole);
   }
 
   private add(core: Core): number {

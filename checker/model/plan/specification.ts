@@ -14,12 +14,14 @@ import type {
   Levels,
   Core,
   CoreApply,
+  CoreArgument,
   Diagnostic,
   ModelLayout,
   ModelVariable,
   Span,
 } from '../../../compiler/internals.ts';
 import {
+  anyCore,
   conjunctsOf,
   errorAt,
   isTranslation,
@@ -30,7 +32,7 @@ import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, StepsPlan } from './formula-plan.ts';
 import type { FormulaPlanner } from './formula-planner.ts';
 import { InitialPredicate } from './initial-predicate.ts';
-import { translation } from './translation.ts';
+import { stepNameOf, translation } from './translation.ts';
 import type { TransitionTree } from './transitions.ts';
 import { TransitionPlanner } from './transitions.ts';
 import type { Unfolding } from './unfold.ts';
@@ -66,6 +68,10 @@ export interface PlannedAction {
   readonly index: number;
   /** True if every step of the action is also a step of the algorithm. */
   readonly isOfAlgorithm: boolean;
+  /** True if the action may contain a step of the algorithm. */
+  readonly hasSteps: boolean;
+  /** The action's name if pcal.trans defines it, and if it determines every variable. It then needs no code of its own. */
+  readonly translated: string | undefined;
 }
 
 /** `[A]_v` in a specification, or NEXT. */
@@ -309,18 +315,22 @@ export class SpecificationPlanner {
       return;
     }
     const unfolded = this.unfolding.once(core);
-    if (core.kind === 'apply' && unfolded !== undefined && !this.isRecursive(core)) {
+    if (core.kind === 'apply' && unfolded !== undefined && !isRecursion(core)) {
       this.alternatives(unfolded, core.operator.name, [...calls, core]);
       return;
     }
     const named = nameOf(core) ?? name;
     const action = this.unfolding.actions(this.unfolding.noted(calls, core));
     const index = this.expressions.addTransition({ core: action, ranges: [] });
-    this.actions.push({ name: named, span: core.span, index, isOfAlgorithm: isOfAlgorithm(action) });
-  }
-
-  private isRecursive(core: Extract<Core, { kind: 'apply' }>): boolean {
-    return core.operator.kind === 'operator' && core.operator.recursive;
+    const isTranslated = core.kind === 'name' && stepNameOf(core) !== undefined && !this.hasExtraVariables;
+    this.actions.push({
+      name: named,
+      span: core.span,
+      index,
+      isOfAlgorithm: isOfAlgorithm(action),
+      hasSteps: anyCore(action, (node) => stepNameOf(node) !== undefined || isRecursion(node)),
+      translated: isTranslated ? named : undefined,
+    });
   }
 
   /** The conjuncts of all parts except the wanted one, or undefined if it is not among them. */
@@ -363,6 +373,10 @@ function forbidsPrefixes(plan: FormulaPlan, isAlways = false): boolean {
     default:
       return false;
   }
+}
+
+function isRecursion(core: CoreArgument): boolean {
+  return core.kind === 'apply' && core.operator.kind === 'operator' && core.operator.recursive;
 }
 
 /** `[A]_v` */

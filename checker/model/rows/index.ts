@@ -4,6 +4,8 @@
  */
 export { rowCollector } from './collector.ts';
 export { RowReceiver, RowSender } from './row-transfer.ts';
+export { NamedSteps, SuccessorList } from './named-steps.ts';
+export type { StepSet } from './named-steps.ts';
 export { ObservedMachine } from './observed-machine.ts';
 export { ObservedSections } from './observed-sections.ts';
 export { ObservedTransitions } from './observed-transitions.ts';

@@ -74,8 +74,9 @@ export class RememberedSteps {
     const values = this.inflater.valuesOf(row);
     const slots = this.runner.writesOf(step);
     let toSkip = out.given;
-    this.runner.successorsOf(values, step, (next) => {
+    this.runner.successorsOf(values, step, (next, taken) => {
       if (toSkip-- > 0) return;
+      out.step = taken;
       for (const slot of slots)
         if (next[slot] !== values[slot]) out.putSlot(slot, pack(rows.heap, next[slot] as Value));
       out.give();

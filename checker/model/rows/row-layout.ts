@@ -57,6 +57,10 @@ export class RowLayout {
     return this.firstPart(slot + 1) - this.firstPart(slot);
   }
 
+  partsOf(slot: number): readonly number[] {
+    return Array.from({ length: this.partCount(slot) }, (_, index) => this.firstPart(slot) + index);
+  }
+
   /** The domain of a split slot. */
   domainOf(slot: number): TlaSet {
     return unpack(this.heap, this.domains[slot] as Word) as TlaSet;

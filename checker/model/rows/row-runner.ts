@@ -94,7 +94,10 @@ export class RowRunner {
       const step = stepAt(pcs[process] as ProgramCounter, row);
       if (step !== NO_STEP && allowed?.[step] !== false) this.take(step, row);
     }
-    for (let index = 0; index < free.length; index += 1) this.take(free[index] as number, row);
+    for (let index = 0; index < free.length; index += 1) {
+      const step = free[index] as number;
+      if (allowed?.[step] !== false) this.take(step, row);
+    }
   }
 
   successorsOf(row: Row, step: number, sink: SuccessorSink): void {

@@ -61,6 +61,10 @@ export class Successors {
     this.rows.set(this.scratch, part, word);
   }
 
+  get hasChanges(): boolean {
+    return this.changes > 0;
+  }
+
   putSlot(slot: number, word: Word): void {
     this.rows.spread(slot, word, this);
   }

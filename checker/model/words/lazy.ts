@@ -1,7 +1,7 @@
 /** Results of the runtime's operators. Sets such as `[S -> T]` stay unlisted, since most only serve in membership tests. */
 import type { Value } from '../../../runtime/tla/index.ts';
-import { LazyFunction, TlaFunctionLike, TlaSet } from '../../../runtime/tla/index.ts';
-import { isCostly } from '../../../runtime/tla/sets/deferred-set.ts';
+import { LazyFunction, TlaFunctionLike, TlaSet, makeSet } from '../../../runtime/tla/index.ts';
+import { DeferredSet, isCostly } from '../../../runtime/tla/sets/deferred-set.ts';
 import { Kind } from '../../../runtime/tla/value.ts';
 import { BAILOUT } from './bailout.ts';
 import type { Heap } from './heap.ts';
@@ -14,7 +14,24 @@ import { ABSENT, BOXED, ITEMS, LAZY, LINK, LIST, LOW, MEMO, SET } from './word.t
 export const OPAQUE = 0;
 export const SUBSETS = 1;
 export const SEQUENCES = 2;
+/** The range, then the domain. */
 export const FUNCTIONS = 3;
+/** The set of each field, then the set of their names. */
+export const RECORDS = 4;
+export const TUPLES = 5;
+export const UNION = 6;
+export const INTERSECTION = 7;
+export const DIFFERENCE = 8;
+
+const constructions: Readonly<Record<string, number>> = {
+  SUBSET: SUBSETS,
+  Seq: SEQUENCES,
+  '\\X': TUPLES,
+  UNION,
+  '\\cup': UNION,
+  '\\cap': INTERSECTION,
+  '\\': DIFFERENCE,
+};
 
 /** Like `pack`, but a value that would be costly to list or hash becomes a LAZY word. */
 export function packLazily(heap: Heap, value: Value): Word {
@@ -29,13 +46,20 @@ export function packLazily(heap: Heap, value: Value): Word {
   return word;
 }
 
-function constructionOf(heap: Heap, { constructedBy, parts }: TlaSet): readonly Word[] {
-  const [first, second] = parts as readonly [TlaSet, TlaSet];
-  if (constructedBy === 'SUBSET') return [SUBSETS, packLazily(heap, first)];
-  if (constructedBy === 'Seq') return [SEQUENCES, packLazily(heap, first)];
-  if (constructedBy === '->' && !first.isDeferred && first.size <= heap.largestCollection)
+function constructionOf(heap: Heap, set: TlaSet): readonly Word[] {
+  const [operator, ...parts] = (set instanceof DeferredSet && set.combines) || [
+    set.constructedBy,
+    ...set.parts,
+  ];
+  const packEach = (sets: readonly Value[]): readonly Word[] => sets.map((each) => packLazily(heap, each));
+  const [first, second] = parts as readonly Value[] as readonly [TlaSet, TlaSet];
+  if (operator === '->' && !first.isDeferred && first.size <= heap.largestCollection)
     return [FUNCTIONS, packLazily(heap, second), pack(heap, first)];
-  return [OPAQUE];
+  const fields = parts.length / 2;
+  if (operator === ':')
+    return [RECORDS, ...packEach(parts.slice(fields)), pack(heap, makeSet(parts.slice(0, fields)))];
+  const construction = constructions[operator as string];
+  return construction === undefined ? [OPAQUE] : [construction, ...packEach(parts)];
 }
 
 const CANONICAL = -1;

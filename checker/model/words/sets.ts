@@ -1,13 +1,27 @@
 /** Operators on sets. Operands that are sets may be LAZY, and so may results. Elements are canonical. */
+import { everyField } from '../../../runtime/tla/functions/fields.ts';
 import * as tla from '../../../runtime/tla/index.ts';
 import { unionOfMembers } from '../../../runtime/tla/sets/operators.ts';
 import { domain, isPackedFunction, pushMerged } from './functions.ts';
 import type { Heap } from './heap.ts';
-import { FUNCTIONS, SEQUENCES, SUBSETS, callRuntime, packLazily, runtimeOperator } from './lazy.ts';
-import { indexIn, isAtHint, order, scan, search, searchIn } from './order.ts';
+import {
+  DIFFERENCE,
+  FUNCTIONS,
+  INTERSECTION,
+  RECORDS,
+  SEQUENCES,
+  SUBSETS,
+  TUPLES,
+  UNION,
+  callRuntime,
+  packLazily,
+  popCall,
+  runtimeOperator,
+} from './lazy.ts';
+import { equal, indexIn, isAtHint, isComparable, order, scan, search, searchIn } from './order.ts';
 import { popCollection, unpack, unpackAll } from './packing.ts';
 import type { Word } from './word.ts';
-import { ABSENT, BASE, LAZY, MODEL_VALUE, SEQUENCE, SET, STRING, TRUE } from './word.ts';
+import { ABSENT, BASE, FUNCTION, LAZY, SEQUENCE, SET, STRING, TRUE } from './word.ts';
 
 const runtime = {
   has: runtimeOperator((set, element) => tla.memberOf(element, set)),
@@ -16,6 +30,8 @@ const runtime = {
   intersection: runtimeOperator((a, b) => tla.intersection(a, b)),
   difference: runtimeOperator((a, b) => tla.difference(a, b)),
   bigUnion: runtimeOperator((sets) => tla.bigUnion(sets)),
+  unionOfSet: runtimeOperator((...sets) => tla.bigUnion(tla.makeSet(sets))),
+  unionOfSetOnDemand: runtimeOperator((...sets) => tla.bigUnion(tla.makeSet(sets), undefined, true)),
   cardinality: runtimeOperator((set) => tla.cardinality(set)),
   interval: runtimeOperator((low, high) => tla.interval(low, high)),
 };
@@ -51,34 +67,63 @@ export function has(heap: Heap, set: Word, element: Word): boolean {
     return known === 1;
   }
   if (isAtHint(heap, set, element)) return true;
-  const size = heap.sizeOf(set);
-  const kind = heap.kindOf(element);
-  const isComparable =
-    size === 0 ||
-    kind === MODEL_VALUE ||
-    (kind <= STRING && kind === heap.kindOf(heap.itemOf(set, size - 1)));
-  return (isComparable ? scan(heap, set, element) : searchIn(heap, set, element)) >= 0;
+  return (isComparable(heap, set, element) ? scan(heap, set, element) : searchIn(heap, set, element)) >= 0;
 }
 
 function boxHas(heap: Heap, set: Word, element: Word): boolean {
   if (element < BASE) return tla.memberOf(element, unpack(heap, set));
-  if (heap.kindOf(set) === LAZY && fitsConstruction(heap, set, element))
-    return hasAll(heap, heap.itemOf(set, 1), element);
-  return callRuntime(heap, runtime.has, set, element) === TRUE;
+  const answer = heap.kindOf(set) === LAZY ? hasByParts(heap, set, element) : undefined;
+  return answer ?? callRuntime(heap, runtime.has, set, element) === TRUE;
 }
 
-/** True if membership in `SUBSET T`, `Seq(T)` or `[S -> T]` depends only on the element's items being in T. */
-function fitsConstruction(heap: Heap, set: Word, element: Word): boolean {
+/** Tests a LAZY set by the way it was built. Undefined if the runtime must decide. */
+function hasByParts(heap: Heap, set: Word, element: Word): boolean | undefined {
+  const kind = heap.kindOf(element);
+  const count = heap.sizeOf(set) - 1;
+  const first = count > 0 ? heap.itemOf(set, 1) : ABSENT;
+  const last = heap.itemOf(set, count);
   switch (heap.itemOf(set, 0)) {
     case SUBSETS:
-      return heap.kindOf(element) === SET;
+      return kind === SET ? hasAll(heap, first, element) : undefined;
     case SEQUENCES:
-      return heap.kindOf(element) === SEQUENCE;
+      return kind === SEQUENCE ? hasAll(heap, first, element) : undefined;
     case FUNCTIONS:
-      return isPackedFunction(heap, element) && domain(heap, element) === heap.itemOf(set, 2);
-    default:
+      if (!isPackedFunction(heap, element)) return undefined;
+      return equal(heap, domain(heap, element), last) && hasAll(heap, first, element);
+    case RECORDS:
+      if (kind !== FUNCTION) return undefined;
+      return equal(heap, heap.linkOf(element), last) && hasFields(heap, set, element);
+    case TUPLES:
+      if (kind !== SEQUENCE || heap.sizeOf(element) !== count) return undefined;
+      for (let index = 0; index < count; index += 1) if (!hasItem(heap, set, element, index)) return false;
+      return true;
+    case UNION:
+      for (let index = 1; index <= count; index += 1)
+        if (has(heap, heap.itemOf(set, index), element)) return true;
       return false;
+    case INTERSECTION:
+      return has(heap, first, element) && has(heap, last, element);
+    case DIFFERENCE:
+      return has(heap, first, element) && !has(heap, last, element);
+    default:
+      return undefined;
   }
+}
+
+function hasItem(heap: Heap, set: Word, element: Word, index: number): boolean {
+  return has(heap, heap.itemOf(set, index + 1), heap.itemOf(element, index));
+}
+
+/** A type tag usually decides. Testing it first saves the exceptions of the other fields. */
+function hasFields(heap: Heap, set: Word, record: Word): boolean {
+  const count = heap.sizeOf(record);
+  for (let index = 0; index < count; index += 1) {
+    const [tags, value] = [heap.itemOf(set, index + 1), heap.itemOf(record, index)];
+    const isTag =
+      heap.kindOf(value) <= STRING && heap.kindOf(tags) === SET && isComparable(heap, tags, value);
+    if (isTag && indexIn(heap, tags, value) < 0) return false;
+  }
+  return everyField(count, (index) => hasItem(heap, set, record, index));
 }
 
 function hasAll(heap: Heap, set: Word, collection: Word): boolean {
@@ -87,7 +132,7 @@ function hasAll(heap: Heap, set: Word, collection: Word): boolean {
   return true;
 }
 
-function isSet(heap: Heap, word: Word): boolean {
+export function isSet(heap: Heap, word: Word): boolean {
   return heap.kindOf(word) === SET || tla.isSet(unpack(heap, word));
 }
 
@@ -159,6 +204,14 @@ export function bigUnion(heap: Heap, sets: Word): Word {
   const start = heap.top;
   heap.pushItems(sets, 0, heap.sizeOf(sets));
   return popUnion(heap, start);
+}
+
+/** `UNION {a, b}` of the sets from `start` on. Unlike their set, it needs no canonical word for those that are LAZY. */
+export function popUnionOfSet(heap: Heap, start: number, onDemand: boolean): Word {
+  for (let at = start; at < heap.top; at += 1)
+    if (heap.kindOf(heap.stack[at] as Word) === LAZY)
+      return popCall(heap, onDemand ? runtime.unionOfSetOnDemand : runtime.unionOfSet, start);
+  return bigUnion(heap, popSet(heap, start));
 }
 
 /** Pops the sets from `start` on, and returns their union. */

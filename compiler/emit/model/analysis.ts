@@ -16,6 +16,8 @@ export interface ModelAnalysis {
   readonly definitions: Definitions;
   readonly strictness: Strictness;
   readonly determination: Determination;
+  /** Under ENABLED, where an action determines the variables of instances too. */
+  readonly determinationInEnabled: Determination;
   readonly constants: readonly ConstantSymbol[];
   /** The definitions that have one value for the whole search, in the order of the program's `constantDefinitions`. */
   readonly constantDefinitions: readonly DefinitionSymbol[];

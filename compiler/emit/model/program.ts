@@ -15,7 +15,7 @@ import { arityOf } from '../expressions/calls.ts';
 import { standardOperator } from '../expressions/standard-operators.ts';
 import type { ModelAnalysis } from './analysis.ts';
 import { Determination } from './determined.ts';
-import { StateEmitter } from './state.ts';
+import { StateEmitter, keyOfInstance } from './state.ts';
 import { ModuleContext } from '../program/module-context.ts';
 import { OperatorEmitter } from '../expressions/operators.ts';
 import type { NotedChoice, NotedWait } from '../program/section-context.ts';
@@ -207,6 +207,10 @@ class ProgramEmitter {
       strictness,
       constants,
       determination: new Determination(definitions, this.state.variables),
+      determinationInEnabled: new Determination(definitions, {
+        ...this.state.variables,
+        ofInstance: keyOfInstance,
+      }),
       constantDefinitions: this.operatorEmitter.memoised,
       standardOperator: (symbol) => (symbol.kind === 'standard' ? standardOperator(symbol) : undefined),
       arityOf,

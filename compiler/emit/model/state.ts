@@ -33,7 +33,7 @@ export class StateEmitter implements StateEmitting {
     this.variables = {
       ofAlgorithm: layout.variables.filter(({ isBeside }) => !isBeside),
       variableOf: (core) => this.variableNamed(core),
-      ofInstance: (core) => this.ofInstance(core),
+      ofInstance: (core) => (this.isEnabling ? keyOfInstance(core) : undefined),
     };
   }
 
@@ -123,18 +123,6 @@ export class StateEmitter implements StateEmitting {
 
   // --- variables ---
 
-  /**
-   * A key for an instance variable that was substituted by an expression: its name and the instance's arguments. Primed
-   * within ENABLED, it is an independent variable that may take any next value.
-   */
-  private ofInstance(core: Core | undefined): Core | undefined {
-    if (!this.isEnabling || core?.kind !== 'apply' || core.operator.kind !== 'operator') return undefined;
-    const { operator, args, span } = core;
-    if (operator.isVariableOfInstance !== true) return undefined;
-    const values = args.filter(isExpression);
-    return { kind: 'tuple', elements: [{ kind: 'string', value: operator.name, span }, ...values], span };
-  }
-
   private translated(symbol: TranslationSymbol): ModelVariable | undefined {
     if (symbol.name === 'pc') return this.layout.pc;
     return symbol.name === 'stack' ? this.layout.stack : undefined;
@@ -171,7 +159,7 @@ export class StateEmitter implements StateEmitting {
   private primed(operand: Core, block: Block, span: Span): Doc {
     const variable = this.variableOf(operand, block);
     if (variable !== undefined) return this.read(variable, 'next', block, span);
-    const ofInstance = this.ofInstance(operand);
+    const ofInstance = this.variables.ofInstance(operand);
     if (ofInstance !== undefined)
       return callOf(`${next}.ofInstance`, [
         this.emitter.value(ofInstance, block),
@@ -211,4 +199,16 @@ export class StateEmitter implements StateEmitting {
     const isKnown = definition?.kind === 'operator' && block.lookup(core.operator) === undefined;
     return isKnown ? definition.body : undefined;
   }
+}
+
+/**
+ * A key for an instance variable that was substituted by an expression: its name and the instance's arguments. Primed
+ * within ENABLED, it is an independent variable that may take any next value.
+ */
+export function keyOfInstance(core: Core | undefined): Core | undefined {
+  if (core?.kind !== 'apply' || core.operator.kind !== 'operator') return undefined;
+  const { operator, args, span } = core;
+  if (operator.isVariableOfInstance !== true) return undefined;
+  const values = args.filter(isExpression);
+  return { kind: 'tuple', elements: [{ kind: 'string', value: operator.name, span }, ...values], span };
 }

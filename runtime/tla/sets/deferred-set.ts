@@ -15,8 +15,8 @@ export interface Deferred {
   describe(): string;
   /** For a set that may be infinite. By default, the elements are listed and counted. */
   size?(): number;
-  /** For a union, the sets that it joins. */
-  readonly members?: readonly TlaSet[];
+  /** Absent for a set that is not a combination of others. */
+  readonly combines?: readonly [operator: 'UNION' | '\\cup' | '\\cap' | '\\', ...sets: TlaSet[]];
 }
 
 /** A finite set that tests membership without enumerating. Any other operation enumerates it, once. */
@@ -38,9 +38,9 @@ export class DeferredSet extends TlaSet {
     return (this.#evaluated ??= this.#deferred.list());
   }
 
-  /** The sets of a union that has not been listed. */
-  get members(): readonly TlaSet[] | undefined {
-    return this.#evaluated === null ? this.#deferred.members : undefined;
+  /** The operator and the operands of a set that has not been listed. */
+  get combines(): Deferred['combines'] {
+    return this.#evaluated === null ? this.#deferred.combines : undefined;
   }
 
   override get isDeferred(): boolean {
@@ -96,6 +96,12 @@ export class DeferredSet extends TlaSet {
 export function isCostly(set: TlaSet): boolean {
   if (set.isDeferred) return true;
   return !(set instanceof EnumeratedSet) && set.size !== Infinity && set.size > DEFERRED_ABOVE;
+}
+
+/** True if the sets should not all be enumerated just to test membership. */
+export function areCostly(sets: readonly TlaSet[]): boolean {
+  if (sets.some(isCostly)) return true;
+  return sets.reduce((sum, set) => sum + (set.kind === Kind.LazySet ? set.size : 0), 0) > DEFERRED_ABOVE;
 }
 
 /** True if the set is known to be empty. False for a deferred set, which would have to be enumerated. */

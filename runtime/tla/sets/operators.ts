@@ -1,4 +1,4 @@
-import { DeferredSet, isCostly, isKnownEmpty } from './deferred-set.ts';
+import { DeferredSet, areCostly, isCostly, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet, makeSet, makeSetFrom } from './enumerated-set.ts';
 import { fail } from '../errors.ts';
 import { CombinedSet, FilteredSet } from './infinite-sets.ts';
@@ -86,6 +86,7 @@ export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): Tl
   if (isInfinite(s) || isInfinite(t)) return new CombinedSet('\\cup', s, t);
   if (!onDemand && !isCostly(s) && !isCostly(t)) return merged(s, t, at);
   return new DeferredSet({
+    combines: ['\\cup', s, t],
     has: (x, place) => s.has(x, place) || t.has(x, place),
     list: () => merged(enumerated(s, at), enumerated(t, at), at),
     describe: () => `(${s.toString()} \\cup ${t.toString()})`,
@@ -117,6 +118,7 @@ export function intersection(a: Value, b: Value, at?: Site, onDemand = false): T
     return isSmaller(t, s) ? common(t, s, at) : common(s, t, at);
   if (!onDemand && !isCostly(t) && !isInfinite(t)) return common(t, s, at);
   return new DeferredSet({
+    combines: ['\\cap', s, t],
     has: (x, place) => s.has(x, place) && t.has(x, place),
     list: () => (isInfinite(t) || !(isInfinite(s) || isSmaller(t, s)) ? common(s, t, at) : common(t, s, at)),
     describe: () => `(${s.toString()} \\cap ${t.toString()})`,
@@ -140,6 +142,7 @@ export function difference(a: Value, b: Value, at?: Site, onDemand = false): Tla
   if (isInfinite(s)) return new CombinedSet('\\', s, t);
   if (!onDemand && !isCostly(s)) return without(s, t, at);
   return new DeferredSet({
+    combines: ['\\', s, t],
     has: (x, place) => s.has(x, place) && !t.has(x, place),
     list: () => without(enumerated(s, at), t, at),
     describe: () => `(${s.toString()} \\ ${t.toString()})`,
@@ -182,11 +185,11 @@ function unionOfFinite(members: readonly TlaSet[], at: Site | undefined, onDeman
       members.flatMap((member) => member.toArray(at)),
       at,
     );
-  if (!onDemand && !members.some(isCostly)) return list();
+  if (!onDemand && !areCostly(members)) return list();
   return new DeferredSet({
     has: (x, place) => members.some((member) => member.has(x, place)),
     list,
-    members,
+    combines: ['UNION', ...members],
     describe: () => `UNION {${members.map((member) => member.toString()).join(', ')}}`,
   });
 }
@@ -235,8 +238,8 @@ export function setFilter(set: Value, predicate: (x: Value) => Value, at?: Site,
     has: (x, place) => base.has(x, place) && isTrue(predicate(x), FILTER, at),
     list: () => {
       // Filtering each member of a union avoids keeping and sorting the elements that fail.
-      const members = base instanceof DeferredSet ? base.members : undefined;
-      if (members !== undefined)
+      const [operator, ...members] = (base instanceof DeferredSet ? base.combines : undefined) ?? [];
+      if (operator === 'UNION')
         return makeSet(
           members.flatMap((member) => setFilter(member, predicate, at).toArray(at)),
           at,

@@ -22,6 +22,7 @@ Next == ${action}
 EXTENDS Integers
 VARIABLE v
 Up == v < 2 /\ v' = v + 1
+Able == ENABLED <<Up>>_v
 Near == {v + i : i \in 1..3}
 f[i \in 1..2] == v + i
 ====`,
@@ -109,7 +110,9 @@ After(n, a) == IF n = 0 THEN 0 ELSE After(n - 1, a) + a'`,
     'E(A) == ENABLED A',
   ),
   instances: withValues(
-    tla`ENABLED I!Up; I!Near; I!Near'; J(y)!Near; ENABLED J(y)!Up; J(x)!f[2]; LET a == I!Up IN ENABLED a; ENABLED (x' = 0 /\ y' = 0 /\ I!f[1]' = 1)`,
+    tla`ENABLED I!Up; I!Near; I!Near'; J(y)!Near; ENABLED J(y)!Up; J(x)!f[2]; LET a == I!Up IN ENABLED a; ENABLED (x' = 0 /\ y' = 0 /\ I!f[1]' = 1);
+      I!Able; ENABLED (I!Up /\ I!Up); ENABLED (I!Up /\ I!Near' = {2, 3, 4}); ENABLED (J(x)!Up /\ J(y)!Near' = {2, 3, 4}); ENABLED (I!Near' = {});
+      ENABLED (J(x)!Up /\ J(1)!Up); ENABLED (Move /\ z' = 0 /\ (I!Up \/ x = 2)); ENABLED (I!Up /\ ~I!Able); ENABLED [I!Up /\ FALSE]_(I!Near)`,
     'I == INSTANCE Inner WITH v <- x + y\nJ(a) == INSTANCE Inner WITH v <- a',
   ),
   'recursion with captured names': withValues(

@@ -1,4 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { ExecutableModel } from '../../../../checker/model/executable-model.ts';
+import { StepOracle } from '../../../../checker/model/machine/step-oracle.ts';
 import { PackedCompiler } from '../../../../checker/model/packed/index.ts';
 import { Speculation } from '../../../../checker/model/rows/index.ts';
 import { CELLS_PER_RUN, Heap } from '../../../../checker/model/words/heap.ts';
@@ -15,13 +17,52 @@ afterEach(() => {
 const withInvariant = (formula: string, definitions = ''): SpecTexts =>
   withAction(tla`Move /\ UNCHANGED z`, `${definitions}\nInv == ${formula}`, 'INVARIANT Inv');
 
+/** Two counting processes. `Mine` is the specification. */
+const wrapped = (definitions: string, config = ''): SpecTexts => ({
+  spec: pluscal(
+    tla`variables n = [i \in 1..2 |-> 0];
+process P \in 1..2 begin up: while n[self] < 3 do n[self] := n[self] + 1 end while end process;`,
+    tla`Reset == n[1] = 2 /\ n' = [n EXCEPT ![1] = 0] /\ UNCHANGED pc
+${definitions}`,
+  ),
+  config: `SPECIFICATION Mine ${config}`,
+});
+
 describe('typical specs run packed, without bailouts', () => {
   it.each(
     Object.entries({
       'a type invariant': withInvariant(
         tla`[a |-> <<x>>, b |-> {y}, c |-> m :> x] \in [a : Seq(Nat), b : SUBSET (0..2), c : [{m} -> Int]]`,
       ),
+      'UNION of sets of functions': withInvariant(
+        tla`[a |-> <<x, y>>] \in [a : UNION {[1..2 -> 0..99]}] /\ <<x, y>> \in UNION {[1..2 -> x..99], [1..3 -> 0..99]}`,
+      ),
+      'UNION over two names': withInvariant(
+        tla`<<[a |-> <<x>>]>> \in Seq([a : UNION {[i..j -> 0..40] : i, j \in 1..2}])`,
+      ),
+      'filters within records and tuples': withInvariant(
+        tla`<<x, [a |-> y]>> \in {i \in Nat : i <= x} \X [a : IF x = 0 THEN Nat ELSE {i \in Int : i < x + 2}]`,
+      ),
+      'a filter within a constant UNION': withInvariant(tla`<<x>> \in UNION {Seq({i \in Nat : i < 3})}`),
+      'a type or a model value': withInvariant(tla`m \in [1..x -> {i \in Nat : i > y}] \cup {m}`),
+      'an action beside Next': wrapped(tla`Mine == Init /\ [][Next \/ Reset]_vars`),
+      'guarded processes beside an action': wrapped(
+        tla`Mine == Init /\ [][Reset \/ \E i \in 1..2 : n[i] < 5 /\ P(i)]_vars`,
+      ),
+      'a process that the state chooses': wrapped(tla`Mine == Init /\ [][P(1) \/ P(1 + (n[1] % 2))]_vars`),
+      'a history variable': wrapped(
+        tla`VARIABLE h
+Mine == n = <<0, 0>> /\ pc = <<"up", "up">> /\ h = 0 /\ [][Next /\ h' = n[1]]_<<vars, h>>`,
+      ),
+      'formulas that name steps': wrapped(
+        tla`Mine == Spec Inv == n[1] < 3 => ENABLED P(1) Act == P(1) => n'[2] = n[2]`,
+        'INVARIANT Inv ACTION_CONSTRAINT Act',
+      ),
       ENABLED: withInvariant('ENABLED <<Move>>_x'),
+      'ENABLED in an instance': withInvariant(
+        tla`I!Able = (x + y < 2) /\ \A k \in 0..1 : J(k)!Able = (x + k < 2)`,
+        'I == INSTANCE Inner WITH v <- x + y J(k) == INSTANCE Inner WITH v <- x + k',
+      ),
       quorums: withAction(
         tla`\E Q \in SUBSET (0..2) : Q \subseteq {x, y} /\ Move /\ z' = {[from |-> i] : i \in Q}`,
       ),
@@ -50,6 +91,7 @@ end process;`,
     }),
   )('%s', (_, texts) => {
     const recover = vi.spyOn(Speculation.prototype, 'recover');
+    const onValues = vi.spyOn(StepOracle.prototype, 'successorsBy');
     const spies = (['initialStates', 'step', 'formula'] as const).map((method) =>
       vi.spyOn(PackedCompiler.prototype, method),
     );
@@ -58,6 +100,50 @@ end process;`,
     expect(compiled).not.toContain(undefined);
     expect(compiled.some((each) => each instanceof Speculation && each.runs > 0)).toBe(true);
     expect(recover).not.toHaveBeenCalled();
+    // Only a state without successors is asked whether it may stutter.
+    expect(onValues.mock.calls.length).toBeLessThan(3);
+  });
+});
+
+describe('fairness of an algorithm needs no formula', () => {
+  it.each([
+    ['under a guard', tla`[][Next]_vars /\ \A i \in 1..2 : i # 1 => WF_vars(P(i))`],
+    ['with a guard in the action', tla`[][Next]_vars /\ \A i \in 1..2 : WF_vars(i # 1 /\ P(i))`],
+    ['with IF in the action', tla`[][Next]_vars /\ \A i \in 1..2 : WF_vars(IF i = 1 THEN FALSE ELSE P(i))`],
+    ['beside another action', tla`[][Reset \/ Next]_vars /\ WF_vars(P(2))`],
+  ])('%s', (_, formula) => {
+    const { fairness, assumedFormulas, steps } = modelOf(wrapped(tla`Mine == Init /\ ${formula}`));
+    expect(fairness.flatMap((each) => [...each.steps]).map((step) => steps[step]?.process)).toEqual([1]);
+    expect(assumedFormulas).toEqual([]);
+  });
+});
+
+describe('membership is decided on words', () => {
+  const countsOf = (formula: string, definitions = ''): { orders: number; unpacked: number } => {
+    const model = modelOf(withInvariant(formula, definitions));
+    const { heap } = (model as ExecutableModel).engine.rows;
+    const holdsAt = (x: number): boolean | undefined => model.invariants[0]?.holds(model.stateOf([x, 1, 0]));
+    holdsAt(0);
+    const [orders, unpacked] = [vi.spyOn(heap.orders, 'get'), vi.spyOn(heap, 'attach')];
+    for (let x = 1; x < 9; x += 1) expect(holdsAt(x)).toBe(true);
+    return { orders: orders.mock.calls.length, unpacked: unpacked.mock.calls.length };
+  };
+
+  it.each([
+    [tla`<<x, 3>> \notin S`, tla`S == {<<i, 2>> : i \in 1..20}`],
+    [tla`<<"a", <<x, m>>>> \notin S`, tla`S == {<<"b", <<i, m>>>> : i \in 1..20}`],
+    [tla`[k |-> "a", v |-> x] \notin S`, tla`S == {[k |-> "b", v |-> i] : i \in 1..20} \cup {[k |-> "a"]}`],
+  ])('without a search for %s', (formula, definitions) => {
+    expect(countsOf(formula, definitions).orders).toBe(0);
+  });
+
+  it.each([
+    [tla`[a |-> <<x, {x}>>] \in T`, tla`T == [a : Nat \X SUBSET Nat]`],
+    [tla`[k |-> "b", a |-> x] \in T`, tla`T == [k : {"a"}, a : STRING] \cup [k : {"b"}, a : Int]`],
+    [tla`<<x, x>> \in T`, tla`T == UNION {[1..n -> 0..15] : n \in 1..4} \ {<<>>}`],
+    [tla`{<<x, y>>} \in SUBSET ((0..x) \X {y})`, ''],
+  ])('without the runtime for %s', (formula, definitions) => {
+    expect(countsOf(formula, definitions).unpacked).toBe(0);
   });
 });
 

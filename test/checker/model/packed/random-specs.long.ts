@@ -6,6 +6,8 @@ import { drawFrom, randomSpec } from '../rows/random-algorithms.ts';
 import { walkBoth } from '../rows/same-walk.ts';
 import { modelOf } from '../specs.ts';
 import { randomActions } from './random-actions.ts';
+import { randomTypes } from './random-types.ts';
+import { randomWrapper } from './random-wrappers.ts';
 
 /** `make random-specs` sets COUNT, to try that many seeds from SEED on. */
 const more = Array.from(
@@ -44,6 +46,8 @@ afterEach(() => {
 describe.each([
   { kind: 'algorithm', make: randomSpec, seeds: [2, 6, 17, 23, 25, 32, 37, 56, 63, 81] },
   { kind: 'plain spec', make: randomActions, seeds: [2, 3, 5, 7, 8] },
+  { kind: 'wrapped algorithm', make: randomWrapper, seeds: [2, 6, 17] },
+  { kind: 'types', make: randomTypes, seeds: [1, 2, 3] },
 ])('random $kind', ({ make, seeds }) => {
   it.each([...seeds, ...more])(
     'packed, remembered, boxed and interrupted runs match the generated code: seed %i',
