@@ -166,7 +166,7 @@ function* warningsOf(
   options: LivenessOptions,
 ): Work<readonly LivenessWarning[]> {
   const warnings: LivenessWarning[] = [];
-  const isCut = hasEdgesOutside(emptiness);
+  const isCut = emptiness.graph.edgeTargets.includes(OUTSIDE);
   if (isCut) warnings.push('constraint');
   if (model.hasSymmetry) warnings.push('symmetry');
   if (model.hasView) warnings.push('view');
@@ -188,13 +188,4 @@ function* isContradictory(emptiness: Emptiness, assumed: Term): Work<boolean> {
     if (error instanceof LeafFailure) return false;
     throw error;
   }
-}
-
-function hasEdgesOutside({ graph }: Emptiness): boolean {
-  for (let state = 0; state < graph.stateCount; state += 1) {
-    const from = graph.firstEdge[state] ?? 0;
-    const to = from + (graph.edgeCount[state] ?? 0);
-    for (let edge = from; edge < to; edge += 1) if (graph.edgeTargets[edge] === OUTSIDE) return true;
-  }
-  return false;
 }

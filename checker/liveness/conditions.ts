@@ -8,7 +8,7 @@ import type { Product } from './product.ts';
 import type { Propositions } from './propositions.ts';
 import { STUTTER } from './propositions.ts';
 import type { Term } from './terms.ts';
-import { YIELD_INTERVAL } from './work.ts';
+import { inRounds } from './work.ts';
 import type { Work } from './work.ts';
 
 /**
@@ -34,7 +34,8 @@ export class FairnessTable {
     this.fairness = model.fairness;
     this.enabledBits = enabledBits;
     // Fair choices depend on who takes a step, so a process must then take its own, as it does in a program.
-    this.parallelBits = model.hasFairChoices === true ? undefined : parallelEdges(graph);
+    this.parallelBits =
+      model.hasFairChoices === true || this.fairness.length === 0 ? undefined : parallelEdges(graph);
   }
 
   static *of(graph: StateGraph, model: CheckedModel, isIncomplete: boolean): Work<FairnessTable> {
@@ -44,7 +45,7 @@ export class FairnessTable {
       for (const step of each.steps) setsByStep[step]?.push(set);
     });
     const enabledBits = fairness.map(() => new Uint32Array((graph.stateCount + 31) >>> 5));
-    for (let state = 0; state < graph.stateCount; state += 1) {
+    yield* inRounds({ length: fairness.length === 0 ? 0 : graph.stateCount }, (state) => {
       const from = graph.firstEdge[state] ?? 0;
       const to = from + (graph.edgeCount[state] ?? 0);
       if (from === to && isIncomplete) {
@@ -60,8 +61,7 @@ export class FairnessTable {
           setBit(enabledBits[set], state);
         }
       }
-      if (state % YIELD_INTERVAL === 0) yield;
-    }
+    });
     return new FairnessTable(graph, model, enabledBits);
   }
 

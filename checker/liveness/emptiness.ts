@@ -10,13 +10,20 @@ import type { Counterexample } from './counterexample.ts';
 import { infiniteBehaviour } from './counterexample.ts';
 import { FairChoices } from './fair-choices.ts';
 import { shortLasso } from './lasso.ts';
-import { buildProduct } from './product.ts';
-import type { MemoryWatch } from './product.ts';
+import { ProductBuilder } from './product.ts';
+import type { MemoryWatch, Product } from './product.ts';
 import { Propositions } from './propositions.ts';
 import { ShortestPaths } from './shortest-paths.ts';
 import type { Term, TermTable } from './terms.ts';
-import { YIELD_INTERVAL } from './work.ts';
+import { inRounds } from './work.ts';
 import type { Work } from './work.ts';
+
+interface Built {
+  /** Identifies the obligations of the automaton, and where they start. */
+  readonly key: string;
+  readonly automaton: Automaton;
+  readonly product: Product;
+}
 
 /** Decides whether a state graph has a behaviour that satisfies a formula under fairness, and finds one. */
 export class Emptiness {
@@ -28,7 +35,9 @@ export class Emptiness {
   private readonly isIncomplete: boolean;
   private fairness: FairnessTable | undefined;
   private readonly choices: FairChoices | undefined;
-  private readonly watch: MemoryWatch | undefined;
+  private readonly builder: ProductBuilder;
+  /** The latest product. Successive branches often share it, since limits need no automaton. */
+  private latest: Built | undefined;
 
   /** With `isIncomplete`, a state without edges may simply not have been expanded. */
   constructor(
@@ -38,10 +47,10 @@ export class Emptiness {
     isIncomplete: boolean,
     watch?: MemoryWatch,
   ) {
-    this.watch = watch;
     this.graph = graph;
     this.table = table;
     this.propositions = new Propositions(graph, model);
+    this.builder = new ProductBuilder(graph, this.propositions, watch);
     this.paths = new ShortestPaths(graph);
     this.model = model;
     this.isIncomplete = isIncomplete;
@@ -67,12 +76,19 @@ export class Emptiness {
     }
   }
 
+  private *productOf({ obligations, startsAnywhere }: Branch): Work<Built> {
+    const key = [startsAnywhere, ...obligations.map(({ id }) => id)].join();
+    if (this.latest?.key === key) return this.latest;
+    this.latest = undefined;
+    const automaton = new Automaton(this.table, obligations);
+    const starts = startsAnywhere ? this.paths.order : Uint32Array.from(this.graph.initialStates);
+    return (this.latest = { key, automaton, product: yield* this.builder.build(automaton, starts) });
+  }
+
   private *behaviourOfBranch(branch: Branch): Work<Counterexample | undefined> {
     const { graph, paths, propositions } = this;
     this.fairness ??= yield* FairnessTable.of(graph, this.model, this.isIncomplete);
-    const automaton = new Automaton(this.table, branch.obligations);
-    const starts = branch.startsAnywhere ? paths.order : graph.initialStates;
-    const product = yield* buildProduct(graph, automaton, propositions, starts, this.watch);
+    const { automaton, product } = yield* this.productOf(branch);
     const conditions = [
       ...conditionsOfBranch(branch, automaton.eventualityCount, product, propositions),
       ...this.fairness.conditionsOn(product),
@@ -80,10 +96,7 @@ export class Emptiness {
     const dead = new Uint8Array(product.edgeTargets.length);
     if (branch.persisting !== this.table.true) {
       const holds = holdsOnEdge(product, propositions);
-      for (let edge = 0; edge < dead.length; edge += 1) {
-        if (!holds(branch.persisting, edge)) dead[edge] = 1;
-        if (edge % YIELD_INTERVAL === 0) yield;
-      }
+      yield* inRounds(dead, (edge) => (dead[edge] = holds(branch.persisting, edge) ? 0 : 1));
     }
     let components = new FairComponents(product, conditions, dead);
     let fair = yield* components.find();

@@ -16,15 +16,16 @@ export class IntList {
   }
 
   push(item: number): void {
-    if (this.length === this.items.length) {
-      const longer = new Int32Array(
-        lengthAfter(this.length, this.most, 'steps when properties of behaviours are checked'),
-      );
-      longer.set(this.items);
-      this.items = longer;
-    }
-    this.items[this.length] = item;
-    this.length += 1;
+    if (this.length === this.items.length) this.grow();
+    this.items[this.length++] = item;
+  }
+
+  private grow(): void {
+    const longer = new Int32Array(
+      lengthAfter(this.length, this.most, 'steps when properties of behaviours are checked'),
+    );
+    longer.set(this.items);
+    this.items = longer;
   }
 
   /** The index must be below `length`. */
@@ -61,6 +62,12 @@ export class PairIndex {
 
   get size(): number {
     return this.firsts.length;
+  }
+
+  /** Forgets all pairs, and keeps the memory. */
+  clear(): void {
+    this.firsts.length = this.seconds.length = this.sparseCount = 0;
+    for (const numbers of [...this.dense, this.sparse]) numbers?.fill(0);
   }
 
   /** The pair's number; equal to the `size` before the call if the pair is new. */

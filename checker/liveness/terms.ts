@@ -268,7 +268,8 @@ export class TermTable {
     containsLimit: boolean,
   ): Term {
     const id = this.terms.size;
-    const term: Term = { ...shape, id, isPropositional, isStateLevel, isLimit, containsLimit };
+    // With the spread first, V8 would give most terms a hidden class of their own.
+    const term: Term = { id, isPropositional, isStateLevel, isLimit, containsLimit, ...shape };
     this.terms.set(key, term);
     return term;
   }
