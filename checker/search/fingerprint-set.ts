@@ -87,12 +87,6 @@ const wordsPerPlace = (numbered: boolean): 2 | 3 => (numbered ? 3 : 2);
 
 const homeOf = (first: number, homesPerHash: number): number => ((first >>> 0) * homesPerHash) >>> 0;
 
-/** All threads wait while a shared set grows. So it grows faster while it takes less memory than a thread does. */
-function sharedGrowth(homes: number): number {
-  if (homes <= 1 << 20) return 4;
-  return homes <= 1 << 22 ? 2 : GROWTH;
-}
-
 /** Stores an entry in the first free place from `home` on. Returns false if there is none. */
 function put(
   words: Int32Array,
@@ -184,8 +178,11 @@ export class FingerprintSet {
     return bytes * this.#growth > this.#table.maxByteLength ? Infinity : bytes * (this.#growth - 1);
   }
 
+  /** A set grows faster while it takes less memory than a thread does. All threads wait while a shared one grows. */
   get #growth(): number {
-    return this.#exclusion === undefined ? GROWTH : sharedGrowth(this.#homes);
+    const isShared = this.#exclusion !== undefined;
+    if (this.#homes <= 1 << 20) return isShared ? 4 : 2;
+    return isShared && this.#homes <= 1 << 22 ? 2 : GROWTH;
   }
 
   /** Must be called whenever another thread may have grown the set. */

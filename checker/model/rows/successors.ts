@@ -1,4 +1,6 @@
+import { highShare, lowShare } from '../fingerprint.ts';
 import type { SuccessorSink } from '../model.ts';
+import { highHash, lowHash } from '../words/hashes.ts';
 import type { Word } from '../words/word.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { MutableRow, Row } from './row.ts';
@@ -14,8 +16,9 @@ export class Successors {
   private readonly scratch: MutableRow;
   private from: Row;
   private sink: SuccessorSink = () => undefined;
-  private readonly changed: number[] = [];
-  private changes = 0;
+  /** Pairs of a part and its new word, up to `end`. */
+  private readonly changes: number[] = [];
+  private end = 0;
   /** By part: one bit for each watch on it. */
   private readonly watchers: Int32Array;
   private readonly watches = new Map<string, number>();
@@ -45,7 +48,7 @@ export class Successors {
     for (let part = 0; part < scratch.length; part += 1) scratch[part] = from[part] as Word;
     this.from = from;
     this.sink = sink;
-    this.changes = this.touched = 0;
+    this.end = 0;
     this.isGiving = false;
   }
 
@@ -54,15 +57,18 @@ export class Successors {
     this.begin(this.scratch, sink);
   }
 
+  /** V8 copies this method into all packed code, so the work is left to `give`. */
   put(part: number, word: Word): void {
-    if (this.scratch[part] === word) return;
-    this.changed[this.changes++] = part;
-    this.touched |= this.watchers[part] as number;
-    this.rows.set(this.scratch, part, word);
+    const { changes, end } = this;
+    changes[end] = part;
+    changes[end + 1] = word;
+    this.end = end + 2;
   }
 
   get hasChanges(): boolean {
-    return this.changes > 0;
+    const { from, changes, end } = this;
+    for (let at = 0; at < end; at += 2) if (changes[at + 1] !== from[changes[at] as number]) return true;
+    return false;
   }
 
   putSlot(slot: number, word: Word): void {
@@ -70,22 +76,37 @@ export class Successors {
   }
 
   give(): void {
+    const { scratch, from, changes, end, watchers } = this;
+    const { size, heap } = this.rows;
+    let low = from[size] as number;
+    let high = from[size + 1] as number;
+    let touched = 0;
+    for (let at = 0; at < end; at += 2) {
+      const part = changes[at] as number;
+      const word = changes[at + 1] as Word;
+      const old = scratch[part] as Word;
+      if (word === old) continue;
+      scratch[part] = word;
+      touched |= watchers[part] as number;
+      low = (low + lowShare(part, lowHash(heap, word)) - lowShare(part, lowHash(heap, old))) | 0;
+      high = (high + highShare(part, highHash(heap, word)) - highShare(part, highHash(heap, old))) | 0;
+    }
+    scratch[size] = low;
+    scratch[size + 1] = high;
+    this.touched = touched;
     this.given += 1;
     this.isGiving = true;
-    this.sink(this.scratch, this.step);
+    this.sink(scratch, this.step);
     this.isGiving = false;
     this.undo();
   }
 
   undo(): void {
-    const { scratch, from, changed } = this;
-    for (let index = 0; index < this.changes; index += 1) {
-      const part = changed[index] as number;
+    const { scratch, from, changes, end } = this;
+    for (let at = 0; at < end; at += 2) {
+      const part = changes[at] as number;
       scratch[part] = from[part] as Word;
     }
-    const { size } = this.rows;
-    scratch[size] = from[size] as number;
-    scratch[size + 1] = from[size + 1] as number;
-    this.changes = this.touched = 0;
+    this.end = 0;
   }
 }
