@@ -581,7 +581,12 @@ export class ModuleElaborator {
         scope.import(name, slot);
         exports.set(name, slot);
       } else if (slot.origin !== undefined) exports.set(name, exports.get(name) ?? slot);
-      else if (existing.entry === slot.entry || sameArity(existing, slot)) exports.set(name, existing);
+      else if (
+        existing.entry === slot.entry ||
+        sameArity(existing, slot) ||
+        isSameDeclaration(existing, slot)
+      )
+        exports.set(name, existing);
       else this.findings.report(definedTwice({ kind: 'name', text: name, span: at.span }, existing.entry));
     }
   }

@@ -28,13 +28,17 @@ describe('a specification without an algorithm', () => {
 });
 
 it('an inner module may extend a module that its outer module extends too', async () => {
-  const Shelf = `---- MODULE Shelf ----\nEXTENDS Naturals\nVARIABLE a\nRise == a' = (a + 1) % 3\n====`;
+  const Shelf = `---- MODULE Shelf ----\nEXTENDS Naturals\nVARIABLE a\nN == INSTANCE Naturals\nRise == a' = (a + 1) % 3\n====`;
   const spec = `---- MODULE Spec ----
 EXTENDS Shelf
 ---- MODULE Walk ----
 EXTENDS Shelf
 Step == Rise
 ====
+---- MODULE Again ----
+INSTANCE Shelf
+====
+A == INSTANCE Again
 VARIABLE b
 W(a2) == INSTANCE Walk WITH a <- a2
 Init == a = 0 /\\ b = 0
