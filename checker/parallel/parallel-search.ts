@@ -84,7 +84,7 @@ export async function parallelSearch(
   const mode = modeOf('breadth-first', maximumDepth, recordsGraph);
   const { checkpoint } = options;
   const earlier = new Ancestry();
-  const head = checkpoint && restoreFirst(checkpoint, mode, visited, earlier);
+  const head = checkpoint && restoreFirst(model, checkpoint, mode, visited, earlier);
   const controlMemory = newControlMemory(options.workers, head?.depth);
   const control = new Control(controlMemory, 0);
   const spawned = options.pool?.isFreeFor(options.workers) === true ? options.pool : undefined;
@@ -158,13 +158,14 @@ export async function parallelSearch(
 
 /** Restores everything except the frontier. Returns undefined if there is no checkpoint to resume. */
 function restoreFirst(
+  model: Model,
   { identity, inputs, resumed }: Checkpoint,
   mode: string,
   visited: FingerprintSet,
   ancestry: Ancestry,
 ): CheckpointHead | undefined {
   if (resumed === undefined) return undefined;
-  const head = readHead(resumed, identity, mode, inputs);
+  const head = readHead(resumed, identity, mode, model, inputs);
   restoreFound(resumed, { visited, ancestry });
   return head;
 }

@@ -13,7 +13,9 @@ import { NO_PARENT } from './state-graph.ts';
 import type { CounterData } from './statistics.ts';
 
 /** Increase this when the format or the fingerprint function changes, because checkpoints store fingerprints. */
-const VERSION = 2;
+const VERSION = 3;
+/** This version differs only in its fingerprints under a symmetry. */
+const VERSION_WITH_OTHER_SYMMETRY = 2;
 
 /** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
@@ -149,17 +151,19 @@ function headOf(piece: Uint8Array): CheckpointHead & { readonly version: number 
 }
 
 /**
- * Reads the header of a checkpoint. `identity` and `mode` describe the search that resumes it.
+ * Reads the header of a checkpoint. The other arguments describe the search that resumes it.
  * @throws CheckpointMismatch if they differ from the header, DamagedCheckpoint if it is unreadable
  */
 export function readHead(
   pieces: Iterator<Uint8Array>,
   identity: string,
   mode: string,
+  { hasSymmetry }: Pick<Model, 'hasSymmetry'>,
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
-  if (head.version !== VERSION) throw new CheckpointMismatch('another version wrote it');
+  if (head.version !== VERSION && (head.version !== VERSION_WITH_OTHER_SYMMETRY || hasSymmetry))
+    throw new CheckpointMismatch('another version wrote it');
   if (head.identity !== identity)
     throw new CheckpointMismatch('the specification or its configuration was changed');
   if (head.mode !== mode) throw new CheckpointMismatch(`it is of a search ${head.mode}, this one is ${mode}`);

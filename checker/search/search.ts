@@ -186,7 +186,7 @@ export class Search {
    */
   resume(pieces: Iterator<Uint8Array>, identity: string, inputs?: CheckpointInputs): void {
     if (this.#begun) throw new Error('the search has begun');
-    const head = readHead(pieces, identity, this.#mode, inputs);
+    const head = readHead(pieces, identity, this.#mode, this.model, inputs);
     restoreFound(pieces, this.#found());
     restoreWaiting(pieces, this.model, this.#collecting, this.#queue);
     if (this.#graph !== undefined)

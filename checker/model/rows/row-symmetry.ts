@@ -4,23 +4,14 @@ import type { SymmetricImage } from '../machine/symmetry.ts';
 import type { Fingerprint } from '../model.ts';
 import { highHash, lowHash } from '../words/hashes.ts';
 import type { Heap } from '../words/heap.ts';
-import { WordPermutation } from '../words/permutation.ts';
+import { ImageHashes } from '../words/image-hashes.ts';
 import type { Word } from '../words/word.ts';
 import { BOXED, FUNCTION, SET, STRING } from '../words/word.ts';
-import type { Shares } from './image-sums.ts';
-import { ImageSums } from './image-sums.ts';
+import { ImageSums, UNCOUNTED } from './image-sums.ts';
 import type { RowLayout } from './row-layout.ts';
 import type { Row } from './row.ts';
 
 const RECENT_ROWS = 1 << 15;
-
-interface RowImage {
-  readonly permutation: WordPermutation;
-  /** By slot of the image: the slot that it comes from. */
-  readonly sources: readonly number[];
-  /** By part: the part that it moves to. Undefined if the permutation changes the domain of a split slot. */
-  readonly targets: Int32Array | undefined;
-}
 
 /**
  * Gives all symmetric images of a row one fingerprint. A cheap checksum first selects a few images, the same ones for
@@ -28,7 +19,10 @@ interface RowImage {
  */
 export class RowSymmetry {
   private readonly rows: RowLayout;
-  private readonly images: readonly RowImage[];
+  private readonly images: readonly SymmetricImage[];
+  /** By image and part: the part that it moves to. Undefined if an image changes the domain of a split slot. */
+  private readonly targets: readonly Int32Array[] | undefined;
+  private readonly hashes: ImageHashes;
   private readonly sums: ImageSums;
   private readonly candidate: Fingerprint = { low: 0, high: 0 };
   /** Four numbers for each row: its own fingerprint, and that of its class. */
@@ -41,15 +35,14 @@ export class RowSymmetry {
       sources: Array.from({ length: rows.slotCount }, (_, slot) => slot),
     };
     this.rows = rows;
-    this.images = [identity, ...others].map((image) => ({
-      permutation: new WordPermutation(rows.heap, image.permutation),
-      sources: image.sources,
-      targets: partTargets(rows, image),
-    }));
-    const movesParts = this.images.every(({ targets }) => targets !== undefined);
-    this.sums = new ImageSums(rows, this.images.length, (part, word) =>
-      movesParts && !isBulky(rows.heap, word) ? this.sharesOf(part, word) : undefined,
+    this.images = [identity, ...others];
+    const targets = this.images.map((image) => partTargets(rows, image));
+    this.targets = targets.every((each) => each !== undefined) ? targets : undefined;
+    this.hashes = new ImageHashes(
+      rows.heap,
+      this.images.map(({ permutation }) => permutation),
     );
+    this.sums = new ImageSums(rows, this.images.length, this.writeShares.bind(this));
   }
 
   /** Most successors were generated a moment ago, in the very same image. */
@@ -86,8 +79,8 @@ export class RowSymmetry {
     into.low = into.high = 0x7fffffff;
     for (let image = first; image <= last; image += 1) {
       if (sums[image] !== least) continue;
-      if (image === 0) this.rows.fingerprint(row, candidate);
-      else this.fingerprintImage(row, image);
+      if (this.targets === undefined) this.fingerprintSlots(row, image);
+      else this.fingerprintParts(row, image, this.targets[image] as Int32Array);
       takeLesser(candidate, into);
     }
     spread(into);
@@ -96,54 +89,58 @@ export class RowSymmetry {
   /** The least fingerprint among the images of a VIEW. */
   fingerprintOfView(view: Word, into: Fingerprint): void {
     into.low = into.high = 0x7fffffff;
-    for (const { permutation } of this.images) {
-      fingerprintOfWord(this.rows.heap, permutation.of(view), this.candidate);
+    for (let image = 0; image < this.images.length; image += 1) {
+      this.candidate.low = this.candidate.high = 0;
+      this.addShare(0, view, image);
       takeLesser(this.candidate, into);
     }
     spread(into);
   }
 
-  private sharesOf(part: number, word: Word): Shares {
-    const { heap } = this.rows;
-    const count = this.images.length;
-    const shares = new Int32Array(3 * count);
-    this.images.forEach(({ permutation, targets }, image) => {
-      const target = targets?.[part] as number;
-      const permuted = permutation.compute(word);
+  private writeShares(part: number, word: Word, shares: Int32Array, at: number): boolean {
+    const { hashes, targets } = this;
+    if (targets === undefined || isBulky(this.rows.heap, word)) return false;
+    const count = targets.length;
+    for (let image = 0; image < count; image += 1) {
+      const target = (targets[image] as Int32Array)[part] as number;
+      hashes.compute(word, image);
       // The checksum is no half of the fingerprint, since choosing the least would cost that some of its bits.
-      shares[image] = lowShare(target, highHash(heap, permuted));
-      shares[count + 2 * image] = lowShare(target, lowHash(heap, permuted));
-      shares[count + 2 * image + 1] = highShare(target, highHash(heap, permuted));
-    });
-    return shares;
+      shares[at + image] = lowShare(target, hashes.high);
+      shares[at + count + 2 * image] = lowShare(target, hashes.low);
+      shares[at + count + 2 * image + 1] = highShare(target, hashes.high);
+    }
+    return true;
   }
 
-  private fingerprintImage(row: Row, index: number): void {
-    const image = this.images[index] as RowImage;
-    const { permutation, targets } = image;
-    if (targets === undefined) return this.rows.fingerprint(this.rebuilt(row, image), this.candidate);
-    const { heap } = this.rows;
-    const at = this.images.length + 2 * index;
+  private fingerprintParts(row: Row, image: number, targets: Int32Array): void {
+    const { candidate } = this;
+    const { shares, places } = this.sums;
+    const offset = this.images.length + 2 * image;
     let low = 0;
     let high = 0;
-    for (let part = 0; part < targets.length; part += 1) {
-      const shares = this.sums.shares[part];
-      if (shares !== undefined) {
-        low = (low + (shares[at] as number)) | 0;
-        high = (high + (shares[at + 1] as number)) | 0;
-        continue;
-      }
-      const word = permutation.of(row[part] as Word);
-      low = (low + lowShare(targets[part] as number, lowHash(heap, word))) | 0;
-      high = (high + highShare(targets[part] as number, highHash(heap, word))) | 0;
+    candidate.low = candidate.high = 0;
+    for (let part = 0; part < places.length; part += 1) {
+      const place = places[part] as number;
+      if (place === UNCOUNTED) this.addShare(targets[part] as number, row[part] as Word, image);
+      low = (low + (shares[place + offset] as number)) | 0;
+      high = (high + (shares[place + offset + 1] as number)) | 0;
     }
-    this.candidate.low = low;
-    this.candidate.high = high;
+    candidate.low = (candidate.low + low) | 0;
+    candidate.high = (candidate.high + high) | 0;
   }
 
-  private rebuilt(row: Row, { permutation, sources }: RowImage): Row {
-    const { rows } = this;
-    return rows.rowOfWords(sources.map((source) => permutation.of(rows.wordIn(row, source))));
+  private fingerprintSlots(row: Row, image: number): void {
+    this.candidate.low = this.candidate.high = 0;
+    this.images[image]?.sources.forEach((source, slot) =>
+      this.addShare(slot, this.rows.wordIn(row, source), image),
+    );
+  }
+
+  private addShare(target: number, word: Word, image: number): void {
+    const { candidate, hashes } = this;
+    hashes.compute(word, image);
+    candidate.low = (candidate.low + lowShare(target, hashes.low)) | 0;
+    candidate.high = (candidate.high + highShare(target, hashes.high)) | 0;
   }
 }
 
@@ -152,7 +149,7 @@ export function fingerprintOfWord(heap: Heap, word: Word, into: Fingerprint): vo
   into.high = highShare(0, highHash(heap, word));
 }
 
-/** A set or bag of messages takes so many values that permuting each in every way would not pay. Its images are bulky too. */
+/** A set or bag of messages takes so many values that hashing all images of each would not pay. Its images are bulky too. */
 function isBulky(heap: Heap, word: Word): boolean {
   const kind = heap.kindOf(word);
   if (kind === FUNCTION) return isBulky(heap, heap.linkOf(word));

@@ -13,11 +13,12 @@ describe('IntList', () => {
 });
 
 describe('PairIndex', () => {
-  it('each pair is numbered once, in order of first use', () => {
+  it('each pair is numbered once, in order of first use since the index was cleared', () => {
+    const index = new PairIndex(300);
     const pair = fc.tuple(fc.nat({ max: 299 }), fc.nat({ max: 40 }));
     fc.assert(
       fc.property(fc.array(pair, { maxLength: 3000, size: 'max' }), (pairs) => {
-        const index = new PairIndex(300);
+        index.clear();
         const expected = new Map<string, number>();
         for (const [first, second] of pairs) {
           const key = `${first},${second}`;

@@ -71,7 +71,7 @@ async function interrupted(
   const visited = new FingerprintSet({ memory });
   const ancestry = new Ancestry();
   const pieces = resumed?.[Symbol.iterator]();
-  const head = pieces && readHead(pieces, 'the text', mode);
+  const head = pieces && readHead(pieces, 'the text', mode, { hasSymmetry: false });
   if (pieces !== undefined) restoreFound(pieces, { visited, ancestry });
   const controlMemory = newControlMemory(workers, head?.depth);
   const numbering = new Numbering(ancestry.size, workers);
@@ -222,7 +222,7 @@ describe('checkpoints of a parallel search', () => {
     const visited = new FingerprintSet();
     const ancestry = new Ancestry();
     const pieces = saved[Symbol.iterator]();
-    readHead(pieces, 'the text', mode);
+    readHead(pieces, 'the text', mode, { hasSymmetry: false });
     restoreFound(pieces, { visited, ancestry });
     expect(ancestry.size).toBe(visited.size);
     expect(Math.max(...ancestry.parents.toArray().filter((parent) => parent !== 0xffffffff))).toBeLessThan(

@@ -42,6 +42,19 @@ describe('a saved search', () => {
     expect(() => other.resume(saveAfter(10)[Symbol.iterator](), 'the text')).toThrow(CheckpointMismatch);
   });
 
+  it('a checkpoint of version 2 is resumed, unless the model has a symmetry', () => {
+    const [head, ...rest] = saveAfter(100);
+    const older = Buffer.from(JSON.stringify({ ...JSON.parse(new TextDecoder().decode(head)), version: 2 }));
+    const resume = (hasSymmetry: boolean): Search => {
+      const resumed = new Search({ ...toyModel(cube), hasSymmetry });
+      resumed.resume([older, ...rest][Symbol.iterator](), 'the text');
+      while (!resumed.advance(Infinity));
+      return resumed;
+    };
+    expect(resume(false).outcome()).toEqual(search(toyModel(cube)));
+    expect(() => resume(true)).toThrow('another version wrote it');
+  });
+
   it('a truncated checkpoint is rejected', () => {
     const pieces = saveAfter(100);
     for (let count = 0; count < pieces.length; count++) {

@@ -5,7 +5,7 @@ import { RowLayout } from '../../../../checker/model/rows/row-layout.ts';
 import { RowSymmetry } from '../../../../checker/model/rows/row-symmetry.ts';
 import type { SymmetricImage } from '../../../../checker/model/machine/symmetry.ts';
 import type { Value } from '../../../../runtime/index.ts';
-import { makeSet, makeTuple, modelValue } from '../../../../runtime/index.ts';
+import { makeSet, makeTuple, modelValue, toTlaString } from '../../../../runtime/index.ts';
 import { functionOn, heapOf } from './generators.ts';
 
 const [a, b, c]: readonly [Value, Value, Value] = [modelValue('a'), modelValue('b'), modelValue('c')];
@@ -34,6 +34,7 @@ const leaf = fc.constantFrom<Value>(a, b, c, 0, 1, 'x');
 const value = fc.oneof(
   leaf,
   fc.uniqueArray(fc.constantFrom<Value>(a, b, c)).map((members) => makeSet(members)),
+  fc.tuple(leaf, leaf).map((values) => functionOn([a, b], values)),
   fc.tuple(leaf, leaf).map(([first, second]) => makeTuple(first, second)),
   fc
     .array(fc.tuple(fc.constantFrom(a, b, c), fc.nat(1)))
@@ -54,27 +55,26 @@ describe('the fingerprint of a row under a symmetry', () => {
     { what: 'functions by their elements', keys: names, largest: 256 },
     { what: 'elements for some of the arguments only', keys: [a, b], largest: 256 },
     { what: 'boxed values', keys: names, largest: 1 },
-  ])('all images of a row get the fingerprint of one of them: $what', ({ keys, largest }) => {
+  ])('rows share a fingerprint exactly if they are images of each other: $what', ({ keys, largest }) => {
     const rows = new RowLayout(5, new Map(keys === undefined ? [] : [[1, keys]]), heapOf(largest));
     const symmetry = new RowSymmetry(rows, others);
-    const fingerprints = (
-      by: RowLayout | RowSymmetry,
-      state: readonly Value[],
-    ): { low: number; high: number }[] =>
-      images.map((image) => {
+    const classes = new Map<string, string>();
+    const check = (state: readonly Value[]): void => {
+      const members = images.map((image) => imageOf(image, state));
+      const prints = members.map((member, index) => {
         const found = { low: 0, high: 0 };
-        by.fingerprint(rows.rowOf(imageOf(image, state)), found);
-        rows.heap.collect(0);
-        return found;
+        symmetry.fingerprint(rows.rowOf(member), found);
+        if (index === 3) rows.heap.collect(0);
+        return `${found.low} ${found.high}`;
       });
-    fc.assert(
-      fc.property(states, (state) => {
-        const [first, ...rest] = fingerprints(symmetry, state);
-        expect(rest).toEqual(others.map(() => first));
-        // The halves are exchanged, to spread the least fingerprints over the table.
-        expect(fingerprints(rows, state)).toContainEqual({ low: first?.high, high: first?.low });
-      }),
-      { seed: 15, numRuns: 200 },
-    );
+      const [print = ''] = prints;
+      expect(prints).toEqual(images.map(() => print));
+      const [least = ''] = members.map((member) => toTlaString(makeTuple(...member))).sort();
+      expect(classes.get(print) ?? least).toBe(least);
+      classes.set(print, least);
+    };
+    // Rows that differ in one slot only are the likeliest to be confused.
+    const similar = value.map((only) => [only, 0, a, 0, 0]);
+    fc.assert(fc.property(fc.oneof(states, similar), check), { seed: 15, numRuns: 400 });
   });
 });
