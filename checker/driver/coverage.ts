@@ -1,3 +1,4 @@
+import { grouped } from '../../compiler/internals.ts';
 import { counted } from '../conformance/index.ts';
 import { wrapped } from '../trace/index.ts';
 import type { Run } from './driver.ts';
@@ -110,7 +111,7 @@ export class Coverage {
     const unused = names.filter((name) => !this.covered.has(name));
     const gaps = this.gaps();
     const sentences = [
-      `Covered ${total === undefined ? '' : covered === total ? 'all ' : `${covered.toLocaleString('en-US')} of `}${counted(total ?? covered, 'transition')} of ${graph.model.name} in ${counted(paths, all ? 'path' : 'walk')} (${counted(steps, 'step')}).`,
+      `Covered ${total === undefined ? '' : covered === total ? 'all ' : `${grouped(covered)} of `}${counted(total ?? covered, 'transition')} of ${graph.model.name} in ${counted(paths, all ? 'path' : 'walk')} (${counted(steps, 'step')}).`,
       all === undefined && 'Walks may miss others.',
       ...gaps,
       ambiguous > 0 &&

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statSync, statfsSync } from 'node:fs';
 import { freemem, tmpdir, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { grouped } from '../../compiler/internals.ts';
 import { OutOfMemory } from '../search/index.ts';
 import type { BlockStore, Spill } from '../search/index.ts';
 import { BlockStoreFailure, FileBlockStore } from './file-block-store.ts';
@@ -65,7 +66,7 @@ function processFigure(file: 'limits' | 'status', pattern: RegExp): number | und
   return digits === undefined ? undefined : Number(digits);
 }
 
-const megabytes = (bytes: number): string => `${Math.round(bytes / MEGABYTE).toLocaleString('en')} MB`;
+const megabytes = (bytes: number): string => `${grouped(bytes / MEGABYTE)} MB`;
 
 /** One thread's spill file, which is created on first use, and its watch on the memory. */
 export class MemoryGuard implements Spill {

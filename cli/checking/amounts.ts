@@ -1,6 +1,8 @@
 import { bytesIn, millisecondsIn } from '../../runtime/amounts.ts';
 import { UsageError } from '../failures.ts';
 
+export { grouped } from '../../compiler/diagnostics/index.ts';
+
 /** Parses a size such as `4GB`, `500m` or `1.5G` into bytes. */
 export function bytesOf(option: string, text: string): number {
   const bytes = bytesIn(text.replace(/\s*([kmgt]?)i?b?$/i, '$1B'));
@@ -44,11 +46,6 @@ export function workersOf(text: string, processors: number): number {
   if (count > 1 && !hasThreads)
     throw new UsageError('--workers: several workers need Node. Under Bun, leave it out.');
   return count;
-}
-
-/** `1,234,567` */
-export function grouped(count: number): string {
-  return String(Math.round(count)).replace(/\B(?=(\d{3})+$)/g, ',');
 }
 
 /** `0.8 s`, `2 min 05 s`, `3 h 20 min` */

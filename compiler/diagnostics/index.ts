@@ -9,6 +9,7 @@ export { errorAt, failed, hasErrors, inSourceOrder, relatedAt, warningAt } from 
 export type { Diagnostic, DiagnosticDetails, PhaseResult, RelatedSpan, Severity } from './diagnostic.ts';
 export { addLabel, changeTo, insertAfter } from './fixes.ts';
 export type { Fix } from './fixes.ts';
+export { grouped } from './grouped.ts';
 export { closest, countHint, fewSearches, nameHint } from './suggest.ts';
 export { diagnosticsToJson } from './json.ts';
 export type { JsonDiagnostic, JsonPlace } from './json.ts';

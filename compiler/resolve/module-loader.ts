@@ -1,4 +1,4 @@
-import { closest, errorAt, hasErrors, nameHint } from '../diagnostics/index.ts';
+import { closest, errorAt, grouped, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
 import type { MappingMacroDefinition, Module, Name, ParsedModule, Unit } from '../syntax/index.ts';
@@ -103,7 +103,7 @@ export class ModuleLoader {
       copies.characters += span.end - span.start + charactersPerCopy;
       copies.count += 1;
       if (copies.characters <= mostCopiedCharacters) return true;
-      const count = copies.count.toLocaleString('en');
+      const count = grouped(copies.count);
       this.findings.report(
         errorAt('MP109', name.span, `The spec has too many instances of modules: this is number ${count}.`, {
           hint: 'Use one instance with parameters. Each INSTANCE copies its module.',

@@ -1,3 +1,4 @@
+import { grouped } from '../../../compiler/internals.ts';
 import type { Painter } from '../../trace/index.ts';
 import { placeText as inSpec, plainPainter, wrapped } from '../../trace/index.ts';
 import { placeText } from '../logs/log.ts';
@@ -29,7 +30,7 @@ export function conformanceText(
         `${variable} differs in ${counted(count, 'event')}${place === undefined ? '' : `, first at ${placeText(place)}`}. ${reason}`,
       ),
     ),
-    `${report.events.toLocaleString('en-US')} of ${counted(report.judged, 'event')} explained, ${covered} of ${counted(report.coverage.length, 'label')} covered; ${report.seconds.toFixed(1)} s`,
+    `${grouped(report.events)} of ${counted(report.judged, 'event')} explained, ${covered} of ${counted(report.coverage.length, 'label')} covered; ${report.seconds.toFixed(1)} s`,
     ...(first === undefined ? [] : ['']),
     ...wrapped('', report.message).map(report.result === 'conforms' ? painter.after : painter.bad),
   ];
@@ -89,7 +90,7 @@ function adviceLines({ reasons: [closest] }: Difference): readonly string[] {
 
 function coverageLines({ coverage }: ConformanceReport, painter: Painter): readonly string[] {
   return coverage.map(({ process, label, events }) => {
-    const line = `${events.toLocaleString('en-US').padStart(9)}  ${process === label ? '' : `${process}.`}${label}`;
+    const line = `${grouped(events).padStart(9)}  ${process === label ? '' : `${process}.`}${label}`;
     return events === 0 ? painter.bad(line) : line;
   });
 }

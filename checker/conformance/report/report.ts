@@ -1,3 +1,4 @@
+import { grouped } from '../../../compiler/internals.ts';
 import type { ModelStep } from '../../model/index.ts';
 import { placeOf } from '../../trace/index.ts';
 import type { SourcePosition } from '../../trace/index.ts';
@@ -129,7 +130,7 @@ export function reportOf(findings: Findings): Omit<ConformanceReport, 'seconds'>
 
 /** `1 event`, `2,000 events` */
 export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`;
+  return `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 function messageOf({

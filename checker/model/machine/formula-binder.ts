@@ -1,3 +1,4 @@
+import { grouped } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import {
   TlaEvaluationError,
@@ -187,7 +188,7 @@ export class FormulaBinder {
     const values = elements(range);
     this.instanceCount += values.length;
     if (this.instanceCount > mostInstances) {
-      const most = mostInstances.toLocaleString('en');
+      const most = grouped(mostInstances);
       fail('too-large', `Temporal quantifiers have more than ${most} instances. The last ranges over {0}`, [
         range,
       ]);

@@ -1,5 +1,5 @@
 import type { Core, CoreArgument, Diagnostic, Span } from '../../../compiler/internals.ts';
-import { coreChildren, errorAt, spanText } from '../../../compiler/internals.ts';
+import { coreChildren, errorAt, grouped, spanText } from '../../../compiler/internals.ts';
 
 /** Thirty actions that each use the previous one twice would unfold to a billion. */
 const mostNodes = 500_000;
@@ -11,7 +11,7 @@ export class UnfoldingTooLarge extends Error {
   constructor(span: Span) {
     const [name] = /^[\w!]*/.exec(spanText(span)) ?? [];
     super(
-      `Unfolding ${name || 'this'} takes the formulas beyond ${mostNodes.toLocaleString('en')} names and operations.`,
+      `Unfolding ${name || 'this'} takes the formulas beyond ${grouped(mostNodes)} names and operations.`,
     );
     this.name = 'UnfoldingTooLarge';
     this.diagnostic = errorAt('MP109', span, this.message, {
