@@ -35,7 +35,12 @@ const browserEntry = 'checker/browser';
 for (const name of [browserEntry, 'cli/main']) entries.delete(name);
 
 /** These export nothing, so they can have their own copy of every module. */
-const programs = { main: 'cli/main.ts', check: 'cli/main-check.ts', worker: 'checker/parallel/worker.ts' };
+const programs = {
+  main: 'cli/main.ts',
+  check: 'cli/main-check.ts',
+  compile: 'cli/main-compile.ts',
+  worker: 'checker/parallel/worker.ts',
+};
 
 rmSync('dist', { recursive: true, force: true });
 const { outputFiles, metafile } = await build({

@@ -10,7 +10,7 @@ import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
 const CHECKSUM_BYTES = 4;
-/** Beyond this number, the oldest files are removed. One version of the package and of Node needs three. */
+/** Beyond this number, the oldest files are removed. One version of the package and of Node needs four. */
 const MOST_FILES = 12;
 /** Only functions that have run have bytecode, so this many different uses add theirs. */
 const MOST_USES = 24;
@@ -29,10 +29,10 @@ export interface CachedScript {
   readonly save: () => void;
 }
 
-/** Compiles a script. `use` tells runs apart that may call different functions. */
+/** Compiles a script, which must be ASCII. `use` tells runs apart that may call different functions. */
 export function cachedScript(name: string, filename: string, use: string): CachedScript {
   const bytes = fs.readFileSync(filename);
-  const source = bytes.toString();
+  const source = bytes.toString('latin1');
   // Node 21 to 22.1 lacks crc32. Bun has no V8, and throws when asked for its version tag.
   const tag = typeof crc32 === 'function' ? firstSuccess([cachedDataVersionTag], (get) => get()) : undefined;
   const folders = tag === undefined ? [] : cacheFolders();

@@ -33,7 +33,10 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     metafile: true,
     write: false,
   });
-  const code = (outputFiles[0]?.text ?? '').replace(/^#!.*/u, '');
+  // ASCII is read without decoding, and stays outside the heap. esbuild escapes all but regular expressions.
+  const code = (outputFiles[0]?.text ?? '')
+    .replace(/^#!.*/u, '')
+    .replace(/[\x80-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   mkdirSync('dist/programs', { recursive: true });
   writeFileSync(`dist/programs/${name}.cjs`, `(function (require, importMetaUrl) {'use strict';${code}})`);
   return Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));

@@ -14,7 +14,7 @@ for (const grammar of [specGrammar, configGrammar, injectionGrammar])
   writeFileSync(join(folder, 'syntaxes', `${grammar.scopeName}.json`), JSON.stringify(grammar));
 for (const name of ['README.md', 'language.json']) cpSync(join('vscode', name), join(folder, name));
 // The extension starts the command for the server and for compiling, and the explorer's threads beside itself.
-const programs = ['main.cjs', 'lsp.cjs', 'explore.cjs', 'LICENSES.txt'].map(
+const programs = ['main.cjs', 'compile.cjs', 'lsp.cjs', 'explore.cjs', 'LICENSES.txt'].map(
   (name) => `dist/programs/${name}`,
 );
 for (const path of ['LICENSE', 'dist/cli/main.js', 'dist/cli/package.json', ...programs])

@@ -1,0 +1,6 @@
+/** The program with `compile` alone. The built command runs it for that verb, because it is a smaller script to load. */
+import { compileCommand } from './commands/compile.ts';
+import { runProcess, runVerbs } from './run.ts';
+import { verb } from './verb.ts';
+
+runProcess((args, terminal) => runVerbs([verb(compileCommand)], args, terminal));
