@@ -105,7 +105,6 @@ const arrows = {
 const doors = {
   chevrotain: ['compiler/syntax'],
   'ts-morph': ['compiler/emit'],
-  'code-block-writer': ['compiler/emit'],
   '@jridgewell/gen-mapping': ['compiler/emit'],
   picocolors: ['compiler/diagnostics', 'cli'],
   yargs: ['cli'],

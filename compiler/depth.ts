@@ -1,4 +1,4 @@
-import { errorAt } from './diagnostics/index.ts';
+import { errorAt, grouped } from './diagnostics/index.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import type { FindModule } from './resolve/index.ts';
 import { Source } from './source/index.ts';
@@ -55,7 +55,7 @@ function lengthProblem(node: Node): Diagnostic | undefined {
   const [field, name, most] = list;
   const { length } = Reflect.get(node, field) as readonly unknown[];
   if (length <= most) return undefined;
-  const [has, limit] = [length, most].map((count) => count.toLocaleString('en'));
+  const [has, limit] = [length, most].map(grouped);
   return errorAt('MP109', node.span, `This ${name} has ${has} ${field}, and the limit is ${limit}.`, {
     hint: 'Split it up with operators or LET.',
   });
@@ -66,24 +66,27 @@ export function depthProblem(
   module: Module,
   use: keyof typeof weightOfParentheses = 'whenLowered',
 ): Diagnostic | undefined {
-  const pending: { readonly value: object; readonly depth: number }[] = [{ value: module, depth: 0 }];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    const { value, depth } = next;
-    const weight = !isNode(value)
-      ? 0
-      : value.kind === 'parenthesized'
-        ? weightOfParentheses[use]
-        : levelsOf(value);
-    const inside = depth + weight;
-    if (isNode(value) && inside > treeDepthLimit) {
+  const pending: object[] = [module];
+  const depths = [0];
+  for (let value = pending.pop(); value !== undefined; value = pending.pop()) {
+    const node = isNode(value) ? value : undefined;
+    const weight =
+      node === undefined ? 0 : node.kind === 'parenthesized' ? weightOfParentheses[use] : levelsOf(node);
+    const inside = (depths.pop() ?? 0) + weight;
+    if (node !== undefined && inside > treeDepthLimit) {
       const message = `This is nested in more than ${treeDepthLimit} expressions or statements.`;
       const hint = 'Split it up with operators or LET. Write a long /\\ or \\/ as a list with bullets.';
-      return errorAt('MP109', value.span, message, { hint });
+      return errorAt('MP109', node.span, message, { hint });
     }
-    const tooLong = isNode(value) ? lengthProblem(value) : undefined;
+    const tooLong = node && lengthProblem(node);
     if (tooLong !== undefined) return tooLong;
-    for (const child of Object.values(value))
-      if (mayHoldNodes(child)) pending.push({ value: child, depth: inside });
+    const children: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
+    for (let index = 0; index < children.length; index++) {
+      const child = children[index];
+      if (!mayHoldNodes(child)) continue;
+      pending.push(child);
+      depths.push(inside);
+    }
   }
   return module.units.length > longestChain ? longestIn([module], longestChain, false) : undefined;
 }
@@ -122,7 +125,7 @@ function longestIn(modules: readonly Module[], above: number, withLists: boolean
   let longest: { readonly length: number; readonly diagnostic?: Diagnostic } = { length: above };
   const note = (length: number, span: Span, what: string, hint: string): void => {
     if (length <= longest.length) return;
-    const message = `${what.replace('%', length.toLocaleString('en'))}, which overflows the stack.`;
+    const message = `${what.replace('%', grouped(length))}, which overflows the stack.`;
     longest = { length, diagnostic: errorAt('MP109', span, message, { hint }) };
   };
   /** Returns the longest chain that the node uses. */

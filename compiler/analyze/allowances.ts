@@ -65,8 +65,8 @@ function problem(span: Span, message: string, hint: string): readonly Diagnostic
 
 /** In source order, each before the items inside it. */
 function itemsIn(module: Module): readonly Span[] {
-  const items = nodesIn(module).flatMap((node) =>
-    itemKinds.has(node.kind) && 'span' in node ? [node.span as Span] : [],
-  );
+  const items = nodesIn(module)
+    .filter((node) => itemKinds.has(node.kind))
+    .flatMap((node) => ('span' in node ? [node.span as Span] : []));
   return items.sort((a, b) => a.start - b.start || b.end - a.end);
 }

@@ -244,6 +244,7 @@ export class LevelChecker {
     const known = this.known(symbol);
     const most = this.substituted.get(symbol);
     const body = most === undefined || known.base <= most ? known : { ...known, base: most };
+    if (symbol.params.length === 0) return body;
     const given = new Map<OperatorParameterSymbol, Level>();
     for (const [index, param] of symbol.params.entries()) {
       const argument = args[index];
@@ -363,7 +364,10 @@ export class LevelChecker {
     const symbol = this.bindings.references.get(application);
     const { steps, args, name } = application;
     if (symbol === undefined) return constantLevel;
-    const own = symbol.kind === 'standard' ? args : [...steps.flatMap((step) => step.args), ...args];
+    const own =
+      symbol.kind === 'standard' || steps.length === 0
+        ? args
+        : [...steps.flatMap((step) => step.args), ...args];
     const levels = own.map((argument) => this.given(argument));
     return this.ofSymbol(symbol, levels, name.span);
   }

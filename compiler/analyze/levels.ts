@@ -62,6 +62,7 @@ function greater(a: FormulaLevel, b: FormulaLevel | undefined): FormulaLevel {
 
 /** Applies an effect to an operand's level. `span` becomes the cause if the level rises. */
 export function through(effect: Effect, level: Level, span: Span): Level {
+  if (effect === same && level.base > 0) return level;
   const base = effect[level.base];
   const params = new Map<OperatorParameterSymbol, Effect>();
   for (const [param, inner] of level.params) params.set(param, composed(effect, inner));
@@ -70,12 +71,13 @@ export function through(effect: Effect, level: Level, span: Span): Level {
 
 /** The level of a definition's body for arguments of the given levels. */
 export function applied(body: Level, given: ReadonlyMap<OperatorParameterSymbol, Level>): Level {
-  const rest = new Map([...body.params].filter(([param]) => !given.has(param)));
-  const parts: Level[] = [{ ...body, params: rest }];
-  for (const [param, effect] of body.params) {
+  const rest = new Map<OperatorParameterSymbol, Effect>();
+  const parts: Level[] = [{ base: body.base, cause: body.cause, params: rest }];
+  body.params.forEach((effect, param) => {
     const level = given.get(param);
-    if (level !== undefined) parts.push(through(effect, level, level.cause ?? body.cause ?? nowhere(param)));
-  }
+    if (level === undefined) rest.set(param, effect);
+    else parts.push(through(effect, level, level.cause ?? body.cause ?? nowhere(param)));
+  });
   return joined(parts);
 }
 

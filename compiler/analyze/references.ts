@@ -1,5 +1,5 @@
 import type { ArchetypeParameterSymbol } from '../resolve/index.ts';
-import { accessChain, bare, walk } from '../syntax/index.ts';
+import { accessChain, walk } from '../syntax/index.ts';
 import type { Application, AssignmentTarget, CallStatement, Expression } from '../syntax/index.ts';
 import { allSteps } from './analysis.ts';
 import type { Analysis, Body } from './analysis.ts';
@@ -33,7 +33,8 @@ export function accessesIn(tree: unknown, symbolOf: Analysis['symbolOf']): reado
 }
 
 function accessOf(expression: Expression, symbolOf: Analysis['symbolOf']): Access | undefined {
-  if (bare(expression) !== expression) return undefined;
+  const { kind } = expression;
+  if (kind !== 'application' && kind !== 'functionApplication' && kind !== 'fieldAccess') return undefined;
   const { base, steps } = accessChain(expression);
   if (base.kind !== 'application') return undefined;
   const symbol = symbolOf(base);

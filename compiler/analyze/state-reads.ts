@@ -1,5 +1,5 @@
 import type { Bindings, DefinitionSymbol, Symbol, VariableSymbol } from '../resolve/index.ts';
-import { nodesIn } from '../syntax/index.ts';
+import { nodesIn, walk } from '../syntax/index.ts';
 import type { Name, TreeNode } from '../syntax/index.ts';
 
 /** A use of a top-level or `define` operator that reads the algorithm's variables. */
@@ -21,12 +21,14 @@ export class StateReads {
 
   /** The uses of variable-reading operators in a tree, in source order. */
   usesIn(tree: unknown): readonly OperatorUse[] {
-    return nodesIn(tree).flatMap((node) => {
+    const uses: OperatorUse[] = [];
+    walk(tree, (node) => {
       const operator = definitionOf(this.bindings.references.get(node));
-      if (operator === undefined) return [];
+      if (operator === undefined) return;
       const variables = this.variablesOf(operator);
-      return variables.size > 0 ? [{ operator, node, variables }] : [];
+      if (variables.size > 0) uses.push({ operator, node, variables });
     });
+    return uses;
   }
 
   private variablesOf(operator: DefinitionSymbol): ReadonlySet<VariableSymbol> {

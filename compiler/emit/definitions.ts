@@ -46,7 +46,7 @@ export function stepExpressions(step: Step): readonly Core[] {
 export function stepChildren(step: Step): readonly Step[] {
   switch (step.kind) {
     case 'if':
-      return [...step.then, ...step.else];
+      return step.then.concat(step.else);
     case 'either':
       return step.branches.flat();
     case 'bind':
@@ -59,12 +59,20 @@ export function stepChildren(step: Step): readonly Step[] {
 
 /** All steps of a body, outer ones first. */
 export function stepsWithin(steps: readonly Step[]): readonly Step[] {
-  return steps.flatMap((step) => [step, ...stepsWithin(stepChildren(step))]);
+  const found: Step[] = [];
+  const add = (step: Step): void => {
+    found.push(step);
+    stepChildren(step).forEach(add);
+  };
+  steps.forEach(add);
+  return found;
 }
 
 /** The expressions of steps, including those of the steps inside them. */
 export function expressionsIn(steps: readonly Step[]): readonly Core[] {
-  return stepsWithin(steps).flatMap(stepExpressions);
+  const found: Core[] = [];
+  stepsWithin(steps).forEach((step) => found.push(...stepExpressions(step)));
+  return found;
 }
 
 /** The expressions of a body's variables and sections. */
@@ -73,7 +81,7 @@ export function bodyExpressions(
   sections: readonly Section[],
 ): readonly Core[] {
   const initials = variables.flatMap(({ initial }) => (initial === undefined ? [] : [initial.value]));
-  return [...initials, ...sections.flatMap(({ body }) => expressionsIn(body))];
+  return initials.concat(expressionsIn(sections.flatMap(({ body }) => body)));
 }
 
 /** The definitions of a module and of the expressions given. */

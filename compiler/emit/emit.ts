@@ -10,9 +10,9 @@ import { bodyExpressions, stepsWithin } from './definitions.ts';
 import { render } from '../layout/index.ts';
 import { moduleDocument } from './program/module.ts';
 import { specDigest } from './spec-digest.ts';
-import { MarkingWriter, assertSyntax } from './text/morph.ts';
+import { assertSyntax } from './text/morph.ts';
 import { fileNameOf } from './program/site-table.ts';
-import { SourceMapBuilder } from './text/source-map.ts';
+import { MappingWriter } from './text/source-map.ts';
 import { SpecTypes } from './types/derive.ts';
 
 export interface EmitOptions {
@@ -49,14 +49,12 @@ export function emitTypeScript(
   const types = new SpecTypes(spec);
   const diagnostics = [...unsupportedConstructs(spec, unavailable), ...types.diagnostics];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
-  const writer = new MarkingWriter();
-  render(moduleDocument(spec, types, main, digest), writer);
   const { fileName, pathFromMap } = options;
-  const map = new SourceMapBuilder(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
-  for (const { line, column, span } of writer.marks) map.add(line, column, span);
-  const typescript = `${writer.toString()}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
+  const writer = new MappingWriter(fileName, (each) => pathFromMap?.(each.name) ?? fileNameOf(each));
+  render(moduleDocument(spec, types, main, digest), writer);
+  const typescript = `${writer.text}//# sourceMappingURL=${encodeURI(fileName)}.map\n`;
   if (options.checksSyntax !== false) assertSyntax(fileName, typescript, options.checksSyntax);
-  return { value: { typescript, sourceMap: map.toJson() }, diagnostics: [] };
+  return { value: { typescript, sourceMap: writer.sourceMap() }, diagnostics: [] };
 }
 
 function compiledPart(spec: LoweredSpec, unavailable: Unavailable): LoweredSpec {

@@ -21,7 +21,8 @@ export function impureUses(
   const used = reachableOperators(roots, operators).flatMap(({ definition }) =>
     definitionChildren(definition),
   );
-  return coreNodes([...roots, ...used]).flatMap((node) => {
+  const nodes = coreNodes([...roots, ...used]).filter((node) => standardUsedBy(node)?.impurity !== undefined);
+  return nodes.flatMap((node) => {
     const operator = operatorUsedBy(node)?.name;
     const impurity = standardUsedBy(node)?.impurity;
     return operator !== undefined && impurity !== undefined ? [{ operator, impurity, span: node.span }] : [];

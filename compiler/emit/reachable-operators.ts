@@ -17,7 +17,8 @@ export function reachableOperators(
   const wanted = new Set<number>();
   const pending: CoreArgument[] = [...roots];
   for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    pending.push(...coreChildren(next));
+    const children = coreChildren(next);
+    for (let index = 0; index < children.length; index += 1) pending.push(children[index] as CoreArgument);
     const symbol = next.kind === 'name' ? next.symbol : operatorUsedBy(next);
     const operator = symbol?.kind === 'constant' ? replacements?.get(symbol) : definitionUsedBy(next);
     const position = operator && positions.get(operator);

@@ -76,18 +76,18 @@ export function blockOf(statements: readonly Doc[]): Doc {
   return ['{', indent([hardLine, join(statements, hardLine)]), hardLine, '}'];
 }
 
-export function isSequence(doc: Doc): doc is readonly Doc[] {
-  return Array.isArray(doc);
-}
+export const isSequence = Array.isArray as (doc: Doc) => doc is readonly Doc[];
 
 /** All words and names in the documents, including comments. */
 export function wordsIn(docs: readonly Doc[]): Set<string> {
   const texts = new Set<string>();
-  const pending: Doc[] = [...docs];
-  for (let doc = pending.pop(); doc !== undefined; doc = pending.pop()) {
-    if (typeof doc === 'string') texts.add(doc);
-    else if (isSequence(doc)) for (const part of doc) pending.push(part);
-    else if (doc.kind !== 'line') pending.push(doc.doc);
-  }
+  const pending = [docs];
+  for (let parts = pending.pop(); parts !== undefined; parts = pending.pop())
+    for (let index = 0; index < parts.length; index++) {
+      let doc = parts[index] ?? '';
+      while (typeof doc !== 'string' && !isSequence(doc)) doc = doc.kind === 'line' ? '' : doc.doc;
+      if (typeof doc === 'string') texts.add(doc);
+      else pending.push(doc);
+    }
   return new Set([...texts].join(' ').match(/[\w$]+/g));
 }

@@ -49,91 +49,104 @@ export function layout(doc: Doc, page: Required<Page>): string {
 }
 
 export function renderText(doc: Doc, page?: Page, rightmost?: number): string {
-  const parts: string[] = [];
+  let text = '';
   const sink: LayoutSink = {
-    write: (text) => parts.push(text),
-    newLine: (indent) => parts.push(`\n${' '.repeat(indent)}`),
+    write: (part) => (text += part),
+    newLine: (indent) => (text += `\n${' '.repeat(indent)}`),
   };
   render(doc, sink, page, rightmost);
-  return parts.join('');
+  return text;
 }
 
-/** Pending work: a document, on one line if `flat`. */
+/** Pending work: the documents from `next` on. They are outside any group that fits. */
 interface Task {
-  readonly doc: Doc;
+  readonly docs: readonly Doc[];
+  next: number;
   readonly indent: number;
-  readonly flat: boolean;
 }
 
 /** Loose alignment beyond the column `rightmost` becomes indentation. */
 export function render(whole: Doc, sink: LayoutSink, page = codePage, rightmost = Infinity): void {
   let { column } = page;
   // An explicit stack, because generated code is nested as deeply as the spec.
-  const tasks: Task[] = [{ doc: whole, indent: column, flat: false }];
-  for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
-    const { doc, indent, flat } = task;
+  const tasks: Task[] = [];
+  const begin = (doc: Doc, indent: number): void => {
+    tasks.push({ docs: isSequence(doc) ? doc : [doc], next: 0, indent });
+  };
+  begin(whole, column);
+  while (tasks.length > 0) {
+    const task = tasks[tasks.length - 1] as Task;
+    if (task.next === task.docs.length) {
+      tasks.pop();
+      continue;
+    }
+    const { indent } = task;
+    const doc = task.docs[task.next++] ?? '';
     if (typeof doc === 'string') {
       sink.write(doc);
       column += doc.length;
     } else if (isSequence(doc)) {
-      for (let index = doc.length - 1; index >= 0; index--)
-        tasks.push({ doc: doc[index] ?? '', indent, flat });
+      begin(doc, indent);
     } else if (doc.kind === 'line') {
-      if (flat && doc.flat !== undefined) {
-        sink.write(doc.flat);
-        column += doc.flat.length;
-      } else {
-        sink.newLine(indent);
-        column = indent;
-      }
+      sink.newLine(indent);
+      column = indent;
     } else if (doc.kind === 'group') {
-      tasks.push({
-        doc: doc.doc,
-        indent,
-        flat: flat || fits(doc.doc, page.width - column, tasks, page.after),
-      });
+      if (fits(doc.doc, page.width - column, tasks, page.after)) column += writeFlat(doc.doc, sink);
+      else begin(doc.doc, indent);
     } else if (doc.kind === 'nest') {
-      tasks.push({ doc: doc.doc, indent: indent + doc.by, flat });
+      begin(doc.doc, indent + doc.by);
     } else if (doc.kind === 'align') {
-      tasks.push({
-        doc: doc.doc,
-        indent: doc.loose && column > rightmost ? indent + looseIndent : column,
-        flat,
-      });
+      begin(doc.doc, doc.loose && column > rightmost ? indent + looseIndent : column);
     } else if (doc.kind === 'mark') {
       sink.mark?.(doc.span);
-      tasks.push({ doc: doc.doc, indent, flat });
+      begin(doc.doc, indent);
     } else if (doc.doc.length < 2) {
-      tasks.push({ doc: doc.doc, indent, flat });
+      begin(doc.doc, indent);
     } else {
       const { separator } = doc;
       const [first = '', next = ''] = doc.doc;
-      const pair = [first, separator, ' ', next, separator];
-      tasks.push(
-        { doc: fill(separator, doc.doc.slice(1)), indent, flat },
-        { doc: line, indent, flat: flat || widthAfter(pair, page.width - column, true) >= 0 },
-        { doc: [group(first), separator], indent, flat },
-      );
+      const gap =
+        widthAfter([first, separator, ' ', next, separator], page.width - column, true) < 0 ? line : ' ';
+      begin([group(first), separator, gap, fill(separator, doc.doc.slice(1))], indent);
     }
   }
+}
+
+/** Writes a document that fits on one line. Returns its width. */
+function writeFlat(doc: Doc, sink: LayoutSink): number {
+  if (typeof doc === 'string') {
+    sink.write(doc);
+    return doc.length;
+  }
+  if (isSequence(doc)) {
+    let width = 0;
+    for (let index = 0; index < doc.length; index++) width += writeFlat(doc[index] ?? '', sink);
+    return width;
+  }
+  if (doc.kind === 'line') return writeFlat(doc.flat ?? '', sink);
+  if (doc.kind === 'mark') sink.mark?.(doc.span);
+  return writeFlat(doc.kind === 'fill' ? join(doc.doc, [doc.separator, line]) : doc.doc, sink);
 }
 
 function fits(doc: Doc, width: number, rest: readonly Task[], after: string | undefined): boolean {
   let left = widthAfter(doc, width, true);
   if (after === undefined) return left >= 0;
   for (let index = rest.length - 1; index >= 0 && left >= 0 && left < Infinity; index--) {
-    const next = rest[index] as Task;
-    left = widthAfter(next.doc, left, next.flat);
+    const { docs, next } = rest[index] as Task;
+    left = widthAfter(docs, left, false, next);
   }
   return left >= after.length;
 }
 
-/** The width that remains after `doc`. It is negative if the text does not fit, and infinite if the line ends before. */
-function widthAfter(doc: Doc, width: number, flat: boolean): number {
+/**
+ * The width that remains after `doc`. It is negative if the text does not fit, and infinite if the line ends before. A
+ * sequence counts from the index `first`.
+ */
+function widthAfter(doc: Doc, width: number, flat: boolean, first = 0): number {
   if (typeof doc === 'string') return width - doc.length;
   if (isSequence(doc)) {
     let left = width;
-    for (let index = 0; index < doc.length && left >= 0 && left < Infinity; index++)
+    for (let index = first; index < doc.length && left >= 0 && left < Infinity; index++)
       left = widthAfter(doc[index] ?? '', left, flat);
     return left;
   }

@@ -100,9 +100,36 @@ export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument 
 
 /** The operands of an expression, including operator arguments, in source order. */
 export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
-  // Most nodes are of these kinds, and need no copy.
-  if (core.kind === 'apply' || core.kind === 'primitive') return core.args;
-  if (core.kind === 'name' || core.kind === 'integer' || core.kind === 'string') return [];
+  switch (core.kind) {
+    case 'name':
+    case 'integer':
+    case 'string':
+    case 'boolean':
+    case 'temporary':
+      return none;
+    case 'apply':
+    case 'primitive':
+      return core.args;
+    case 'field':
+      return [core.record];
+    case 'functionApplication':
+      return [core.function, ...core.args];
+    case 'tuple':
+    case 'set':
+      return core.elements;
+    case 'record':
+      return core.fields.map(({ value }) => value);
+    case 'if':
+      return [core.condition, core.then, core.else];
+    default:
+      return copiedChildren(core);
+  }
+}
+
+const none: readonly CoreArgument[] = [];
+
+/** The rarer kinds can afford a copy. */
+function copiedChildren(core: CoreArgument): readonly CoreArgument[] {
   const children: CoreArgument[] = [];
   mapChildren(core, (child) => {
     children.push(child);
@@ -135,7 +162,8 @@ export function coreNodes(
   cores: readonly CoreArgument[],
   found: CoreArgument[] = [],
 ): readonly CoreArgument[] {
-  for (const core of cores) {
+  for (let index = 0; index < cores.length; index += 1) {
+    const core = cores[index] as CoreArgument;
     found.push(core);
     coreNodes(coreChildren(core), found);
   }

@@ -12,7 +12,7 @@ export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
   const copy = (value: unknown): unknown => {
     if (Array.isArray(value)) {
       const items: unknown[] = [];
-      for (const item of value) items.push(copy(item));
+      for (let index = 0; index < value.length; index++) items.push(copy(value[index]));
       return items;
     }
     if (typeof value !== 'object' || value === null || isSpan(value)) return value;
@@ -21,19 +21,20 @@ export function copyTree<T>(tree: T, replace: Replace = () => undefined): T {
       if (replacement !== undefined) return replacement;
       if (value.kind === 'infix') return copyChain(value as Infix);
     }
-    const result: Record<string, unknown> = {};
-    for (const [key, child] of Object.entries(value) as [string, unknown][]) {
+    const result: Record<string, unknown> = { ...value };
+    for (const key in result) {
+      const child = result[key];
+      if (typeof child !== 'object' || key === 'span' || key === 'call') continue;
       if (Array.isArray(child)) {
         // Inlined instead of calling `copy`, because stack depth limits nesting.
         const items: unknown[] = [];
-        for (const item of child) items.push(copy(item));
+        for (let index = 0; index < child.length; index++) items.push(copy(child[index]));
         result[key] = items;
-      } else result[key] = key === 'call' ? child : copy(child);
+      } else result[key] = copy(child);
     }
     return result;
   };
-  const replaced = (node: TreeNode): object | undefined =>
-    replace(node, (child) => copy(child) as typeof child);
+  const replaced = (node: TreeNode): object | undefined => replace(node, copy as <U>(tree: U) => U);
   /** Long chains such as `1 + 2 + ...` nest to the left, so they are copied iteratively. */
   const copyChain = (chain: Infix): Infix => {
     const links = [chain];

@@ -1,4 +1,4 @@
-import { closest, countHint, errorAt, nameHint, warningAt } from '../diagnostics/index.ts';
+import { closest, countHint, errorAt, grouped, nameHint, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type {
   Application,
@@ -15,7 +15,7 @@ import type {
   WithBinding,
   WithStatement,
 } from '../syntax/index.ts';
-import { innerStatements, statementSpellings } from '../syntax/index.ts';
+import { innerStatements, statementSpellings, walk } from '../syntax/index.ts';
 import { binderOf } from './binders.ts';
 import { copyTree } from './copy.ts';
 
@@ -162,13 +162,13 @@ export class ExpansionBudget {
   /** Begins an expansion, which `leave` ends. Returns an error if it exceeds the budget. */
   enter(call: MacroCallStatement, body: readonly Statement[]): Diagnostic | undefined {
     this.#open.push(call);
-    copyTree(body, () => void this.#nodes++);
+    walk(body, () => void this.#nodes++);
     const isDeep = this.#open.length > deepestExpansion;
     this.isSpent = isDeep || this.#nodes > mostExpandedNodes;
     if (!this.isSpent) return undefined;
     const message = isDeep
       ? `This call nests more than ${deepestExpansion} macros.`
-      : `With this call, macros expand to more than ${mostExpandedNodes.toLocaleString('en')} names and operations.`;
+      : `With this call, macros expand to more than ${grouped(mostExpandedNodes)} names and operations.`;
     return errorAt('MP109', (this.#open[0] ?? call).span, message, {
       hint: 'Use a procedure or an operator. Each call of a macro copies its body.',
     });

@@ -225,7 +225,7 @@ export function parameterAritiesOf(symbol: Symbol): readonly number[] {
       (isFormer ? catalogueRow(module, name)?.former?.params : standardModule(module)?.operators[name]) ?? []
     );
   }
-  return Array.from({ length: arityOf(symbol) }, () => 0);
+  return new Array<number>(arityOf(symbol)).fill(0);
 }
 
 /** Describes a symbol in the user's terms. */

@@ -14,7 +14,7 @@ export class Source {
     if (this.lineStarts === undefined) {
       const starts = [0];
       const lineEnd = /\r\n|\n|\r/g;
-      while (lineEnd.exec(this.text) !== null) starts.push(lineEnd.lastIndex);
+      while (lineEnd.test(this.text)) starts.push(lineEnd.lastIndex);
       this.lineStarts = starts;
     }
     return this.lineStarts;

@@ -4,13 +4,7 @@ export {
   EmbeddedActionsParser,
   EOF,
   isRecognitionException,
-  Lexer,
+  LLkLookaheadStrategy,
   tokenMatcher,
 } from 'chevrotain';
-export type {
-  CustomPatternMatcherReturn,
-  ILexingResult,
-  IParserErrorMessageProvider,
-  IToken,
-  TokenType,
-} from 'chevrotain';
+export type { ILookaheadStrategy, IParserErrorMessageProvider, IToken, TokenType } from 'chevrotain';

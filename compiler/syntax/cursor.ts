@@ -160,8 +160,9 @@ export class Cursor {
   peek(distance = 0): Token {
     const token = this.text.tokens[this.position + distance];
     if (token === undefined) return this.text.endToken;
-    const bullet = this.bullets[this.bullets.length - 1];
-    return bullet !== undefined && token.column <= bullet.column ? this.text.endToken : token;
+    const { bullets } = this;
+    if (bullets.length === 0) return token;
+    return token.column <= (bullets[bullets.length - 1] as Bullet).column ? this.text.endToken : token;
   }
 
   at(type: TokenType, distance = 0): boolean {

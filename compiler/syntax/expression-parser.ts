@@ -21,7 +21,7 @@ interface Pending extends PrecedenceRange {
   readonly associative: boolean;
   readonly span: Span;
   /** The instance an operator comes from: `M!` of `a M!+ b`. */
-  readonly steps?: Application['steps'];
+  readonly steps?: Application['steps'] | undefined;
 }
 
 /**
@@ -44,19 +44,21 @@ export class ExpressionParser extends DefinitionRules {
     const operators: Pending[] = [];
     const operands: Expression[] = [];
     let height = 0;
+    let steps: Pending['steps'];
     do {
       height = this.prefixes(operators, height);
-      let operand = yield* call(this.operand());
+      let operand = this.leaf() ?? (yield* call(this.operand()));
       for (let minus = this.minusOf(operand); minus !== undefined; minus = this.minusOf(operand)) {
         this.pushPrefix(operators, minus.pending);
         height = this.grow(height);
         if (minus.operand === undefined) height = this.prefixes(operators, height);
-        operand = minus.operand ?? (yield* call(this.operand()));
+        operand = minus.operand ?? this.leaf() ?? (yield* call(this.operand()));
       }
       operands.push(operand);
-      height = yield* this.suffixes(operators, operands, height);
+      if (this.mayBeAtSuffix()) height = yield* this.suffixes(operators, operands, height);
       height = this.grow(height);
-    } while (yield* this.infix(operators, operands));
+      steps = this.atName() ? yield* this.stepsToOperator(infixOperators) : undefined;
+    } while (this.infix(operators, operands, steps));
     while (operators.length > 0) this.reduce(operators, operands);
     this.depth -= 1;
     const whole = operands.pop();
@@ -92,7 +94,7 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   private pushPrefix(operators: Pending[], pending: Pending): void {
-    const before = operators[operators.length - 1];
+    const before = operators.at(-1);
     // Minus could be infix as well, so an infix operator before it that only binds tighter would take its left operand: `2 ^ -1`.
     const minusAfterInfix = pending.operator === '-.' && before !== undefined && !before.prefix;
     if (minusAfterInfix && before.low > pending.high) this.conflict(before, pending);
@@ -119,6 +121,12 @@ export class ExpressionParser extends DefinitionRules {
       pending,
       operand: { kind: 'parenthesized', inner, span: { ...span, start: name.span.end } },
     };
+  }
+
+  private mayBeAtSuffix(): boolean {
+    const { tokenType, image } = this.peek();
+    if (tokenType === t.OperatorToken) return postfixOperators.has(canonicalSpelling(image));
+    return tokenType === t.LeftBracket || tokenType === t.Dot || this.atName();
   }
 
   /** Consumes `[i]`, `.field` and postfix operators after an operand. */
@@ -160,15 +168,15 @@ export class ExpressionParser extends DefinitionRules {
   }
 
   /** Consumes an infix operator, if one continues this expression. */
-  private *infix(operators: Pending[], operands: Expression[]): Rule<boolean> {
-    const steps = this.atName() ? yield* this.stepsToOperator(infixOperators) : undefined;
+  private infix(operators: Pending[], operands: Expression[], steps: Pending['steps']): boolean {
     const token = this.peek();
     const operator = infixOperators.get(canonicalSpelling(token.image));
     if (operator === undefined || token.tokenType === t.StringText) return false;
     if (steps === undefined && this.endsStatementExpression(token)) return false;
     this.advance();
     const span = tokenSpan(this.source, token);
-    const pending = { ...operator, prefix: false, span, ...(steps === undefined ? {} : { steps }) };
+    const { low, high, associative } = operator;
+    const pending = { operator: operator.operator, low, high, prefix: false, associative, span, steps };
     this.settle(operators, operands, pending);
     operators.push(pending);
     return true;
@@ -242,12 +250,18 @@ export class ExpressionParser extends DefinitionRules {
     }
   }
 
-  private *operand(): Rule<Expression> {
+  /** Parses an operand of one token, if one follows. Most operands are such, and need no generator. */
+  private leaf(): Expression | undefined {
     const token = this.peek();
     switch (token.tokenType) {
-      case t.And:
-      case t.Or:
-        return yield* call(this.junction());
+      case t.Identifier: {
+        const { tokenType } = this.peek(1);
+        if (tokenType === t.LeftParenthesis || tokenType === t.Bang || tokenType === t.DoubleColon)
+          return undefined;
+        if (token.firstOnLine && startsDefinition(this.text, token.index)) return undefined;
+        const name = this.nameOf(this.advance());
+        return { kind: 'application', steps: [], name, args: [], span: tokenSpan(this.source, token) };
+      }
       case t.WholeNumber:
         this.advance();
         return numberLiteral(token.image, tokenSpan(this.source, token));
@@ -272,6 +286,18 @@ export class ExpressionParser extends DefinitionRules {
         const name = token.image === '$value' ? 'value' : 'variable';
         return { kind: 'mappingSpecial', name, span: tokenSpan(this.source, token) };
       }
+      default:
+        return undefined;
+    }
+  }
+
+  /** Parses an operand that is not a leaf. */
+  private *operand(): Rule<Expression> {
+    const token = this.peek();
+    switch (token.tokenType) {
+      case t.And:
+      case t.Or:
+        return yield* call(this.junction());
       case t.LeftParenthesis:
       case t.LeftTuple:
       case t.LeftBrace:

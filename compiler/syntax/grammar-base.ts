@@ -2,8 +2,13 @@ import { errorAt, warningAt } from '../diagnostics/index.ts';
 import type { Diagnostic, DiagnosticDetails, Fix, RelatedSpan } from '../diagnostics/index.ts';
 import { Source } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
-import { EmbeddedActionsParser, isRecognitionException, tokenMatcher } from './chevrotain.ts';
-import type { IParserErrorMessageProvider, IToken, TokenType } from './chevrotain.ts';
+import {
+  EmbeddedActionsParser,
+  isRecognitionException,
+  LLkLookaheadStrategy,
+  tokenMatcher,
+} from './chevrotain.ts';
+import type { ILookaheadStrategy, IParserErrorMessageProvider, IToken, TokenType } from './chevrotain.ts';
 import { SyntaxFailure } from './cursor.ts';
 import type { Rule } from './cursor.ts';
 import { ExpressionParser } from './expression-parser.ts';
@@ -37,6 +42,21 @@ const choices: Readonly<Record<string, string>> = {
   mappingClause: 'the variable to map, by name or by position as in `@1`',
 };
 
+/** Analyses each choice of the grammar when a parse first reaches it. Most algorithms use few of them. */
+class LookaheadOnDemand extends LLkLookaheadStrategy {
+  override buildLookaheadForAlternation: ILookaheadStrategy['buildLookaheadForAlternation'] = (options) =>
+    onDemand(() => super.buildLookaheadForAlternation(options));
+  override buildLookaheadForOptional: ILookaheadStrategy['buildLookaheadForOptional'] = (options) =>
+    onDemand(() => super.buildLookaheadForOptional(options));
+}
+
+function onDemand<A extends unknown[], R>(build: () => (...args: A) => R): (...args: A) => R {
+  let built: ((...args: A) => R) | undefined;
+  return function (this: unknown, ...args) {
+    return (built ??= build()).apply(this, args);
+  };
+}
+
 /**
  * The base of the grammars. It delegates to the expression parser and recovers from errors. A rule fails by throwing,
  * and a caller that can recover catches that with `attempt`.
@@ -58,6 +78,7 @@ export abstract class GrammarBase extends EmbeddedActionsParser {
     super(allTokenTypes, {
       recoveryEnabled: false,
       maxLookahead: 1,
+      lookaheadStrategy: new LookaheadOnDemand({ maxLookahead: 1 }),
       skipValidations: !validate,
       errorMessageProvider: messages,
     });

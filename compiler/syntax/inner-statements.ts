@@ -2,7 +2,7 @@ import type { Statement } from './algorithms.ts';
 
 /** The statements directly inside a statement, in source order. */
 export function innerStatements(statement: Statement): readonly Statement[] {
-  return listsIn(statement).flat();
+  return ([] as Statement[]).concat(...listsIn(statement));
 }
 
 /** The branches or the body of a statement. An `if` always has two. */

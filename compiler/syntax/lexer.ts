@@ -2,26 +2,27 @@ import { closest, errorAt } from '../diagnostics/index.ts';
 import type { Diagnostic } from '../diagnostics/index.ts';
 import type { Source, Span } from '../source/index.ts';
 import { tokenMatcher } from './chevrotain.ts';
-import type { ILexingResult, IToken, TokenType } from './chevrotain.ts';
+import type { IToken, TokenType } from './chevrotain.ts';
 import { symbolSpellings } from './operators.ts';
+import { Scanner } from './scanner.ts';
+import type { TextKind } from './scanner.ts';
 import {
-  BackslashWord,
-  BlockComment,
-  blockCommentEnd,
+  Dashes,
+  DecimalNumber,
   EOF,
+  FairnessPrefix,
   Identifier,
   InvalidText,
   keywordType,
+  ModuleEnd,
   moduleSpellings,
-  NumberSet,
   OperatorToken,
+  SpecialVariable,
   statementSpellings,
   StringText,
   symbolType,
-  SymbolText,
-  tokenLexer,
   Underscore,
-  UnterminatedString,
+  WholeNumber,
 } from './tokens.ts';
 import type { Vocabulary } from './tokens.ts';
 
@@ -65,32 +66,42 @@ export function tokenSpan(source: Source, token: Token): Span {
 
 /** Splits a part of a source into tokens with their offsets in the whole source. */
 export function readTokens(source: Source, window: Window, vocabulary: Vocabulary): TokenText {
-  const mode = vocabulary === 'module' ? 'module' : 'algorithm';
-  const result = tokenLexer.tokenize(window.text.slice(window.start, window.end), mode);
-  const diagnostics: Diagnostic[] = [];
-  const comments = (result.groups['comments'] ?? []).map((comment) =>
-    commentOf(comment, window, source, diagnostics),
-  );
-  const lines = new LineReader(source);
+  const text = window.text.slice(window.start, window.end);
+  const scanner = new Scanner(text, vocabulary !== 'module');
+  const lines = new LineReader(source, window.start);
   const tokens: Token[] = [];
-  for (const raw of withInvalidText(result, window, source, diagnostics)) {
-    const start = raw.startOffset + window.start;
-    const place = lines.at(start);
-    const token: Token = Object.assign(raw, {
-      startOffset: start,
-      endOffset: start + raw.image.length,
-      index: tokens.length,
-      column: place.column,
-      firstOnLine: place.first,
-    });
+  const comments: Comment[] = [];
+  const diagnostics: Diagnostic[] = [];
+  for (let from = 0; from < text.length; from = scanner.end) {
+    const kind = scanner.next();
+    if (kind === 'space') continue;
+    const start = window.start + from;
+    if (kind === 'lineComment' || kind === 'blockComment' || kind === 'openComment') {
+      const closed = kind !== 'openComment';
+      comments.push({ start, end: window.start + scanner.end, block: kind !== 'lineComment', closed });
+      if (!closed) diagnostics.push(openComment(source, start));
+      continue;
+    }
+    const token = newToken(text.slice(from, scanner.end), start, tokens.length);
+    lines.place(token);
+    setType(token, typeOf(kind, token, vocabulary, source, diagnostics));
     tokens.push(token);
-    classify(token, vocabulary, source, diagnostics);
   }
   if (vocabulary !== 'module') readReservedLabels(tokens, source, diagnostics);
-  const end = { startOffset: window.end, endOffset: window.end, index: tokens.length };
-  const endToken = { ...end, image: '', tokenTypeIdx: 0, tokenType: EOF, column: 0, firstOnLine: true };
-  setType(endToken, EOF);
-  return { source, tokens, comments, endToken, diagnostics };
+  return { source, tokens, comments, endToken: newToken('', window.end, tokens.length), diagnostics };
+}
+
+/** All tokens have one shape, which keeps the parser's loads fast. They begin with the fields of the end token. */
+function newToken(image: string, startOffset: number, index: number): Token {
+  const endOffset = startOffset + image.length;
+  const tokenTypeIdx = EOF.tokenTypeIdx ?? 0;
+  return { image, startOffset, endOffset, index, tokenType: EOF, tokenTypeIdx, column: 0, firstOnLine: true };
+}
+
+function openComment(source: Source, start: number): Diagnostic {
+  return errorAt('MP102', { source, start, end: start + 2 }, 'This comment is never closed.', {
+    hint: 'Close every `(*` with its own `*)`. Comments nest.',
+  });
 }
 
 /** Reports a keyword that is written as a label, and reads it as a name so that no further error follows. */
@@ -117,44 +128,6 @@ function readReservedLabels(tokens: readonly Token[], source: Source, diagnostic
     if (names.has(token.image) && tokens[token.index - 1]?.image === 'goto') setType(token, Identifier);
 }
 
-/** Reports unrecognised text, and merges it into the tokens in source order. */
-function withInvalidText(
-  result: ILexingResult,
-  window: Window,
-  source: Source,
-  diagnostics: Diagnostic[],
-): readonly IToken[] {
-  if (result.errors.length === 0) return result.tokens;
-  const invalid = result.errors.map(({ offset, length }): IToken => {
-    const start = offset + window.start;
-    const image = window.text.slice(start, start + length);
-    const message = `\`${image}\` is not a symbol of TLA+ or PlusCal.`;
-    diagnostics.push(
-      errorAt('MP101', { source, start, end: start + length }, message, {
-        hint: 'Remove it, or put it in a string or a comment.',
-      }),
-    );
-    const token = { image, startOffset: offset, tokenType: InvalidText, tokenTypeIdx: 0 };
-    setType(token, InvalidText);
-    return token;
-  });
-  return [...result.tokens, ...invalid].sort((a, b) => a.startOffset - b.startOffset);
-}
-
-function commentOf(raw: IToken, window: Window, source: Source, diagnostics: Diagnostic[]): Comment {
-  const start = raw.startOffset + window.start;
-  const block = raw.tokenType === BlockComment;
-  const closed = !block || blockCommentEnd(raw.image, 0).closed;
-  if (!closed) {
-    diagnostics.push(
-      errorAt('MP102', { source, start, end: start + 2 }, 'This comment is never closed.', {
-        hint: 'Close every `(*` with its own `*)`. Comments nest.',
-      }),
-    );
-  }
-  return { start, end: start + raw.image.length, block, closed };
-}
-
 function setType(token: IToken, type: TokenType): void {
   token.tokenType = type;
   token.tokenTypeIdx = type.tokenTypeIdx ?? 0;
@@ -162,75 +135,93 @@ function setType(token: IToken, type: TokenType): void {
 
 const numberSets: Readonly<Record<string, string>> = { ℕ: 'Nat', ℤ: 'Int', ℝ: 'Real' };
 
-/** Assigns specific token types to keywords and symbols. */
-function classify(token: Token, vocabulary: Vocabulary, source: Source, diagnostics: Diagnostic[]): void {
-  switch (token.tokenType) {
-    case Identifier: {
-      const type = keywordType(token.image, vocabulary);
-      if (type !== undefined) setType(token, type);
-      return;
-    }
-    case NumberSet:
+/** Finds the type of a token, and reports a token that is not valid. */
+function typeOf(
+  kind: Exclude<TextKind, 'space' | `${string}Comment`>,
+  token: Token,
+  vocabulary: Vocabulary,
+  source: Source,
+  diagnostics: Diagnostic[],
+): TokenType {
+  switch (kind) {
+    case 'word':
+      return keywordType(token.image, vocabulary) ?? Identifier;
+    case 'symbol':
+      return symbolType(token.image) ?? OperatorToken;
+    case 'backslashWord':
+      return symbolType(token.image) ?? correctOperator(token, source, diagnostics);
+    case 'number':
+      return WholeNumber;
+    case 'string':
+      return StringText;
+    case 'decimal':
+      return DecimalNumber;
+    case 'fairness':
+      return FairnessPrefix;
+    case 'special':
+      return SpecialVariable;
+    case 'dashes':
+      return Dashes;
+    case 'moduleEnd':
+      return ModuleEnd;
+    case 'numberSet':
       token.image = numberSets[token.image] ?? token.image;
-      setType(token, Identifier);
-      return;
-    case SymbolText:
-      setType(token, symbolType(token.image) ?? OperatorToken);
-      return;
-    case BackslashWord: {
-      const type = symbolType(token.image);
-      if (type === undefined) correctOperator(token, source, diagnostics);
-      else setType(token, type);
-      return;
-    }
-    case Underscore:
+      return Identifier;
+    case 'underscore':
       if (token.image.length > 1) {
         const message = `\`${token.image}\` is not a valid name.`;
         diagnostics.push(
           errorAt('MP101', tokenSpan(source, token), message, { hint: 'Include at least one letter.' }),
         );
       }
-      return;
-    case UnterminatedString:
+      return Underscore;
+    case 'openString':
       diagnostics.push(
         errorAt('MP102', tokenSpan(source, token), 'This string is never closed.', {
           hint: 'Close the string with `"` on the same line.',
         }),
       );
-      setType(token, StringText);
-      return;
-    default:
+      return StringText;
+    case 'invalid':
+      diagnostics.push(
+        errorAt('MP101', tokenSpan(source, token), `\`${token.image}\` is not a symbol of TLA+ or PlusCal.`, {
+          hint: 'Remove it, or put it in a string or a comment.',
+        }),
+      );
+      return InvalidText;
   }
 }
 
 /** Replaces an unknown backslash word with the operator that was probably meant. */
-function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]): void {
+function correctOperator(token: Token, source: Source, diagnostics: Diagnostic[]): TokenType {
   const meant = closest(token.image, symbolSpellings) ?? '\\';
   const message = `\`${token.image}\` is not a TLA+ operator.`;
   diagnostics.push(
     errorAt('MP101', tokenSpan(source, token), message, { hint: `Did you mean \`${meant}\`?`, fix: meant }),
   );
-  setType(token, symbolType(meant) ?? OperatorToken);
   token.image = meant;
+  return symbolType(meant) ?? OperatorToken;
 }
 
 /** Computes the columns of increasing offsets in one pass over the text. */
 class LineReader {
   private readonly text: string;
   private readonly starts: readonly number[];
-  private line = 0;
+  private line: number;
   private lastTokenLine = -1;
   private offset = 0;
   private column = 1;
 
-  constructor(source: Source) {
+  constructor(source: Source, start: number) {
     this.text = source.text;
     this.starts = source.starts();
+    this.line = source.positionAt(start).line - 1;
   }
 
-  at(offset: number): { readonly column: number; readonly first: boolean } {
+  place(token: Token): void {
+    const offset = token.startOffset;
     while ((this.starts[this.line + 1] ?? Infinity) <= offset) this.line += 1;
-    const first = this.lastTokenLine !== this.line;
+    token.firstOnLine = this.lastTokenLine !== this.line;
     this.lastTokenLine = this.line;
     const lineStart = this.starts[this.line] ?? 0;
     if (this.offset < lineStart) {
@@ -238,9 +229,9 @@ class LineReader {
       this.column = 1;
     }
     for (; this.offset < offset; this.offset++) {
-      const tab = this.text[this.offset] === '\t';
+      const tab = this.text.charCodeAt(this.offset) === 9;
       this.column = tab ? this.column + 8 - ((this.column - 1) % 8) : this.column + 1;
     }
-    return { column: this.column, first };
+    token.column = this.column;
   }
 }

@@ -1,65 +1,41 @@
-import { createToken, EOF, Lexer } from './chevrotain.ts';
-import type { CustomPatternMatcherReturn, TokenType } from './chevrotain.ts';
-import { backslashWordAt } from './backslash-words.ts';
+import { createToken, EOF } from './chevrotain.ts';
+import type { TokenType } from './chevrotain.ts';
 import { canonicalSpelling, symbolSpellings } from './operators.ts';
 
-/** Every token type, in definition order. Keywords and symbols are classified by their text after lexing. */
+/** Every token type, in definition order. */
 export const allTokenTypes: TokenType[] = [];
 
-function tokenType(
-  name: string,
-  label: string,
-  pattern: RegExp | undefined,
-  categories: TokenType[],
-): TokenType {
-  const type = createToken({ name, label, pattern: pattern ?? Lexer.NA, categories });
+function tokenType(name: string, label: string, categories: TokenType[] = []): TokenType {
+  const type = createToken({ name, label, categories });
   allTokenTypes.push(type);
   return type;
 }
 
 /** The category of all tokens an expression may begin with. */
-export const ExpressionStart = tokenType('ExpressionStart', 'an expression', undefined, []);
+export const ExpressionStart = tokenType('ExpressionStart', 'an expression');
 
-export const Identifier = tokenType('Identifier', 'a name', /[0-9_]*[A-Za-z][0-9A-Za-z_]*/, [
-  ExpressionStart,
-]);
-/** `ℕ`, `ℤ`, `ℝ`: names that are written as a symbol. */
-export const NumberSet = tokenType('NumberSet', 'a set of numbers', /[ℕℤℝ]/, [Identifier]);
-export const DecimalNumber = tokenType('DecimalNumber', 'a number', /[0-9]+\.[0-9]+/, [ExpressionStart]);
-export const WholeNumber = tokenType(
-  'WholeNumber',
-  'a number',
-  /\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9a-fA-F]+|[0-9]+/,
-  [ExpressionStart],
-);
-export const StringText = tokenType('StringText', 'a string', /"(?:[^"\\\n\r]|\\.)*"/, [ExpressionStart]);
-export const UnterminatedString = tokenType('UnterminatedString', 'a string', /"(?:[^"\\\n\r]|\\.)*\\?/, [
-  ExpressionStart,
-]);
+export const Identifier = tokenType('Identifier', 'a name', [ExpressionStart]);
+export const DecimalNumber = tokenType('DecimalNumber', 'a number', [ExpressionStart]);
+export const WholeNumber = tokenType('WholeNumber', 'a number', [ExpressionStart]);
+export const StringText = tokenType('StringText', 'a string', [ExpressionStart]);
 /** `WF_` and `SF_`, which are followed by the subscript. */
-export const FairnessPrefix = tokenType('FairnessPrefix', '`WF_` or `SF_`', /[WS]F_/, [ExpressionStart]);
-/** A run of digits and underscores is not a name. It is still one token, so that a long run is scanned only once. */
-export const Underscore = tokenType('Underscore', '`_`', /[0-9]*_[0-9_]*/, []);
-export const SpecialVariable = tokenType(
-  'SpecialVariable',
-  '`$variable` or `$value`',
-  /\$(?:variable|value)\b/,
-  [ExpressionStart],
-);
+export const FairnessPrefix = tokenType('FairnessPrefix', '`WF_` or `SF_`', [ExpressionStart]);
+export const Underscore = tokenType('Underscore', '`_`');
+export const SpecialVariable = tokenType('SpecialVariable', '`$variable` or `$value`', [ExpressionStart]);
 /** Four or more dashes: a separator, or the start of a module. */
-export const Dashes = tokenType('Dashes', '`----`', /-{4,}/, []);
+export const Dashes = tokenType('Dashes', '`----`');
 /** Four or more equals signs: the end of a module. */
-export const ModuleEnd = tokenType('ModuleEnd', '`====`', /={4,}/, []);
+export const ModuleEnd = tokenType('ModuleEnd', '`====`');
 
 /** Unrecognised text. The lexer reports it, and no rule accepts it. */
-export const InvalidText = tokenType('InvalidText', 'a symbol', undefined, []);
+export const InvalidText = tokenType('InvalidText', 'a symbol');
 
 /** Any operator symbol that has no type of its own. */
-export const OperatorToken = tokenType('OperatorToken', 'an operator', undefined, [ExpressionStart]);
+export const OperatorToken = tokenType('OperatorToken', 'an operator', [ExpressionStart]);
 
 const symbolTypes = new Map<string, TokenType>();
 function symbol(name: string, text: string, startsExpression = false): TokenType {
-  const type = tokenType(name, `\`${text}\``, undefined, startsExpression ? [ExpressionStart] : []);
+  const type = tokenType(name, `\`${text}\``, startsExpression ? [ExpressionStart] : []);
   symbolTypes.set(text, type);
   return type;
 }
@@ -108,7 +84,7 @@ export function symbolType(image: string): TokenType | undefined {
 const moduleKeywords = new Map<string, TokenType>();
 function keyword(name: string, spellings: readonly string[], startsExpression = false): TokenType {
   const label = spellings.map((spelling) => `\`${spelling}\``).join(' or ');
-  const type = tokenType(name, label, undefined, startsExpression ? [ExpressionStart] : []);
+  const type = tokenType(name, label, startsExpression ? [ExpressionStart] : []);
   for (const spelling of spellings) moduleKeywords.set(spelling, type);
   return type;
 }
@@ -147,7 +123,7 @@ const pluscalKeywords = new Map<string, TokenType>();
 const mpcalKeywords = new Map<string, TokenType>();
 function statementKeyword(name: string, ...spellings: readonly string[]): TokenType {
   const label = spellings.map((spelling) => `\`${spelling}\``).join(' or ');
-  const type = tokenType(name, label, undefined, []);
+  const type = tokenType(name, label);
   for (const spelling of spellings) pluscalKeywords.set(spelling, type);
   return type;
 }
@@ -179,7 +155,7 @@ export const WithStatementWord = statementKeyword('WithStatementWord', 'with');
 
 /** Defines a Modular PlusCal keyword. With `alsoName`, it is accepted as an identifier too. */
 function mpcalKeyword(name: string, spelling: string, alsoName: boolean): TokenType {
-  const type = tokenType(name, `\`${spelling}\``, undefined, alsoName ? [Identifier] : []);
+  const type = tokenType(name, `\`${spelling}\``, alsoName ? [Identifier] : []);
   mpcalKeywords.set(spelling, type);
   return type;
 }
@@ -211,92 +187,4 @@ export function keywordType(image: string, vocabulary: Vocabulary): TokenType | 
   return (vocabulary === 'mpcal' ? mpcalKeywords.get(image) : undefined) ?? pluscalKeywords.get(image);
 }
 
-/** The end of a block comment that begins at `start`, counting nested ones; `closed` is false where the text ends first. */
-export function blockCommentEnd(
-  text: string,
-  start: number,
-): { readonly end: number; readonly closed: boolean } {
-  const delimiter = /\(\*|\*\)/g;
-  delimiter.lastIndex = start + 2;
-  let depth = 1;
-  for (let match = delimiter.exec(text); match !== null; match = delimiter.exec(text)) {
-    depth += match[0] === '(*' ? 1 : -1;
-    if (depth === 0) return { end: delimiter.lastIndex, closed: true };
-  }
-  return { end: text.length, closed: false };
-}
-
-function matchBlockComment(text: string, offset: number): CustomPatternMatcherReturn | null {
-  if (!text.startsWith('(*', offset)) return null;
-  return [text.slice(offset, blockCommentEnd(text, offset).end)];
-}
-
-const WhiteSpace = createToken({ name: 'WhiteSpace', pattern: /[\s\uFEFF]+/, group: Lexer.SKIPPED });
-const LineComment = createToken({ name: 'LineComment', pattern: /\\\*[^\n\r]*/, group: 'comments' });
-const BlockComment = createToken({
-  name: 'BlockComment',
-  pattern: matchBlockComment,
-  line_breaks: true,
-  group: 'comments',
-});
-/** True if a word can start an operand. PlusCal keywords end an expression instead. */
-function mayBeOperand(word: string): boolean {
-  const type = keywordType(word, 'pluscal');
-  return type === undefined || type.CATEGORIES?.includes(ExpressionStart) === true;
-}
-
-function matchBackslashWord(text: string, offset: number): CustomPatternMatcherReturn | null {
-  const word = backslashWordAt(text, offset, mayBeOperand);
-  return word === undefined ? null : [word];
-}
-
-/**
- * A backslash and the following word, or a lone backslash before a name. The lexer's caller checks that the operator
- * exists.
- */
-const BackslashWord = createToken({
-  name: 'BackslashWord',
-  pattern: matchBackslashWord,
-  line_breaks: false,
-});
-const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&');
-const SymbolText = createToken({
-  name: 'SymbolText',
-  pattern: new RegExp(
-    symbolSpellings
-      .filter((spelling) => !/^(?:\\[A-Za-z]+|[A-Z]+)$/.test(spelling))
-      .sort((a, b) => b.length - a.length)
-      .map(escaped)
-      .join('|'),
-  ),
-});
-
-/** The lexer tries the types in this order, so frequent ones come early. */
-const commonTypes = [
-  ...[
-    WhiteSpace,
-    FairnessPrefix,
-    DecimalNumber,
-    Identifier,
-    Underscore,
-    LineComment,
-    WholeNumber,
-    BlockComment,
-  ],
-  ...[StringText, UnterminatedString, NumberSet, Dashes, ModuleEnd, BackslashWord],
-];
-
-/** Splits text into tokens; keywords come as identifiers, symbols as `SymbolText` or `BackslashWord`. */
-export const tokenLexer = new Lexer(
-  {
-    modes: {
-      module: [...commonTypes, SymbolText],
-      algorithm: [...commonTypes, SpecialVariable, SymbolText],
-    },
-    defaultMode: 'module',
-  },
-  // `safeMode` omits the index of first characters, which takes longer to build than most specs take to read.
-  { positionTracking: 'onlyOffset', skipValidations: true, safeMode: true },
-);
-
-export { BackslashWord, BlockComment, EOF, SymbolText };
+export { EOF };

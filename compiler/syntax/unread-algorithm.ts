@@ -17,8 +17,9 @@ const misspelt =
 export function unreadAlgorithm(source: Source): Diagnostic | undefined {
   const end = /^={4,}/m.exec(source.text)?.index;
   const text = source.text.slice(0, end);
+  // The plain search is ten times as fast, and rules out most modules.
   const found =
-    lookalike.exec(text) ??
+    (/algor|pluscal|mpcal/iu.test(text) ? lookalike.exec(text) : undefined) ??
     [...text.matchAll(misspelt)].find(
       ([, , word = '']) => closest(word.toLowerCase(), ['algorithm', 'mpcal']) !== undefined,
     );

@@ -8,17 +8,19 @@ export interface TreeNode {
 export function walk(tree: unknown, visit: (node: TreeNode) => 'skip' | undefined): void {
   if (typeof tree !== 'object' || tree === null) return;
   if (Array.isArray(tree)) {
-    for (const item of tree) walk(item, visit);
+    for (let index = 0; index < tree.length; index++) walk(tree[index], visit);
     return;
   }
-  if ('kind' in tree) {
-    if (visit(tree as TreeNode) === 'skip') return;
-    if (tree.kind === 'infix') {
+  const { kind } = tree as Partial<TreeNode>;
+  if (kind !== undefined) {
+    if (visit(tree as TreeNode) === 'skip' || kind === 'name') return;
+    if (kind === 'infix') {
       walkChain(tree as Infix, visit);
       return;
     }
   }
   for (const key in tree) {
+    if (key === 'kind' || key === 'span') continue;
     const child = (tree as Readonly<Record<string, unknown>>)[key];
     if (typeof child === 'object' && !isLeafKey(key)) walk(child, visit);
   }
@@ -47,9 +49,9 @@ function walkChain(chain: Infix, visit: (node: TreeNode) => 'skip' | undefined):
   for (const link of links.reverse()) walk(link.right, visit);
 }
 
-/** True for fields that hold no child nodes: spans, and the identity of a macro call. */
+/** True for the other fields that hold no child nodes: further spans, and the identity of a macro call. */
 function isLeafKey(key: string): boolean {
-  return key === 'call' || key === 'bullets' || key === 'span' || key.endsWith('Span');
+  return key === 'call' || key === 'bullets' || key.endsWith('Span');
 }
 
 /** Strips parentheses and macro-argument wrappers. */

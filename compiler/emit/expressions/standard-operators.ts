@@ -4,21 +4,26 @@ import type { StandardOperatorSymbol } from '../../resolve/index.ts';
 import type { CoreArgument } from '../../lower/index.ts';
 import { coreNodes, operatorUsedBy } from '../../lower/index.ts';
 
-const byQualifiedName: ReadonlyMap<string, StandardOperator> = new Map(
-  Object.entries(builtInModules).flatMap(([module, { operators }]) =>
-    operators.map((operator) => [`${module}!${operator.name}`, operator] as const),
-  ),
+const byModule: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new Map(
+  Object.entries(builtInModules).map(([module, { operators }]) => [
+    module,
+    new Map(operators.map((operator) => [operator.name, operator])),
+  ]),
 );
 
 /** The operator's row in the catalogue, or undefined if the runtime does not implement it. */
 export function standardOperator(symbol: StandardOperatorSymbol): StandardOperator | undefined {
-  const row = byQualifiedName.get(`${symbol.module}!${symbol.name}`);
+  const row = byModule.get(symbol.module)?.get(symbol.name);
   return symbol.isFormer === true ? row?.former : row;
 }
 
 /** The runtime functions that implement the standard operators in these expressions. */
 export function standardFunctionsIn(cores: readonly CoreArgument[]): ReadonlySet<string> {
-  return new Set(coreNodes(cores).flatMap((core) => standardUsedBy(core)?.function ?? []));
+  return new Set(
+    coreNodes(cores)
+      .map((core) => standardUsedBy(core)?.function)
+      .filter((name) => name !== undefined),
+  );
 }
 
 /** The row of the standard operator that a node applies or passes as an argument, if any. */

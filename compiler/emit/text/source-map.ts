@@ -1,11 +1,19 @@
-import { GenMapping, maybeAddMapping, setSourceContent, toEncodedMap } from '@jridgewell/gen-mapping';
+import { GenMapping, maybeAddSegment, setSourceContent, toEncodedMap } from '@jridgewell/gen-mapping';
+import type { LayoutSink } from '../../layout/index.ts';
 import type { Source, Span } from '../../source/index.ts';
 
-/** Maps generated text to its source. Lines count from 1, and generated columns from 0. */
-export class SourceMapBuilder {
+/** Collects generated text, and maps each mark to its source. Empty lines are not indented. */
+export class MappingWriter implements LayoutSink {
+  text = '';
   private readonly map: GenMapping;
   private readonly pathOf: (source: Source) => string;
   private readonly paths = new Map<Source, string>();
+  /** The innermost mark before the next text, which is the most precise. */
+  private pending: Span | undefined = undefined;
+  /** Lines and columns count from 0. */
+  private line = 0;
+  private column = 0;
+  private isLineEmpty = true;
 
   /** `file` is the name of the generated file, `pathOf` the path from the map to a spec. */
   constructor(file: string, pathOf: (source: Source) => string) {
@@ -13,20 +21,36 @@ export class SourceMapBuilder {
     this.pathOf = pathOf;
   }
 
-  add(generatedLine: number, generatedColumn: number, span: Span): void {
-    const { line, column } = span.source.positionAt(span.start);
-    const path = this.paths.get(span.source) ?? this.pathOf(span.source);
-    this.paths.set(span.source, path);
-    maybeAddMapping(this.map, {
-      generated: { line: generatedLine, column: generatedColumn },
-      original: { line, column: column - 1 },
-      source: path,
-    });
+  write(text: string): void {
+    if (text === '') return;
+    if (this.pending !== undefined) this.mapTo(this.pending);
+    this.pending = undefined;
+    this.text += this.isLineEmpty ? ' '.repeat(this.column) + text : text;
+    this.isLineEmpty = false;
+    this.column += text.length;
+  }
+
+  newLine(indent: number): void {
+    this.text += '\n';
+    this.isLineEmpty = true;
+    this.line += 1;
+    this.column = indent;
+  }
+
+  mark(span: Span): void {
+    this.pending = span;
   }
 
   /** The map as JSON, with the text of the specs embedded. */
-  toJson(): string {
+  sourceMap(): string {
     for (const [source, path] of this.paths) setSourceContent(this.map, path, source.text);
     return JSON.stringify(toEncodedMap(this.map));
+  }
+
+  private mapTo({ source, start }: Span): void {
+    const { line, column } = source.positionAt(start);
+    let path = this.paths.get(source);
+    if (path === undefined) this.paths.set(source, (path = this.pathOf(source)));
+    maybeAddSegment(this.map, this.line, this.column, path, line - 1, column - 1);
   }
 }
