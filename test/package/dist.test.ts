@@ -154,6 +154,33 @@ describe('the build', () => {
     expect(['check', 'worker'].map(hasParser)).toEqual([true, false]);
   });
 
+  it('the script for compile has no checker, and scripts are ASCII', () => {
+    const scripts = ['compile', 'check', 'main', 'worker'].map((name) =>
+      readFileSync(join(root, `dist/programs/${name}.cjs`), 'latin1'),
+    );
+    expect(scripts.map((text) => text.includes('ExecutableModel'))).toEqual([false, true, true, true]);
+    expect(scripts.filter((text) => /[\x80-\xff]/.test(text))).toHaveLength(0);
+  });
+
+  it('compile and check run their own scripts, and load no locale data', () => {
+    const folder = join(process.env['MPCAL_TEST_FOLDER'] as string, 'own-scripts');
+    const withoutLocales =
+      'data:text/javascript,Number.prototype.toLocaleString = globalThis.Intl = undefined';
+    for (const args of [
+      ['check', 'test/oracle/tla/CoinJar.tla'],
+      ['compile', 'specs/dqueue/dqueue.tla', '-o', `${folder}.ts`],
+    ])
+      execFileSync(process.execPath, ['--import', withoutLocales, 'dist/cli/main.js', ...args], {
+        cwd: root,
+        env: { ...process.env, MPCAL_CODE_CACHE: folder },
+      });
+    expect(
+      readdirSync(folder)
+        .map((name) => name.replace(/-.*/u, ''))
+        .sort(),
+    ).toEqual(['check', 'compile']);
+  });
+
   it('concurrent first runs fill the code cache, with one file for each set of flags', async () => {
     const folder = join(process.env['MPCAL_TEST_FOLDER'] as string, 'first-runs');
     const options = { cwd: root, env: { ...process.env, MPCAL_CODE_CACHE: folder } };
