@@ -219,7 +219,10 @@ export class ModelRun {
       this.#terminal.out(
         reportText(report, { color: this.#terminal.outColor ?? false, coverage, statistics }),
       );
-    return cause === 'signal' ? exitCode.interrupted : exitCodeOf(report);
+    if (cause === 'signal') return exitCode.interrupted;
+    // A script must not take an unfinished check for a passed one. A simulation is never complete.
+    const isCutShort = stoppedBy === 'time-limit' && !('num' in this.#request);
+    return isCutShort ? exitCode.inputProblem : exitCodeOf(report);
   }
 
   /** The model may be in any state by now, so this report evaluates nothing. */

@@ -111,6 +111,14 @@ describe('--time-limit', () => {
     expect([report['result'], report['distinct'], report['stoppedBy']]).toEqual(['ok', 10, undefined]);
   });
 
+  it.each([
+    ['check', [], 1],
+    ['simulate', ['--num', '1e12'], 0],
+  ])('%s %j exits with %i when the time is up', async (verb, more, code) => {
+    const args = ['Count.tla', '--const', 'N=2000000000', '--time-limit', '0.05s', ...more];
+    expect(await runIn(folderWith(counting), verb, ...args)).toMatchObject({ code });
+  });
+
   it('saves the search, so that the next run gets further', async () => {
     const folder = folderWith(counting);
     const args = [

@@ -79,7 +79,7 @@ describe.each([
   // On a busy machine, it may be abandoned instead.
   it('is incomplete at its time limit', async () => {
     expect(await start([...args, '--time-limit', '0.5s']).end).toMatchObject({
-      code: 0,
+      code: args[0] === 'check' ? 1 : 0,
       report: stopped('time-limit', 'The search was'),
     });
   });
@@ -102,7 +102,7 @@ describe('an endless evaluation', { timeout: 120_000 }, () => {
     ['a walk of another thread', ['simulate', ...cube, '--inv', String.raw`x < 5 \/ Endless`, ...two]],
   ])('in %s is abandoned after the time limit', async (_, args) => {
     expect(await start([...args, '--time-limit', '1s']).end).toMatchObject({
-      code: 0,
+      code: args[0] === 'check' ? 1 : 0,
       report: stopped('time-limit', 'The search was'),
     });
   });

@@ -90,7 +90,7 @@ export const checkCommand: Command<CheckArguments> = {
           'Search by TLC:',
         )
         .epilogue(
-          'Exit codes: 0 no violation, 1 problem in the input, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
+          'Exit codes: 0 no violation, 1 problem in the input or out of time or memory, 2 wrong usage, 10 assumption, 11 deadlock, 12 safety, 13 liveness, 14 assertion, ' +
             '75 evaluation error, 130 or 143 interrupted.',
         ),
       [
