@@ -33,7 +33,9 @@ export function splitAt(separator: HTMLElement, name: string): () => void {
     );
   };
   const resize = (size: number): void => {
-    parent.style.setProperty(property(), `${Math.max(leastPane, size)}px`);
+    const pixels = Math.max(leastPane, size);
+    // A width is a share, so that a narrower window shrinks both panes.
+    parent.style.setProperty(property(), isUpright() ? `${(100 * pixels) / sizeOf(parent)}%` : `${pixels}px`);
     describe();
   };
   const along = ({ clientX, clientY }: PointerEvent): number => (isUpright() ? clientX : clientY);

@@ -121,6 +121,7 @@ describe('mpcal-ts explore', { timeout: 240_000 }, () => {
     await shows('.notice').toContain('up to state 2 of 4');
     specIn(folder, "Next == x' = y");
     await shows('.notice').toContain('Toy.tla:5:14');
+    expect(await page.getByPlaceholder('Filter steps').count()).toBe(0);
     specIn(folder, dial);
     await listsStepsOf(2);
     await shows('.notice').toBe('');

@@ -119,7 +119,7 @@ Next == \\E n \\in {1, 2} : Ask(n) \\/ Hear(n)
 ====`,
     );
     await showCheck('check', spec, '--inv', 'heard = {}');
-    await shows('.headings div').toBe('n = 1|n = 2|other');
+    await shows('.headings div').toBe('n = 1|n = 2');
     await shows('.sheet text').toMatch(/^ask/);
     await page.getByLabel('Lanes by').selectOption('');
     await shows('.headings div').toBe('Ask|Hear');
@@ -139,6 +139,11 @@ Next == \\E n \\in {1, 2} : Ask(n) \\/ Hear(n)
     const gaps = `[...document.querySelectorAll('.row + .row')].map((row) => row.offsetTop - row.previousSibling.offsetTop - row.previousSibling.offsetHeight)`;
     await expect.poll(async () => new Set(await page.evaluate<number[]>(gaps))).toEqual(new Set([0]));
     expect((await box('.row')).height).toBeGreaterThan(28);
+    const size = page.viewportSize() ?? expect.unreachable();
+    await page.setViewportSize({ ...size, width: 0.8 * size.width });
+    const narrower = (await box('.timeline')).width;
+    await page.setViewportSize(size);
+    expect(narrower).toBeCloseTo(0.8 * (before.width - 500 + 24), -1);
   });
 
   it('copies a value whole, or else shows it whole', async () => {

@@ -35,7 +35,11 @@ export function laneArgumentsOf({ boxes, lanes }: Diagram): {
 /** Gives each value of an argument a lane. The steps without it share one. */
 export function withLanesBy(diagram: Diagram, argument: string): Diagram {
   if (argument === '') return diagram;
-  const names = diagram.boxes.map((box) => laneOf(box, argument) ?? 'other');
+  // The initial state and stuttering need no lane of their own.
+  const first = diagram.boxes.find(({ kind }) => kind === 'step');
+  const names = diagram.boxes.map(
+    (box) => laneOf(box.kind === 'step' ? box : (first ?? box), argument) ?? 'other',
+  );
   const lanes = [...new Set(names)];
   return {
     ...diagram,

@@ -113,7 +113,7 @@ export function TraceView({
   };
   const tabs: readonly Tab[] =
     onSource || sources.length === 0 ? ['Step', 'Overview'] : ['Step', 'Source', 'Overview'];
-  const hasFailure = boxes[focus ?? -1]?.problem !== undefined;
+  const hasFailure = !explorer?.isEmpty && boxes[focus ?? -1]?.problem !== undefined;
   return (
     <div class={`trace-view ${explorer ? 'explorer' : ''}`}>
       <header>
@@ -130,7 +130,7 @@ export function TraceView({
         </div>
         <Notes notes={notes} />
         {explorer?.controls}
-        {!explorer?.graph && boxes.length > 0 && (
+        {!explorer?.graph && !explorer?.isEmpty && boxes.length > 0 && (
           <FilterBar
             {...{ survey, filters, setFilters }}
             diagram={drawn}
