@@ -127,7 +127,12 @@ class CommandLine {
     const surplus = given[this.positionals.length];
     if (surplus === undefined || this.positionals.at(-1)?.endsWith('..]') === true) return undefined;
     const most = this.positionals.length === 0 ? 'no argument' : `one ${this.positionals[0]?.slice(1, -1)}`;
-    return `${surplus} is one argument too many: ${this.verb} takes ${most}.`;
+    const remedy = surplus.endsWith('.cfg')
+      ? ` Name a configuration with -c ${surplus}.`
+      : surplus.endsWith('.tla') || this.positionals.length === 0
+        ? ''
+        : ' Put a formula in single quotes, and repeat an option for each value.';
+    return `${surplus} is one argument too many: ${this.verb} takes ${most}.${remedy}`;
   }
 
   /** Returns the option's full name, or undefined if the word is not a known option. */

@@ -78,7 +78,7 @@ function normalise(argument: string, names: ReadonlyMap<string, Flag>): string {
   if (name === undefined) return argument;
   const flag = names.get(name);
   if (flag !== undefined) return `--${flag.name}${match?.[2] ?? ''}`;
-  const suggestion = nearestWord(name, names.keys());
+  const suggestion = name.length === 1 ? undefined : nearestWord(name, names.keys());
   throw new FlagError(
     `unknown flag ${argument}${suggestion === undefined ? '' : `; did you mean ${dashed(suggestion)}?`}`,
   );

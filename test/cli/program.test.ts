@@ -32,6 +32,8 @@ describe('mpcal-ts', () => {
     ['a misspelt option', ['check', 'x.tla', '--worker', '2'], 'Did you mean --workers?'],
     ['an option as TLC has it', ['check', 'x.tla', '-config', 'x.cfg'], 'Did you mean --config?'],
     ['no spec', ['check'], 'check needs a spec'],
+    ['a bare configuration', ['check', 'x.tla', 'y.cfg'], 'with -c y.cfg'],
+    ['a formula without quotes', ['check', 'x.tla', '--inv', 'x', '=', '1'], 'in single quotes'],
     ['two specs', ['check', 'x.tla', 'y.tla'], 'y.tla is one argument too many'],
     ['an option without its value', ['compile', 'x.tla', '-o'], '-o needs a value'],
     ['an option twice', ['eval', '1', '-c', 'a.cfg', '-c', 'b.cfg'], '--config is given more than once'],

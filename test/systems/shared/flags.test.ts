@@ -26,6 +26,7 @@ describe('the flag parser', () => {
 
   it.each([
     [['-serverId', '1'], /^unknown flag -serverId$/u],
+    [['-v'], /^unknown flag -v$/u],
     [['-srvid', '1'], /^unknown flag -srvid; did you mean --srvId\?$/u],
     [['-srvId'], /srv-id/u],
     [['server.yaml'], /Unexpected argument 'server\.yaml'/u],
