@@ -1,3 +1,4 @@
+import type { TlaFunctionLike } from './functions/function-like.ts';
 import type { Value } from './value.ts';
 import { Kind, Rank } from './value.ts';
 
@@ -5,6 +6,17 @@ const isSet = (value: Value | undefined): boolean =>
   typeof value === 'object' && value.kind >> 4 === Rank.Set;
 const isSequence = (value: Value | undefined): boolean =>
   typeof value === 'object' && value.kind === Kind.Tuple;
+
+/** True for a function whose first element has the wanted type. A lazy function is not evaluated for that. */
+function hasElement(value: Value | undefined, type: string): boolean {
+  if (typeof value !== 'object' || value.kind >> 4 !== Rank.Function || value.kind === Kind.LazyFunction)
+    return false;
+  const f = value as TlaFunctionLike;
+  return f.size > 0 && typeof f.valueAt(0) === type;
+}
+
+const selectOne =
+  'Select an element, as in x[id], or test all with \\A. A local of a process set has an element for each process.';
 
 /** The remedy for an evaluation error that habits from other languages cause. `message` still has its placeholders. */
 export function adviceOn(
@@ -21,15 +33,25 @@ export function adviceOn(
     return 'Test first that the sequence is not <<>>, or await that.';
   switch (code) {
     case 'not-in-domain':
+      if (message.includes('nonexistent field'))
+        return 'Check the spelling. If only some records have the field, test "name" \\in DOMAIN r first.';
       if (!isSequence(value)) return undefined;
       if (other === 0) return 'Sequences start at 1: the first element of s is s[1].';
       if (typeof other === 'number' && other < 0) return 'The last element of s is s[Len(s)].';
       return isSet(other) ? 'Write SubSeq(s, from, to) for a part of a sequence.' : undefined;
+    case 'incomparable':
+      return (typeof other !== 'object' && hasElement(value, typeof other)) ||
+        (typeof value !== 'object' && hasElement(other, typeof value))
+        ? selectOne
+        : undefined;
     case 'not-a-function':
+      if (typeof value !== 'object' && message.includes('which is not a function'))
+        return 'Remove the index. A local of a single process has none.';
       return isSet(value)
         ? 'A set has no order and no fields. Pick an element with \\E x \\in S, or `with`.'
         : undefined;
     case 'not-a-boolean':
+      if (hasElement(value, 'boolean')) return selectOne;
       return 'Only TRUE and FALSE are conditions. Write a comparison, such as x # 0 or q # <<>>.';
     case 'not-a-set':
       if (message.includes('[a : S]')) return 'Write a record as [a |-> 1]. [a : S] is a set of records.';
@@ -38,9 +60,9 @@ export function adviceOn(
     case 'not-an-integer':
       if (/ [+-] /.test(message) && isSet(value))
         return 'Write S \\cup {x} to add to a set, and S \\ {x} to remove from it.';
-      return message.includes(' + ') && (typeof value === 'string' || isSequence(value))
-        ? 'Join strings or sequences with \\o.'
-        : undefined;
+      if (message.includes(' + ') && (typeof value === 'string' || isSequence(value)))
+        return 'Join strings or sequences with \\o.';
+      return hasElement(value, 'number') ? selectOne : undefined;
     default:
       return undefined;
   }

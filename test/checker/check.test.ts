@@ -67,9 +67,9 @@ Bump(r) == [r EXCEPT !.hits = @ + 1]
 } *)
 ====`;
   const wanted = [
-    'Spec.tla:3:12 the update has no effect at "hits", which is not in the domain of [balance |-> 10]',
-    'Spec.tla:8:12 the update has no effect at "ballance", which is not in the domain of [balance |-> 10]',
-    'Spec.tla:9:13 the update has no effect at 7, which is not in the domain of <<0, 0>>',
+    'Spec.tla:3:12 the update has no effect at "hits", which is not in the domain of [balance |-> 10]. Correct the key, or add it with f @@ (key :> value)',
+    'Spec.tla:8:12 the update has no effect at "ballance", which is not in the domain of [balance |-> 10]. Correct the key, or add it with f @@ (key :> value)',
+    'Spec.tla:9:13 the update has no effect at 7, which is not in the domain of <<0, 0>>. Indices start at 1, and Append(s, x) adds an element',
   ];
 
   const warningsOf = async (run: () => Promise<unknown>): Promise<readonly string[]> => {

@@ -349,8 +349,8 @@ describe('EXCEPT outside the domain', () => {
       '[a |-> 1]',
     ]);
     expect(warnings).toEqual([
-      expect.stringMatching(/at 3, .*<<1, 2>> \(\[<<1, 2>> EXCEPT !\[3\] = 9\]\)/),
-      expect.stringMatching(/at "b", .*\[a \|-> 1\] \(.*EXCEPT/),
+      expect.stringMatching(/at 3, .*<<1, 2>>\. .* \(\[<<1, 2>> EXCEPT !\[3\] = 9\]\)/),
+      expect.stringMatching(/at "b", .*\[a \|-> 1\]\. .* \(.*EXCEPT/),
     ]);
     warnings.length = 0;
     expect(value('[<<1, 2>> EXCEPT ![2] = 9]')).toBe('<<1, 9>>');

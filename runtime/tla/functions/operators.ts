@@ -90,10 +90,14 @@ export function except(f: Value, key: Value, update: Value | ((old: Value) => Va
   }
   const old = f.get(key);
   if (old === undefined) {
-    warn(
-      () => `the update has no effect at ${abbreviate(key)}, which is not in the domain of ${abbreviate(f)}`,
-      at,
-    );
+    warn(() => {
+      const shown = abbreviate(f);
+      const remedy =
+        typeof key === 'number' && shown.startsWith('<<')
+          ? 'Indices start at 1, and Append(s, x) adds an element'
+          : 'Correct the key, or add it with f @@ (key :> value)';
+      return `the update has no effect at ${abbreviate(key)}, which is not in the domain of ${shown}. ${remedy}`;
+    }, at);
     return f;
   }
   const value = typeof update === 'function' ? update(old) : update;

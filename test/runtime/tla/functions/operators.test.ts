@@ -150,7 +150,12 @@ describe('EXCEPT agrees with the oracle', () => {
     const warnings: unknown[] = [];
     setWarningHook((message, at) => warnings.push([message, at?.line]));
     except(t(1, 2), 3, 9, { file: 'A.tla', line: 7, column: 1, text: '[s EXCEPT ![3] = 9]' });
-    expect(warnings).toEqual([['the update has no effect at 3, which is not in the domain of <<1, 2>>', 7]]);
+    expect(warnings).toEqual([
+      [
+        'the update has no effect at 3, which is not in the domain of <<1, 2>>. Indices start at 1, and Append(s, x) adds an element',
+        7,
+      ],
+    ]);
   });
 
   it('does not modify the original function', () => {
