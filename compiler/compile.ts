@@ -1,5 +1,5 @@
 import { analyze, withoutAllowed } from './analyze/index.ts';
-import { withoutConsequences, withoutHiddenLocals, withoutRepeatedNames } from './consequences.ts';
+import { withoutConsequences, withoutFollowOnNames, withoutRepeatedNames } from './consequences.ts';
 import { depthProblem, withinStack } from './depth.ts';
 import type { Diagnostic, PhaseResult } from './diagnostics/index.ts';
 import { failed, hasErrors, inSourceOrder } from './diagnostics/index.ts';
@@ -55,7 +55,7 @@ function checkParsed(
   const module = { ...parsed.value, units: [...parsed.value.units, ...units] };
   const resolved = resolveSpec(module, { ...options, annotations: parsed.annotations });
   const rules = analyze(resolved.value, { multipleWrites: options.multipleWrites ?? true });
-  const found = withoutHiddenLocals([...resolved.diagnostics, ...rules]);
+  const found = withoutFollowOnNames([...resolved.diagnostics, ...rules]);
   const isWhole = !hasErrors(parsed.diagnostics);
   const own = isWhole ? found : withoutConsequences(found, parsed);
   const allowances = [...parsed.allowances, ...resolved.allowances];

@@ -33,8 +33,9 @@ export function withoutConsequences(
     if (broken.some((part) => overlap(part, span))) return false;
     // The names visible to formulas depend on the processes, and one of those may be unparsed.
     if (code === 'MP209' && damaged.length > 0) return false;
-    if (unknown.has(code) && (spanText(span).match(/\w+/g) ?? []).some((word) => words.has(word)))
-      return false;
+    // `x: Nat = 0` among the variables is read as a label, whose action takes an argument.
+    const isLost = unknown.has(code) || (code === 'MP202' && related.length === 0);
+    if (isLost && (spanText(span).match(/\w+/g) ?? []).some((word) => words.has(word))) return false;
     if (lines.has(lineOf(span))) return false;
     // A call does not fit a declaration that has lost parameters.
     if (
@@ -117,10 +118,17 @@ export function withoutRepeatedNames<T>(result: PhaseResult<T>): PhaseResult<T> 
   return { ...result, diagnostics };
 }
 
-/** An instance that misnames its archetype hides that archetype's locals from formulas. Report only the wrong name. */
-export function withoutHiddenLocals(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+/**
+ * An instance that misnames its archetype hides that archetype's locals from formulas. Report only the wrong name. A
+ * label or process that is used as a value may also be unknown there, lack an argument, or make a formula an action.
+ */
+export function withoutFollowOnNames(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const isMisnamed = diagnostics.some(({ code }) => code === 'MP701');
-  return isMisnamed ? diagnostics.filter(({ code }) => code !== 'MP209') : diagnostics;
+  const actions = diagnostics.filter(({ code }) => code === 'MP211');
+  return diagnostics.filter(({ code, span }) => {
+    if (code === 'MP201' || code === 'MP202') return !actions.some((action) => overlap(action.span, span));
+    return code === 'MP213' ? actions.length === 0 : !isMisnamed || code !== 'MP209';
+  });
 }
 
 /**

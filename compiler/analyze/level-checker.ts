@@ -68,8 +68,6 @@ export class LevelChecker {
   private readonly assumed = new Set<DefinitionSymbol>();
   /** The names bound by \EE and \AA, which are variables. */
   private readonly flexible = new Set<Symbol>();
-  /** The names of processes that stand as an index, as in `pc[Server]`. The author probably means the id. */
-  private readonly namesForIds = new Set<Span>();
 
   /**
    * The operators created for instance substitutions, with their highest allowed level. Uses assume that the limit
@@ -159,10 +157,7 @@ export class LevelChecker {
   private report(span: Span, message: string, hint: string, related: readonly RelatedSpan[]): void {
     const key = `${span.source.name}:${span.start}:${span.end}`;
     if (this.found.has(key)) return;
-    const name = related.find((cause) => this.namesForIds.has(cause.span))?.span;
-    const advice =
-      name && `${spanText(name)} stands for steps of the algorithm. Write the id of the process.`;
-    this.found.set(key, { span, message, hint: advice ?? hint, related });
+    this.found.set(key, { span, message, hint, related });
   }
 
   private definition(symbol: DefinitionSymbol): void {
@@ -298,9 +293,6 @@ export class LevelChecker {
       case 'functionConstructor':
         return joined([...this.ofBounds(expression.bounds), this.of(expression.body)]);
       case 'functionApplication':
-        for (const index of expression.args)
-          if (index.kind === 'application' && this.isStepOfAlgorithm(index))
-            this.namesForIds.add(index.name.span);
         return this.all([expression.function, ...expression.args]);
       case 'functionSet':
         return this.all([expression.domain, expression.range]);
@@ -345,11 +337,6 @@ export class LevelChecker {
         return fixedLevel(kind === 'fairness' ? levelOf.temporal : levelOf.action, span);
       }
     }
-  }
-
-  private isStepOfAlgorithm(name: Application): boolean {
-    const symbol = this.bindings.references.get(name);
-    return symbol?.kind === 'translation' && levelOfTranslated(symbol.name) === levelOf.action;
   }
 
   private all(expressions: readonly Expression[]): Level {

@@ -13,6 +13,7 @@ import { formulasNameOneLocal } from './rules/formulas-name-one-local.ts';
 import { gotosHaveTargets } from './rules/gotos-have-targets.ts';
 import { initialSetsSuitAll } from './rules/initial-sets-suit-all.ts';
 import { instancesFitArchetypes } from './rules/instances-fit-archetypes.ts';
+import { labelsAndProcessesAreNoValues } from './rules/labels-and-processes-are-no-values.ts';
 import { labelsAreNotReserved } from './rules/labels-are-not-reserved.ts';
 import { labelsAreReachable } from './rules/labels-are-reachable.ts';
 import { labelsAreUnique } from './rules/labels-are-unique.ts';
@@ -72,5 +73,6 @@ export const rules: readonly Rule[] = [
   localsStayLocal,
   operatorsReadWhatStays,
   formulasNameOneLocal,
+  labelsAndProcessesAreNoValues,
   namesAreUsed,
 ];

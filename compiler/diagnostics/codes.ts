@@ -69,6 +69,9 @@ export const diagnosticTitles = {
   MP913: 'fairness without effect',
   MP914: 'misspelt operator of a mapping macro',
   MP915: 'global variable passed without ref',
+  MP916: 'comparison with an unknown label or with an action',
+  MP917: 'set of variables instead of a tuple',
+  MP918: 'resource without a mapping',
 } as const;
 
 export type DiagnosticCode = keyof typeof diagnosticTitles;

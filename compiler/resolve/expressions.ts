@@ -1,4 +1,5 @@
-import { countHint, errorAt, nameHint, relatedAt } from '../diagnostics/index.ts';
+import { countHint, errorAt, nameHint, relatedAt, warningAt } from '../diagnostics/index.ts';
+import { spanText } from '../source/index.ts';
 import type { Span } from '../source/index.ts';
 import type {
   Application,
@@ -91,7 +92,8 @@ export class ExpressionResolver {
       case 'prefix':
       case 'postfix':
         this.operator(expression, expression.operator, expression.operatorSpan, 1, scope);
-        this.expression(expression.operand, scope);
+        if (expression.operator === 'UNCHANGED') this.variables(expression.operand, scope);
+        else this.expression(expression.operand, scope);
         return;
       case 'junction':
         this.all(expression.items, scope);
@@ -165,7 +167,7 @@ export class ExpressionResolver {
       case 'action':
       case 'fairness':
         this.expression(expression.action, scope);
-        this.expression(expression.subscript, scope);
+        this.variables(expression.subscript, scope);
         return;
       case 'mappingSpecial':
         this.mappingSpecial(expression.name, expression.span, scope);
@@ -174,6 +176,19 @@ export class ExpressionResolver {
         this.expression(expression.inner, this.scopeOfCall(expression.call));
         return;
     }
+  }
+
+  /** Resolves a subscript or the operand of UNCHANGED, and warns if that lists variables in braces. */
+  private variables(list: Expression, scope: Scope): void {
+    this.expression(list, scope);
+    const { references } = this.findings;
+    const named = references.get(list);
+    const set = named?.kind === 'operator' ? named.definition.body : list;
+    if (set.kind !== 'setEnumeration') return;
+    if (!set.elements.some((element) => references.get(element)?.kind === 'variable')) return;
+    const fix = `<<${set.elements.map(({ span }) => spanText(span)).join(', ')}>>`;
+    const message = 'This is a set of values, and not a list of variables.';
+    this.findings.report(warningAt('MP917', set.span, message, { hint: `Write ${fix}.`, fix }));
   }
 
   all(expressions: readonly Expression[], scope: Scope): void {

@@ -7,7 +7,8 @@ import type { Expression, Module, Name, Unit } from '../syntax/index.ts';
 
 /** Reports a name that its module introduces only further down, or in the very definition that uses it. */
 export function usedTooEarly(text: string, use: Span, module: Module | undefined): Diagnostic | undefined {
-  if (module === undefined || !startsIn(use, module.span)) return undefined;
+  if (module === undefined) return undefined;
+  if (!startsIn(use, module.span)) return belowTheEnd(text, use, module);
   const around = module.units.filter(({ span }) => startsIn(use, span));
   const lets = (nodesIn(around) as readonly Expression[]).flatMap((node) =>
     node.kind === 'let' && startsIn(use, node.span) ? node.definitions : [],
@@ -34,7 +35,23 @@ export function usedTooEarly(text: string, use: Span, module: Module | undefined
           : `Move ${text} above its first use. TLA+ reads a module from top to bottom.`,
     });
   }
-  return undefined;
+  return belowTheEnd(text, use, module);
+}
+
+/** Reports a name that is defined after the `====` of the module. */
+function belowTheEnd(text: string, use: Span, { span: { source, end } }: Module): Diagnostic | undefined {
+  const [rest = ''] = source.text.slice(end).split('----', 1);
+  const found = [...rest.matchAll(/^[ \t]*(\w+)(?:\(.*?\))? *==(?!=)/gm)].find(([, name]) => name === text);
+  if (found === undefined) return undefined;
+  const { line } = source.positionAt(end + found.index);
+  return errorAt(
+    'MP201',
+    use,
+    `${text} is defined in line ${line} of ${source.name}, after the module ends.`,
+    {
+      hint: 'Move the definition above the line `====`.',
+    },
+  );
 }
 
 function namesOf(unit: Unit): readonly Name[] {

@@ -213,7 +213,9 @@ export class ExpressionParser extends DefinitionRules {
     this.diagnostics.push(
       errorAt('MP104', right.span, message, {
         related: [{ span: left.span, message: `\`${a}\` is here` }],
-        hint: 'Add parentheses to show the grouping.',
+        hint: ['<>', '[]'].includes(left.operator)
+          ? `Put the whole operand of \`${a}\` in parentheses: ${a}(x ${b} y).`
+          : 'Add parentheses to show the grouping.',
       }),
     );
   }

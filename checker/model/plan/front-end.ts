@@ -142,9 +142,9 @@ function withMisspeltStatements(
   });
 }
 
-/** True if the hint suggests a name that the spec defines. */
+/** True if the hint points to a definition in the spec. */
 function isSuggestion({ hint }: Diagnostic): boolean {
-  return hint?.startsWith('Did you mean') === true;
+  return /^(?:Did you mean|Move )/.test(hint ?? '');
 }
 
 function joined<T>(

@@ -1,24 +1,52 @@
-import { errorAt, fewSearches, nameHint } from '../../diagnostics/index.ts';
+import { errorAt, fewSearches, nameHint, warningAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
-import { libraryModuleWith } from '../../resolve/index.ts';
+import { libraryModuleWith, resourceStates } from '../../resolve/index.ts';
 import type { ArchetypeDefinition, InstanceDeclaration, MappingClause } from '../../syntax/index.ts';
-import type { Rule } from '../analysis.ts';
+import type { Analysis, Rule } from '../analysis.ts';
 import { countOfIndices } from '../arguments.ts';
 import { withPlaceholders } from '../references.ts';
 
 /**
  * A mapping clause names an existing mapping macro and a reference argument, by name or position, with a matching
- * number of `[_]`. No argument is mapped twice.
+ * number of `[_]`. No argument is mapped twice, and each built-in resource is mapped.
  */
-export const mappingsApplyToReferences: Rule = ({ algorithm, spec }) => {
+export const mappingsApplyToReferences: Rule = (analysis) => {
+  const { algorithm, spec } = analysis;
   const archetypes = new Map(algorithm.archetypes.map((archetype) => [archetype.name.text, archetype]));
   const macros = new Set([...algorithm.mappingMacros.map((macro) => macro.name.text), ...spec.offeredMacros]);
   const closest = fewSearches();
   return algorithm.instances.flatMap((instance) => [
     ...instance.mappings.flatMap((mapping) => unknownMacro(mapping, macros, closest)),
     ...targetProblems(instance, archetypes.get(instance.archetype.text)),
+    ...unmappedResources(instance, archetypes.get(instance.archetype.text), analysis),
   ]);
 };
+
+/** Finds the references that start as a built-in model, such as `NewTimer`, and have no mapping. */
+function unmappedResources(
+  instance: InstanceDeclaration,
+  archetype: ArchetypeDefinition | undefined,
+  { spec, symbolOf }: Analysis,
+): readonly Diagnostic[] {
+  const mapped = instance.mappings.flatMap((mapping) => mappedPositions(mapping, instance));
+  return instance.args.flatMap((argument, position) => {
+    const [param, given] = [archetype?.params[position], symbolOf(argument)];
+    if (param?.ref !== true || mapped.includes(position)) return [];
+    const declared = given?.kind === 'variable' ? given.declaration?.initial?.value : undefined;
+    let initial = argument.kind === 'valueArgument' ? argument.value : declared;
+    while (initial?.kind === 'functionConstructor') initial = initial.body;
+    const maker = initial && symbolOf(initial);
+    if (maker?.name.startsWith('New') !== true || maker.span?.source === instance.span.source) return [];
+    const name = maker.name.replace('Bounded', '');
+    const macros = spec.offeredMacros.filter((macro) =>
+      resourceStates[macro]?.[1].split(/\W/).includes(name),
+    );
+    if (macros.length === 0) return [];
+    const message = `This argument starts as ${maker.name}, but the instance does not map it.`;
+    const hint = `Add mapping ${withPlaceholders(`@${position + 1}`, param.arity)} via ${macros.slice(0, 2).join(' or ')}.`;
+    return [warningAt('MP918', argument.span, message, { hint })];
+  });
+}
 
 function unknownMacro(
   mapping: MappingClause,

@@ -95,7 +95,7 @@ export const nameExplanations = {
   },
   MP211: {
     meaning:
-      "The configuration names the wrong kind of formula. Invariants and constraints must be state predicates, and properties must be temporal formulas. An initial predicate must include the algorithm's `Init`, or give every variable a value with `v = e` or `v \\in S`, from left to right.",
+      "The configuration names the wrong kind of formula. Invariants and constraints must be state predicates, and properties must be temporal formulas. An initial predicate must include the algorithm's `Init`, or give every variable a value with `v = e` or `v \\in S`, from left to right. The name of a process or label is an action: write the id of the process, or the label in quotes.",
     examples: undefined,
   },
   MP212: {

@@ -1,6 +1,9 @@
 import type { Explanation } from './explanation.ts';
 
 /** MP9xx: legal but probably unintended code. */
+const timed = (mapping: string): string =>
+  `---- MODULE Example ----\nEXTENDS Resources\n(* --mpcal Example {\n  archetype A(ref timeout) { a: await timeout }\n  process (P = 1) == instance A(NewTimer)${mapping};\n} *)\n====`;
+
 export const warningExplanations = {
   MP901: {
     meaning:
@@ -154,6 +157,33 @@ Few == cooked <= 5 /\\ washed <= 1
       kind: 'mpcal',
       wrong: 'archetype A(ref out) { a: out := 1 }\nvariables x = 0;\nprocess (P = 1) == instance A(x);',
       right: 'archetype A(ref out) { a: out := 1 }\nvariables x = 0;\nprocess (P = 1) == instance A(ref x);',
+    },
+  },
+  MP916: {
+    meaning:
+      'The value of pc is a label of the process, or "Done". A comparison with any other string is always false, so a property may hold without testing anything. The name of a process is its action, and not its id.',
+    examples: {
+      kind: 'pluscal',
+      wrong: 'begin\n  wait: await pc = "wit";',
+      right: 'begin\n  wait: await pc = "wait";',
+    },
+  },
+  MP917: {
+    meaning:
+      'A set of variables stays the same when they swap their values, and cannot give them values. UNCHANGED and subscripts need a tuple.',
+    examples: {
+      kind: 'units',
+      wrong: 'VARIABLES x, y\nIdle == UNCHANGED {x, y}',
+      right: 'VARIABLES x, y\nIdle == UNCHANGED <<x, y>>',
+    },
+  },
+  MP918: {
+    meaning:
+      'Each instance needs its own mapping. Without one, the archetype reads and overwrites the inner state of the model, instead of using the resource.',
+    examples: {
+      kind: 'module',
+      wrong: timed(''),
+      right: timed(' mapping @1 via Timer'),
     },
   },
 } as const satisfies Readonly<Record<string, Explanation>>;

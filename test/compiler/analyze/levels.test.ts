@@ -175,15 +175,12 @@ describe('level checking', () => {
     ]);
   });
 
-  it.each([
-    ['<>(pc[Shop] = "Done")', 'Write the id of the process'],
-    ['[](pc[Shop] # "Done")', 'Write the id of the process'],
-    ['pc[Shop] = "send" ~> TRUE', 'Write the id of the process'],
-    ['<>(Shop /\\ pc[1] = "send")', 'Write <><<A>>_v'],
-  ])('the name of a process in %s gets the hint "%s"', (formula, hint) => {
+  it('the name of a process may stand for its action', () => {
     const algorithm = '(* --algorithm M { process (Shop = 1) { send: skip } } *)';
-    const { spec } = resolve(moduleOf(`${algorithm}\nA == ${formula}`));
-    expect(analyze(spec, { multipleWrites: true })).toMatchObject([{ hint: expect.stringContaining(hint) }]);
+    const { spec } = resolve(moduleOf(`${algorithm}\nA == <>(Shop /\\ pc[1] = "send")`));
+    expect(analyze(spec, { multipleWrites: true })).toMatchObject([
+      { hint: expect.stringContaining('Write <><<A>>_v') },
+    ]);
   });
 
   it('a level error is reported once for all instances of its module', () => {

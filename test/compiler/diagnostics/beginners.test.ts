@@ -15,6 +15,18 @@ const algorithm = (variables: string, body = 'skip;'): string =>
 const mapped = (initial: string, macro: string, body = 'got := r;'): string =>
   `(* --mpcal A { archetype B(ref r) variables got; { a: ${body} } variables v = ${initial};
   process (P = 1) == instance B(ref v) mapping v via ${macro}; } *)`;
+const shop = (formula: string, body = 'skip'): string =>
+  tla`(* --mpcal A {
+  archetype AShop() variables stock = 1; { serve: stock := 0 }
+  archetype ABuyer() variables got = FALSE, paid = 0; { ask: ${body}; wait: got := TRUE; paid := 1 }
+  process (Shop = "shop") == instance AShop();
+  process (Buyer \in {"ann", "ben"}) == instance ABuyer();
+} *)
+Late == {"wait", "Dnoe"}
+Live == [](${formula})`;
+const unmapped = (argument: string, index: string): string =>
+  `(* --mpcal A { archetype B(ref r${index}) { a: r${index && '[1]'} := FALSE }
+  variables v = NewBoundedMailboxes({1}, 1); process (P = 1) == instance B(${argument}); } *)`;
 
 /** The first thing that `check` tells the user: an error, a warning, or else its report. */
 async function adviceOn(text: string): Promise<string> {
@@ -115,6 +127,37 @@ it.each([
     plain(tla`CONSTANTS Nodes, N  Next == x' \in Nodes /\ q' \in N..2`),
     "--const 'Nodes={a, b}' --const N=3",
   ],
+  ['a misspelt label', shop('pc["ann"] = "wiat" => got["ann"]'), 'Did you mean "wait"?'],
+  ['a misspelt label on the left', shop('"done" # pc["ann"]'), 'Did you mean "Done"?'],
+  ['a misspelt label in a set', shop(tla`pc["ann"] \notin {"ask", "x"}`), 'one of serve, ask, wait, Done.'],
+  ['a misspelt label in a named set', shop(tla`pc["ann"] \in Late`), 'no label Dnoe'],
+  ['a misspelt next label', shop(`TRUE)\nStep == (pc'["ann"] # "wiat"`), 'no label wiat'],
+  ['a misspelt label in a statement', algorithm('x = 0', 'await pc[1] = "b"'), 'no label b'],
+  ['a label of another process', shop('pc["shop"] # "wait"'), 'Process Shop has no label wait'],
+  ['a label without quotes', shop('pc["ann"] = wait => TRUE'), 'Write "wait" in quotes'],
+  ['labels without quotes in a set', shop(tla`pc["ann"] \in {ask, wait}`), 'Write "ask" in quotes'],
+  ['a label without quotes in a statement', algorithm('x = 0', 'await pc[1] = a'), 'Write "a" in quotes'],
+  ['a process as an index', shop('pc[Shop] # "serve"'), 'Write "shop" for its id'],
+  ['an archetype as an index', shop('pc[AShop] # "serve"'), 'Write "shop" for its id'],
+  ['a process set as an index', shop('got[Buyer]'), 'an element of {"ann", "ben"}'],
+  ['a process as an object', shop('Shop.stock >= 0'), 'by their names alone'],
+  ['a process set as an array', shop('Buyer["ann"].got'), 'as x[id]'],
+  ['a process in a comparison', shop('TRUE)\nOther == (stock # Shop'), 'Write "shop" for its id'],
+  ['a process in an archetype', shop('TRUE', 'await self # Shop'), 'Write "shop" for its id'],
+  ...['~got', 'got = FALSE', 'paid < 2', '0 = paid', 'pc # "Done"'].map((formula) => [
+    `no index in ${formula}`,
+    shop(formula),
+    'Select an element',
+  ]),
+  ['an index too many', shop('stock["shop"] > 0'), 'Remove the index'],
+  ['a misspelt field', value('[from |-> 1].form'), 'Check the spelling'],
+  ['UNCHANGED of a set', plain('Next == UNCHANGED {x, q}'), 'Write <<x, q>>.'],
+  ['a named set as a subscript', plain('v == {x, q}\nNext == [FALSE]_v'), 'Write <<x, q>>.'],
+  ['unmapped mailboxes', unmapped('ref v[_]', '[_]'), 'Add mapping @1[_] via TcpMailbox or RelaxedMailbox.'],
+  ['an unmapped timer', unmapped('NewTimer', ''), 'Add mapping @1 via Timer'],
+  ['a property below the end', `${value('x')}\n====\nLive == <>(x = 0)`, 'above the line `====`'],
+  ['a definition below the end', `${value('Two(1)')}\n====\nTwo(n) == 2`, 'in line 7 of Spec.tla'],
+  ['<> without parentheses', value('<>x = 1'), '<>(x = y)'],
   ['no instance', '(* --mpcal A { archetype B() { a: skip } } *)', 'Archetype B was not checked'],
   ['a mailbox that is a sequence', mapped('<<>>', 'TcpMailbox'), 'Initialise v with NewMailboxes'],
   ['an output that is a number', mapped('0', 'OutputChannel', 'r := 1;'), 'Initialise v with <<>>'],
@@ -133,6 +176,8 @@ it.each([
 it.each([
   ['a field named like a keyword', algorithm('x = [begin : {1}, end : {2}]')],
   ['no ; before a process', '(* --algorithm A { variables x = 0 process (P = 1) { a: x := 1 } } *)'],
+  ['labels that exist', shop(tla`pc["shop"] \in {"serve", "Done"} /\ pc["ann"] # "serve"`)],
+  ['a name bound like a process', shop(tla`\A Shop \in {"shop"} : pc[Shop] # "Error"`)],
 ])('%s needs no advice', async (_, text) => {
   expect(await adviceOn(text)).toMatch(/^Nothing wrong was found/);
 });
