@@ -13,7 +13,7 @@ export type { StepFairness, TemporalProperty } from './model/index.ts';
 export { BlockStoreFailure, FileBlockStore, MemoryGuard, WorkerFailure } from './parallel/index.ts';
 export { automaticWorkers, hasSpareProcessors, spillPlanFor } from './parallel/index.ts';
 export type { SpillPlan } from './parallel/index.ts';
-export { ModuleRecorder, filesOf } from './parallel/recipe.ts';
+export { filesOf } from './parallel/recipe.ts';
 export { threadOnSources } from './parallel/thread.ts';
 export { explainedVerdict } from './report/explanation-text.ts';
 export { nothingClaimed } from './report/limits-of-verdict.ts';

@@ -9,7 +9,6 @@ export { populationOf } from './machine/processes.ts';
 export type { Population } from './machine/processes.ts';
 export type { MappingBodies, Program } from './machine/program.ts';
 export type { Reference } from './machine/reference.ts';
-export { restartsOf } from './machine/references.ts';
 export type { ElementUse } from './machine/restart.ts';
 export { afterModelledCrashes, modelledCrashes, partIn, recovered, setPart } from './machine/restart.ts';
 export type { ModelledCrash, StatePart } from './machine/restart.ts';

@@ -94,8 +94,8 @@ export interface TaskMessage {
   readonly recipe: Uint8Array;
 }
 
-/** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, search on, or exit. */
+/** A request to a finished worker: look up an index in its ancestry, send its next checkpoint piece, or search on. */
 export type WorkerQuestion =
   | { readonly kind: 'origin'; readonly index: number }
   | { readonly kind: 'piece'; readonly part: SharePart }
-  | { readonly kind: 'restart' | 'end' };
+  | { readonly kind: 'restart' };

@@ -48,8 +48,6 @@ export interface ParallelOptions {
   readonly recordGraph?: boolean;
   /** Storage for the frontier when memory runs low. */
   readonly spill?: SpillPlan;
-  /** The heap limit of each worker thread. Default: Node's own. */
-  readonly heapMegabytesPerWorker?: number;
   /** The delay before the other threads start, so that small searches finish without them. */
   readonly aloneMilliseconds?: number;
   /** Threads that are already running. They are used if their number matches. */
@@ -100,7 +98,6 @@ export async function parallelSearch(
     firstNumber: earlier.size,
     spill: options.spill,
     profile: model.profiler?.memory,
-    heapMegabytesPerWorker: options.heapMegabytesPerWorker,
   });
   const spill = options.spill && new MemoryGuard(options.spill);
   try {

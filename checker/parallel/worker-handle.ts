@@ -35,13 +35,10 @@ export class WorkerHandle {
   #searching: Pending<DoneMessage> | undefined;
   #asked: Pending<WorkerAnswer> | undefined;
 
-  constructor(worker: number, heapMegabytes?: number) {
+  constructor(worker: number) {
     this.worker = worker;
     this.thread = newThread('worker', {
-      resourceLimits: {
-        maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES,
-        ...(heapMegabytes === undefined ? {} : { maxOldGenerationSizeMb: heapMegabytes }),
-      },
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MEGABYTES },
     });
     const fail = (message: string, options?: ConstructorParameters<typeof WorkerFailure>[2]): void => {
       this.failure ??= new WorkerFailure(worker, message, options);

@@ -1,28 +1,20 @@
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import type { FingerprintMemory, InputListener } from '../search/index.ts';
-import type { Control, ControlMemory } from './control.ts';
-import type { DoneMessage, Origin, SpillPlan, WorkerTask } from './messages.ts';
+import type { InputListener } from '../search/index.ts';
+import type { Control } from './control.ts';
+import type { DoneMessage, Origin, WorkerTask } from './messages.ts';
 import type { ModelRecipe } from './recipe.ts';
 import { encodeRecipe } from './recipe-bytes.ts';
 import type { SharePart } from './saving.ts';
 import { WorkerHandle } from './worker-handle.ts';
 
 /** The parameters that all workers of a search share. */
-export interface PoolPlan {
+export interface PoolPlan extends Omit<WorkerTask, 'worker' | 'channels'> {
   readonly recipe: ModelRecipe;
   /** Receives the files and environment variables that workers read. */
   readonly onRead?: InputListener | undefined;
   /** Receives the lines that workers print. */
   readonly print?: ((line: string) => void) | undefined;
-  readonly control: ControlMemory;
-  readonly visited: FingerprintMemory;
-  readonly maximumDepth: number;
-  readonly recordsGraph: boolean;
-  readonly firstNumber: number;
-  readonly spill: SpillPlan | undefined;
-  readonly profile?: WorkerTask['profile'];
-  readonly heapMegabytesPerWorker: number | undefined;
 }
 
 /** All workers of a search except worker 0, which is the calling thread. Each has its own thread and model. */
@@ -42,7 +34,7 @@ export class WorkerPool {
   /** Creates the threads, which can load their code while the calling thread builds the model. */
   spawn(): this {
     for (let worker = this.#handles.length + 1; worker < this.#workers; worker += 1)
-      this.#handles.push(new WorkerHandle(worker, this.#plan?.heapMegabytesPerWorker));
+      this.#handles.push(new WorkerHandle(worker));
     return this;
   }
 
@@ -71,19 +63,8 @@ export class WorkerPool {
   }
 
   taskOf(worker: number): WorkerTask {
-    const { control, visited, maximumDepth, recordsGraph, firstNumber, spill, profile } = this
-      .#plan as PoolPlan;
-    return {
-      worker,
-      profile,
-      control,
-      visited,
-      maximumDepth,
-      recordsGraph,
-      firstNumber,
-      spill,
-      channels: this.#channels[worker] ?? [],
-    };
+    const { recipe: _recipe, onRead: _onRead, print: _print, ...shared } = this.#plan as PoolPlan;
+    return { ...shared, worker, channels: this.#channels[worker] ?? [] };
   }
 
   /** Sends out the tasks. Each thread joins the search as soon as its model is ready. */

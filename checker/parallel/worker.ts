@@ -77,13 +77,10 @@ function work(model: Model, task: WorkerTask, control: Control): void {
       } catch (error) {
         say(failureOf(error));
       }
-    else if (question.kind === 'restart') {
+    else {
       given.clear();
       searcher.restart();
       search();
-    } else {
-      parentPort?.close();
-      for (const channel of task.channels) channel?.close();
     }
   });
   control.join();

@@ -35,8 +35,11 @@ export interface Finding {
   readonly isLiveness: boolean;
   /** A one-sentence summary, including the evaluation error if there is one. */
   readonly message: string;
+  /** The source position of the violated assumption. */
   readonly place: SourcePosition | undefined;
+  /** The counterexample as model states and step indices, for further processing. */
   readonly path: Path | undefined;
+  /** True if the search is incomplete because memory or disk ran out. */
   readonly ranOutOfRoom?: boolean;
 }
 
@@ -52,20 +55,10 @@ export interface LabelCoverage {
 }
 
 /** The result of a check or a simulation. */
-export interface CheckReport {
+export interface CheckReport extends Finding {
   readonly spec: string;
-  readonly result: CheckResult;
-  readonly violated: string | undefined;
-  readonly isLiveness: boolean;
-  readonly message: string;
-  /** True if the search is incomplete because memory or disk ran out. */
-  readonly ranOutOfRoom?: boolean;
-  /** The source position of the violated assumption. */
-  readonly place: SourcePosition | undefined;
   /** Undefined if there is no violation, or if evaluation failed before the first state. */
   readonly trace: Trace | undefined;
-  /** The trace as model states and step indices, for further processing. */
-  readonly path: Path | undefined;
   readonly distinct: number;
   readonly generated: number;
   readonly depth: number;

@@ -74,11 +74,6 @@ export function readJson(text: string): JsonReader {
   try {
     return new JsonReader(JSON.parse(text));
   } catch (error) {
-    throw new TraceFormatError(
-      `the file is not JSON: ${error instanceof Error ? error.message : String(error)}`,
-      {
-        cause: error,
-      },
-    );
+    throw new TraceFormatError(`the file is not JSON: ${(error as SyntaxError).message}`, { cause: error });
   }
 }

@@ -64,8 +64,8 @@ export type JsonTraceEnd =
   | { readonly kind: 'stuttering' }
   | { readonly kind: 'failure'; readonly step: JsonTraceStep | null; readonly message: string };
 
-export const traceFormat = 'mpcal-ts-trace';
-export const traceVersion = 1;
+const traceFormat = 'mpcal-ts-trace';
+const traceVersion = 1;
 
 export function traceToJson(trace: Trace): JsonTrace {
   return {

@@ -222,7 +222,7 @@ function endOf(model: Model, path: Path, trace: RecordedTrace): PathEnd | undefi
 }
 
 /** True if the formula has no eventualities, so that a finite behaviour can violate it. */
-export function isSafety(formula: Formula): boolean {
+function isSafety(formula: Formula): boolean {
   switch (formula.kind) {
     case 'constant':
     case 'state':

@@ -73,7 +73,7 @@ export class Acceptor {
       () => this.release(duplex),
     );
     this.accepted.add(duplex);
-    duplex.wire.setDeadline(this.options.handshakeTimeoutMilliseconds, 'handshakeTimeout');
+    duplex.wire.setDeadline(this.options.handshakeTimeoutMilliseconds);
     duplex.wire.start();
   }
 

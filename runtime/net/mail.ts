@@ -134,10 +134,6 @@ export class SendBuffer {
     return this.heldMessages * 2 >= this.limitMessages || this.heldBytes * 2 >= this.limitBytes;
   }
 
-  get isEmpty(): boolean {
-    return this.heldMessages === 0;
-  }
-
   get messages(): number {
     return this.heldMessages;
   }

@@ -1,7 +1,7 @@
 /** Plain TLA+ has no processes. The values of an argument, such as the `a` of `\E a \in Acceptor`, can stand for them. */
 import type { Box, Diagram } from '../../checker/diagram/diagram.ts';
 
-export const firstArgument = 'first argument';
+const firstArgument = 'first argument';
 /** More lanes are drawn only on request. A longer value is data, and no id. */
 const [fewLanes, longestId] = [8, 24];
 

@@ -81,7 +81,6 @@ export interface ModelProgram {
    */
   readonly source: string;
   readonly constants: readonly ConstantSymbol[];
-  readonly constantOperators: readonly ConstantSymbol[];
   /** The choices that sections report, by number. */
   readonly choices: readonly NotedChoice[];
   /** The waits that sections report, by number. */
@@ -190,7 +189,6 @@ class ProgramEmitter {
     return {
       source: renderText(join(parts, hardLine)),
       constants: module.constants,
-      constantOperators: module.constantOperators,
       choices: this.choices,
       waits: this.waits,
       guards: this.guards,

@@ -114,8 +114,7 @@ export class MonitorClient {
     this.busySince = this.context.environment.clock.nowMilliseconds();
     const { frame } = wire;
     while (this.told < this.watched.length) {
-      frame.begin();
-      frame.integer(monitorFrames.watch);
+      frame.begin(monitorFrames.watch);
       do {
         frame.block(this.watched[this.told]?.id ?? new Uint8Array(0));
         this.told += 1;
@@ -123,8 +122,7 @@ export class MonitorClient {
       wire.sendFrame();
     }
     this.polls += 1;
-    frame.begin();
-    frame.integer(monitorFrames.poll);
+    frame.begin(monitorFrames.poll);
     frame.integer(this.polls);
     wire.sendFrame();
   }

@@ -82,7 +82,7 @@ export class MonitorServer {
     );
     const watcher = new Watcher(wire, this.isAlive);
     this.watchers.add(watcher);
-    wire.setDeadline(usualHandshakeMilliseconds, 'handshakeTimeout');
+    wire.setDeadline(usualHandshakeMilliseconds);
     wire.start();
   }
 }
@@ -112,8 +112,7 @@ class Watcher {
   /** Sends the current states, with the number of the latest unanswered poll or else 0. */
   answer(): void {
     const { frame } = this.wire;
-    frame.begin();
-    frame.integer(monitorFrames.states);
+    frame.begin(monitorFrames.states);
     frame.integer(this.poll);
     for (const id of this.ids) frame.integer(this.isAlive(id) ? 1 : 0);
     this.wire.sendFrame();

@@ -45,13 +45,11 @@ export class Announcements {
     const { wire } = duplex;
     const { frame } = wire;
     let channel = this.audience.get(duplex) ?? introductionChannel;
-    frame.begin();
-    frame.integer(frameKinds.open);
+    frame.begin(frameKinds.open);
     for (const id of groups(mailboxes, isOpen)) {
       if (frame.bodyBytes > comfortableBodyBytes) {
         wire.sendFrame();
-        frame.begin();
-        frame.integer(frameKinds.open);
+        frame.begin(frameKinds.open);
       }
       channel += 1;
       frame.integer(channel);

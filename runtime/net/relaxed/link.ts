@@ -114,7 +114,7 @@ export class RelaxedLink {
     const { wire } = this.dialer;
     if (wire !== undefined) this.flush(wire);
     this.stopWatching();
-    this.dialer.close(true);
+    this.dialer.close();
     this.dropQueue('messagesDroppedConnectionLost');
   }
 
@@ -198,16 +198,14 @@ export class RelaxedLink {
     }
     if (batch.length === 0) return;
     if (unopened.length > 0) {
-      frame.begin();
-      frame.integer(frameKinds.open);
+      frame.begin(frameKinds.open);
       for (const channel of unopened) {
         frame.integer(channel.number);
         frame.block(channel.id);
       }
       wire.sendFrame();
     }
-    frame.begin();
-    frame.integer(frameKinds.data);
+    frame.begin(frameKinds.data);
     frame.integer(0);
     for (const { channel, payload } of batch) {
       frame.integer(channel.number);

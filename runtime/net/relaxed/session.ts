@@ -53,8 +53,7 @@ export class RelaxedSession implements Half {
     if (!this.owesAnswer) return;
     this.owesAnswer = false;
     const { wire } = this.duplex;
-    wire.frame.begin();
-    wire.frame.integer(frameKinds.control);
+    wire.frame.begin(frameKinds.control);
     wire.sendFrame();
   }
 
@@ -91,8 +90,7 @@ export class RelaxedSession implements Half {
   /** Sends our introduction and announces our mailboxes. */
   private introduce(): void {
     const { wire } = this.duplex;
-    wire.frame.begin();
-    wire.frame.integer(frameKinds.open);
+    wire.frame.begin(frameKinds.open);
     wire.frame.integer(introductionChannel);
     wire.frame.block(introductionId(this.context.peers.own, this.duplex.isUrgent));
     wire.sendFrame();

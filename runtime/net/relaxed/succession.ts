@@ -13,8 +13,7 @@ const longestLinkId = 32;
  */
 export function sendSuccession(wire: Wire, linkId: string, connection: number): void {
   const { frame } = wire;
-  frame.begin();
-  frame.integer(frameKinds.open);
+  frame.begin(frameKinds.open);
   frame.integer(successionChannel);
   frame.block(encodeValue(makeTuple(false, makeTuple(linkId, connection))));
   wire.sendFrame();

@@ -147,14 +147,13 @@ export class ReliableLink {
     this.watchdog = undefined;
     const { wire } = this.dialer;
     if (wire !== undefined && this.waiting === 0) this.sayGoodbye(wire);
-    this.dialer.close(true);
+    this.dialer.close();
   }
 
   /** Says goodbye with an empty data frame, so that the receiver can drop the session. Older receivers ignore it. */
   private sayGoodbye(wire: Wire): void {
     const { frame } = wire;
-    frame.begin();
-    frame.integer(frameKinds.data);
+    frame.begin(frameKinds.data);
     frame.integer(this.nextNumber);
     wire.sendFrame();
   }
@@ -166,8 +165,7 @@ export class ReliableLink {
   private ask(wire: Wire): void {
     if (!wire.hasRoom) return;
     const { frame } = wire;
-    frame.begin();
-    frame.integer(frameKinds.data);
+    frame.begin(frameKinds.data);
     frame.integer(this.nextOnWire);
     frame.integer(0);
     wire.sendFrame();
@@ -282,8 +280,7 @@ export class ReliableLink {
 
   private sendOpen(wire: Wire): void {
     const { frame } = wire;
-    frame.begin();
-    frame.integer(frameKinds.open);
+    frame.begin(frameKinds.open);
     let count = 0;
     for (const channel of this.unopened) {
       if (frame.bodyBytes >= comfortableBodyBytes) break;
@@ -311,8 +308,7 @@ export class ReliableLink {
     const { frame } = wire;
     const { counters } = this.context;
     let isPressed = false;
-    frame.begin();
-    frame.integer(frameKinds.data);
+    frame.begin(frameKinds.data);
     frame.integer(this.nextOnWire);
     for (let isFirst = true; this.hasNext(); isFirst = false) {
       const isRepeated = this.nextOnWire < this.nextNumber;

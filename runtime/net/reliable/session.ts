@@ -229,8 +229,7 @@ export class ReliableSession implements Half {
     if (wire === undefined) return;
     this.owesControl = false;
     const { frame } = wire;
-    frame.begin();
-    frame.integer(frameKinds.control);
+    frame.begin(frameKinds.control);
     frame.integer(this.delivered);
     for (const channel of this.granting) {
       if (frame.bodyBytes >= comfortableBodyBytes) {

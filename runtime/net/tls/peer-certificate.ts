@@ -35,7 +35,7 @@ export function presentedOn(socket: TLSSocket, nameOf: NameOf | undefined): Pres
 }
 
 /** Makes a peer's text safe for a log. */
-export function quoted(text: unknown): string {
+function quoted(text: unknown): string {
   return JSON.stringify(printable(String(text).slice(0, 64)));
 }
 

@@ -186,13 +186,12 @@ export class Dialer {
     this.current?.wire.fail(cause);
   }
 
-  /** Closes permanently. With `gently`, bytes already written are flushed first. */
-  close(gently: boolean): void {
+  /** Closes permanently. Bytes already written are flushed first. */
+  close(): void {
     this.closed = true;
     this.retry?.cancel();
     this.retry = undefined;
-    if (gently) this.current?.wire.end();
-    else this.current?.wire.drop('local');
+    this.current?.wire.end();
     this.current = undefined;
     this.ready = false;
   }
@@ -236,10 +235,7 @@ export class Dialer {
     this.current = duplex;
     this.wantedMilliseconds ??= this.context.environment.clock.nowMilliseconds();
     const { dialTimeoutMilliseconds } = this.timeouts;
-    duplex.wire.setDeadline(
-      Math.max(shortestSilenceMilliseconds, dialTimeoutMilliseconds),
-      'handshakeTimeout',
-    );
+    duplex.wire.setDeadline(Math.max(shortestSilenceMilliseconds, dialTimeoutMilliseconds));
   }
 
   private lost(duplex: Duplex, cause: DropCause): void {

@@ -109,12 +109,14 @@ export class FrameBuilder {
     return this.partsBytes + this.position - this.start - frameHeaderBytes;
   }
 
-  begin(): void {
+  /** Starts a frame. Its body begins with `kind`, if that is given. */
+  begin(kind?: number): void {
     this.parts = [];
     this.partsBytes = 0;
     this.start = this.position;
     this.require(frameHeaderBytes);
     this.position += frameHeaderBytes;
+    if (kind !== undefined) this.integer(kind);
   }
 
   integer(value: number): void {

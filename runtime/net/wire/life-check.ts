@@ -49,8 +49,7 @@ export class LifeCheck {
     // The link's watchdog handles a connection that is full.
     if (!wire.hasRoom) return;
     this.hasAsked = true;
-    wire.frame.begin();
-    wire.frame.integer(frameKinds.open);
+    wire.frame.begin(frameKinds.open);
     wire.sendFrame();
     this.timer = setLongTimer(this.environment.clock, this.patienceMilliseconds, () => {
       this.timer = undefined;

@@ -50,8 +50,7 @@ export interface Welcome {
 }
 
 export function buildHello(frame: FrameBuilder, hello: Hello): void {
-  frame.begin();
-  frame.integer(frameKinds.hello);
+  frame.begin(frameKinds.hello);
   frame.text(hello.name);
   frame.text(hello.session);
   frame.text(hello.target);
@@ -70,8 +69,7 @@ export function readHello(reader: ByteReader): Hello {
 }
 
 export function buildWelcome(frame: FrameBuilder, welcome: Welcome): void {
-  frame.begin();
-  frame.integer(frameKinds.welcome);
+  frame.begin(frameKinds.welcome);
   frame.text(welcome.link);
   frame.integer(welcome.delivered);
 }

@@ -119,12 +119,8 @@ export class Wire {
         this.room = true;
         if (!this.closed) this.handler.onFlush();
       },
-      onClose: (cause) => this.finish(cause === 'ended' && this.isMidway ? 'truncated' : cause),
+      onClose: (cause) => this.fail(cause === 'ended' && this.isMidway ? 'truncated' : cause),
     });
-  }
-
-  get isClosed(): boolean {
-    return this.closed;
   }
 
   /** The machine at the other end, if the transport knows it. */
@@ -171,10 +167,11 @@ export class Wire {
     this.decoder.limitBytes = Math.min(frameLimitBytes, (this.peer && frameLimitOf?.(this.peer)) ?? Infinity);
   }
 
-  /** Drops the connection with `cause` unless `clearDeadline` is called in time. */
-  setDeadline(delayMilliseconds: number, cause: DropCause): void {
+  /** Fails the handshake unless `clearDeadline` is called in time. */
+  setDeadline(delayMilliseconds: number): void {
     this.clearDeadline();
-    this.deadline = setLongTimer(this.context.environment.clock, delayMilliseconds, () => this.finish(cause));
+    const { clock } = this.context.environment;
+    this.deadline = setLongTimer(clock, delayMilliseconds, () => this.fail('handshakeTimeout'));
   }
 
   clearDeadline(): void {
@@ -206,7 +203,9 @@ export class Wire {
 
   /** Closes immediately and calls `onClosed`. */
   fail(cause: DropCause): void {
-    this.finish(cause);
+    if (this.closed) return;
+    this.drop(cause);
+    this.handler.onClosed(cause);
   }
 
   /** Flushes and closes, without calling `onClosed`. */
@@ -249,7 +248,7 @@ export class Wire {
     const rest = this.preamble === undefined ? bytes : this.takePreamble(this.preamble, bytes);
     if (rest.length === 0 || this.closed) return;
     const fault = this.decoder.push(rest, this.takeBody);
-    if (fault !== undefined) this.finish(fault);
+    if (fault !== undefined) this.fail(fault);
     else if (this.isMidway) this.watchFrame();
   }
 
@@ -271,7 +270,7 @@ export class Wire {
     this.frameWatch = environment.clock.setTimer(frameTimeoutMilliseconds, () => {
       this.frameWatch = undefined;
       if (!this.isMidway) return;
-      if (this.bytesIn === seen) this.finish('stalled');
+      if (this.bytesIn === seen) this.fail('stalled');
       else this.watchFrame();
     });
   }
@@ -284,25 +283,25 @@ export class Wire {
     if (preamble.compare(magic, 0, comparable, 0, comparable) !== 0) {
       // An answer shows a caller with TLS that we have none. A reset could have any cause.
       if (preamble[0] === tlsFirstByte && this.expected === undefined) this.write(magic);
-      this.finish('garbage');
+      this.fail('garbage');
       return nothing;
     }
     this.preamble = preamble;
     if (preamble.length < preambleBytes) return nothing;
     if (this.isTlsDemanded) {
-      this.finish('refused');
+      this.fail('refused');
       return nothing;
     }
     this.preamble = undefined;
     this.answeredMilliseconds = this.context.environment.clock.nowMilliseconds();
     const protocol = preamble[magic.length + 1];
     if (preamble[magic.length] !== wireVersion || !isProtocol(protocol)) {
-      this.finish('version');
+      this.fail('version');
       return nothing;
     }
     if (this.expected === undefined) this.sendPreamble(protocol);
     else if (this.expected !== protocol) {
-      this.finish('malformed');
+      this.fail('malformed');
       return nothing;
     }
     this.handler.onReady(protocol);
@@ -319,15 +318,8 @@ export class Wire {
       if (!(error instanceof MalformedBytes)) throw error;
       fault = 'malformed';
     }
-    if (fault !== undefined) this.finish(fault);
+    if (fault !== undefined) this.fail(fault);
     return !this.closed;
-  }
-
-  private finish(cause: DropCause): void {
-    if (this.closed) return;
-    this.release(cause);
-    this.connection.destroy();
-    this.handler.onClosed(cause);
   }
 
   private release(cause: DropCause): void {

@@ -96,23 +96,31 @@ function checksumOf(key: string, payload: Uint8Array): number {
 
 const claims = new WeakMap<Storage, Set<string>>();
 
-/** Ensures that no two open resources use the same key. Returns a function that releases it. */
-export function claimKey(storage: Storage, key: string, what: string): () => void {
+/**
+ * Runs `open` on a key that no other open resource uses. The resource gets the function that releases the key. A failure
+ * releases it too.
+ */
+export async function withKey<T>(
+  { storage }: DurableDomain,
+  key: string,
+  what: string,
+  open: (releaseKey: () => void) => Promise<T>,
+): Promise<T> {
   // JavaScript callers may pass the database itself, which has no `storage`.
   if (storage === undefined)
     throw new ResourceError(
       'RESOURCE_BAD_OPTION',
       `${what} needs a store; pass new DurableStore(storage, scheduler)`,
     );
-  let claimed = claims.get(storage);
-  if (claimed === undefined) {
-    claimed = new Set();
-    claims.set(storage, claimed);
-  }
-  const keys = claimed;
+  const keys = claims.get(storage) ?? new Set();
   if (keys.has(key)) {
     throw new ResourceError('RESOURCE_BAD_OPTION', `${what} is open already; give each its own name`);
   }
-  keys.add(key);
-  return () => void keys.delete(key);
+  claims.set(storage, keys.add(key));
+  try {
+    return await open(() => void keys.delete(key));
+  } catch (error) {
+    keys.delete(key);
+    throw error;
+  }
 }

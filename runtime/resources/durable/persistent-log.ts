@@ -3,7 +3,7 @@ import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } fr
 import type { Storage } from '../../kernel/environment.ts';
 import { applyFunction } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
-import { claimKey, escapedName, keyPrefixes, storedEntries, storesOf } from './durable-record.ts';
+import { escapedName, keyPrefixes, storedEntries, storesOf, withKey } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { ElementOf } from '../variables/element.ts';
 import { readElementPath } from '../variables/function-value.ts';
@@ -128,12 +128,8 @@ export async function newPersistentLog(
 ): Promise<PersistentLog> {
   checkCommands(commands);
   const prefix = `${keyPrefixes.log}${escapedName(name)}:`;
-  const releaseKey = claimKey(domain.storage, prefix, `the persistent log ${name}`);
-  try {
+  return withKey(domain, prefix, `the persistent log ${name}`, async (releaseKey) => {
     const { log, records } = recoverLog(prefix, await storedEntries(domain, prefix));
     return new PersistentLog(commands, records, log, domain, releaseKey);
-  } catch (error) {
-    releaseKey();
-    throw error;
-  }
+  });
 }

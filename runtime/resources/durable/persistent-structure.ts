@@ -1,7 +1,7 @@
 import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import { encodeValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { claimKey, escapedName, keyPrefixes, settledStorage } from './durable-record.ts';
+import { escapedName, keyPrefixes, settledStorage, withKey } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { DurableVariable } from './durable-variable.ts';
 import { StructureChanges } from './structure-changes.ts';
@@ -86,12 +86,8 @@ export async function openStructure<Structure>(
   sizes?: RecordSizes,
 ): Promise<Structure> {
   const prefix = `${keyPrefixes.structure}${escapedName(name)}:`;
-  const releaseKey = claimKey(domain.storage, prefix, `the persistent structure ${name}`);
-  try {
+  return withKey(domain, prefix, `the persistent structure ${name}`, async (releaseKey) => {
     const { value, records } = await recoverStructure(prefix, await settledStorage(domain), sizes);
     return create(records, initial, value, domain, releaseKey);
-  } catch (error) {
-    releaseKey();
-    throw error;
-  }
+  });
 }

@@ -2,13 +2,13 @@ import type { Attempt, CommitScope, DurableParticipant, WriteBatch } from '../..
 import { sameValue } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import {
-  claimKey,
   corrupt,
   escapedName,
   keyPrefixes,
   openRecord,
   sealRecord,
   storedEntries,
+  withKey,
 } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
 import { DurableVariable } from './durable-variable.ts';
@@ -74,15 +74,11 @@ export async function newPersistentValue(
   initial: Plain,
 ): Promise<PersistentValue> {
   const key = `${keyPrefixes.value}${escapedName(name)}:`;
-  const releaseKey = claimKey(domain.storage, key, `the persistent value ${name}`);
-  try {
+  return withKey(domain, key, `the persistent value ${name}`, async (releaseKey) => {
     const found = await storedEntries(domain, key);
     if (found.some(([other]) => other !== key)) throw corrupt(`there is more than one record under ${key}`);
     const record = found[0]?.[1];
     const stored = record === undefined ? undefined : openRecord(key, record);
     return new PersistentValue(key, initial, stored, domain, releaseKey);
-  } catch (error) {
-    releaseKey();
-    throw error;
-  }
+  });
 }

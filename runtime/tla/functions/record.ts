@@ -10,7 +10,7 @@ import { Kind, compare, compareStrings, toTlaString } from '../value.ts';
 export const MAX_RECORD_FIELDS = 32;
 
 /** Separates the names in a shape's key. */
-export const NAME_SEPARATOR = '\u0000';
+const NAME_SEPARATOR = '\u0000';
 const UNFIT_FOR_KEY = /\0|\p{Surrogate}/u;
 
 const LINEAR_SEARCH_LIMIT = 12;

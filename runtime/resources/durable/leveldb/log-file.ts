@@ -1,5 +1,5 @@
 import { uint32At } from './byte-reader.ts';
-import { maskedCrc32c } from './crc32c.ts';
+import { maskedCrc32c } from '../../../crc32.ts';
 
 /**
  * The format of LevelDB's write-ahead logs and MANIFEST: 32 KB blocks of record fragments, each preceded by a checksum,

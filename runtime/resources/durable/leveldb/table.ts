@@ -1,5 +1,5 @@
 import { ByteReader, uint32At } from './byte-reader.ts';
-import { maskedCrc32c } from './crc32c.ts';
+import { maskedCrc32c } from '../../../crc32.ts';
 import { Damage } from './damage.ts';
 import { decompressSnappy } from './snappy.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { StorageOperation } from '../../../../runtime/kernel/environment.ts';
 import { openLevelStorage } from '../../../../runtime/resources/durable/level-storage.ts';
-import { maskedCrc32c } from '../../../../runtime/resources/durable/leveldb/crc32c.ts';
+import { maskedCrc32c } from '../../../../runtime/crc32.ts';
 import { Damage } from '../../../../runtime/resources/durable/leveldb/damage.ts';
 import { inspectDatabase } from '../../../../runtime/resources/durable/leveldb/inspection.ts';
 import { seededRandom } from '../../../seeded-random.ts';
