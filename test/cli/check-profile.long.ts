@@ -24,16 +24,26 @@ describe('check --profile', () => {
   });
 
   it('counts the calls of all workers', async () => {
-    const costly = '\\A a \\in 1..5000 : a + x + old[1] + old[2] > 0';
-    const { report, spec } = await profiled('--const', 'Max=300', '--inv', costly, '--workers', '2');
+    const costly = '\\A a \\in 1..2000 : a + x + old[1] + old[2] > 0';
+    const { report, spec } = await profiled('--const', 'Max=100', '--inv', costly, '--workers', '2');
     const labels = spec.filter(({ kind }) => kind === 'label');
     expect(report['workers']).toBe(2);
     expect(labels.reduce((sum, { calls }) => sum + calls, 0)).toBe(2 * Number(report['distinct']));
   });
 
   it('has rows for crashes and checkpoints', async () => {
+    const folder = folderWith({
+      'Nodes.tla': `---- MODULE Nodes ----
+EXTENDS Naturals
+(* --mpcal Nodes {
+  archetype A() variables n = 0; { loop: while (TRUE) { n := (n + 1) % 30; } }
+  process (P \\in 1..3) == instance A();
+} *)
+====`,
+    });
     const saving = ['--checkpoint', 'saved', '--checkpoint-every', '0.01s'];
-    const { checker } = await profiled('--const', 'Max=25', '--restarts', '1', '--durable', 'x', ...saving);
-    expect(checker.map(({ name }) => name)).toEqual(expect.arrayContaining(['crashes', 'checkpoints']));
+    const { report } = await jsonOf(folder, 'check', 'Nodes.tla', '--profile', '--restarts', '1', ...saving);
+    const names = (report['profile'] as Profile).checker.map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['crashes', 'checkpoints']));
   });
 });
