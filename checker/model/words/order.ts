@@ -14,7 +14,12 @@ export function equal(heap: Heap, a: Word, b: Word): boolean {
 function requireComparable(heap: Heap, a: Word, b: Word): void {
   const kind = heap.kindOf(a);
   const other = heap.kindOf(b);
-  if (kind === other ? kind > STRING : kind !== MODEL_VALUE && other !== MODEL_VALUE) order(heap, a, b);
+  // Collections of different sizes, as in `queue # <<>>`, differ before any items are compared.
+  const mayClash =
+    kind === other
+      ? kind > STRING && heap.sizeOf(a) === heap.sizeOf(b)
+      : kind !== MODEL_VALUE && other !== MODEL_VALUE;
+  if (mayClash) order(heap, a, b);
 }
 
 /** Negative, zero or positive, as the runtime's `compare`. */
@@ -88,12 +93,17 @@ export function isComparable(heap: Heap, set: Word, word: Word): boolean {
   const kind = heap.kindOf(word);
   if (size === 0 || kind === MODEL_VALUE) return true;
   if (kind <= STRING) return kind === heap.kindOf(heap.itemOf(set, size - 1));
-  const shape = size > MOST_SCANNED ? UNKNOWN_SHAPE : shapeOf(heap, word, 1);
+  return size <= MOST_SCANNED && fitsAll(heap, set, word);
+}
+
+function fitsAll(heap: Heap, set: Word, word: Word): boolean {
+  const shape = outerShapeOf(heap, word);
   if (shape === UNKNOWN_SHAPE) return false;
   // The negative keys keep these entries apart from those of `has`.
   const link = heap.linkOf(word);
   const known = heap.memberships.get(set, link, -shape);
   if (known !== ABSENT) return known === 1;
+  const size = heap.sizeOf(set);
   let index = 0;
   while (index < size && fitsShape(heap, heap.itemOf(set, index), word, shape)) index += 1;
   return heap.memberships.set(set, link, -shape, Number(index === size)) === 1;
@@ -101,6 +111,11 @@ export function isComparable(heap: Heap, set: Word, word: Word): boolean {
 
 const UNKNOWN_SHAPE = 0;
 const END_OF_ITEMS = 7;
+
+function outerShapeOf(heap: Heap, word: Word): number {
+  const known = heap.orders.get(word, 0, 1);
+  return known !== ABSENT ? known : heap.orders.set(word, 0, 1, shapeOf(heap, word, 1));
+}
 
 /**
  * Appends to `shape` an octal digit for the kind of the word and of each value in it. Words of one shape are comparable.
@@ -133,7 +148,7 @@ function fitsShape(heap: Heap, element: Word, word: Word, shape: number): boolea
   if (kind !== heap.kindOf(word)) return kind === MODEL_VALUE;
   if (heap.sizeOf(element) !== heap.sizeOf(word)) return true;
   return heap.linkOf(element) === heap.linkOf(word)
-    ? shapeOf(heap, element, 1) === shape
+    ? outerShapeOf(heap, element) === shape
     : isRecord(heap, element);
 }
 
