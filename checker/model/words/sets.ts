@@ -61,11 +61,15 @@ function sortStack(heap: Heap, start: number): void {
 }
 
 export function has(heap: Heap, set: Word, element: Word): boolean {
-  if (heap.kindOf(set) !== SET) {
-    let known = heap.memberships.get(set, element, 0);
-    if (known === ABSENT) known = heap.memberships.set(set, element, 0, Number(boxHas(heap, set, element)));
-    return known === 1;
-  }
+  const isPacked = heap.kindOf(set) === SET;
+  if (isPacked && heap.kindOf(element) <= STRING) return packedHas(heap, set, element);
+  const known = heap.memberships.get(set, element, 0);
+  if (known !== ABSENT) return known === 1;
+  const answer = isPacked ? packedHas(heap, set, element) : boxHas(heap, set, element);
+  return heap.memberships.set(set, element, 0, Number(answer)) === 1;
+}
+
+function packedHas(heap: Heap, set: Word, element: Word): boolean {
   if (isAtHint(heap, set, element)) return true;
   return (isComparable(heap, set, element) ? scan(heap, set, element) : searchIn(heap, set, element)) >= 0;
 }
