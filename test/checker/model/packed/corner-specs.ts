@@ -109,6 +109,13 @@ After(n, a) == IF n = 0 THEN 0 ELSE After(n - 1, a) + a'`,
       ENABLED <<x' = y>>_x; ENABLED (x' \in Nat); ENABLED (x' > 1); {i \in 0..3 : ENABLED (x' = i /\ x' > y)}; ENABLED (x' = {1, "a"}); ENABLED (x' = Nat)`,
     'E(A) == ENABLED A',
   ),
+  'a step of the algorithm that is named twice': {
+    spec: pluscal(
+      tla`variables n = 0; process P \in 1..2 begin up: with i \in 1..2 do n := (n + 1) % 9 end with; goto up; end process;`,
+      tla`Mine == Init /\ [][(Next /\ [Next]_vars) \/ P(1)]_vars`,
+    ),
+    config: 'SPECIFICATION Mine',
+  },
   instances: withValues(
     tla`ENABLED I!Up; I!Near; I!Near'; J(y)!Near; ENABLED J(y)!Up; J(x)!f[2]; LET a == I!Up IN ENABLED a; ENABLED (x' = 0 /\ y' = 0 /\ I!f[1]' = 1);
       I!Able; ENABLED (I!Up /\ I!Up); ENABLED (I!Up /\ I!Near' = {2, 3, 4}); ENABLED (J(x)!Up /\ J(y)!Near' = {2, 3, 4}); ENABLED (I!Near' = {});

@@ -126,7 +126,10 @@ describe('membership is decided on words', () => {
     holdsAt(0);
     const [orders, unpacked] = [vi.spyOn(heap.orders, 'get'), vi.spyOn(heap, 'attach')];
     for (let x = 1; x < 9; x += 1) expect(holdsAt(x)).toBe(true);
-    return { orders: orders.mock.calls.filter(([, other]) => other !== 0).length, unpacked: unpacked.mock.calls.length };
+    return {
+      orders: orders.mock.calls.filter(([, other]) => other !== 0).length,
+      unpacked: unpacked.mock.calls.length,
+    };
   };
 
   it.each([
