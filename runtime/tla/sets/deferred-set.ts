@@ -13,8 +13,8 @@ export interface Deferred {
   /** Enumerates the elements. Throws if there are too many. */
   list(): EnumeratedSet;
   describe(): string;
-  /** For a set that may be infinite. By default, the elements are listed and counted. */
-  size?(): number;
+  /** For a set that may be infinite. If it is undefined, the elements are listed and counted. */
+  size?(): number | undefined;
   /** Absent for a set that is not a combination of others. */
   readonly combines?: readonly [operator: 'UNION' | '\\cup' | '\\cap' | '\\', ...sets: TlaSet[]];
 }

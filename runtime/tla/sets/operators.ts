@@ -89,6 +89,8 @@ export function unionOfSets(a: Value, b: Value, at?: Site, onDemand = false): Tl
     combines: ['\\cup', s, t],
     has: (x, place) => s.has(x, place) || t.has(x, place),
     list: () => merged(enumerated(s, at), enumerated(t, at), at),
+    // An operand that is evaluated on demand may turn out to be infinite.
+    size: () => (s.size === Infinity || t.size === Infinity ? Infinity : undefined),
     describe: () => `(${s.toString()} \\cup ${t.toString()})`,
   });
 }

@@ -27,7 +27,8 @@ function answerOf(ask: () => unknown): string {
   try {
     return String(ask());
   } catch (error) {
-    return `failed: ${withoutIntervals((error as Error).message)}`;
+    // Each evaluation of a filter gives it a new number.
+    return `failed: ${withoutIntervals((error as Error).message).replace(/predicate \d+/g, 'predicate')}`;
   }
 }
 
