@@ -9,6 +9,7 @@ import type { Model } from './model/index.ts';
 import type { ParallelOptions, WorkerPool } from './parallel/index.ts';
 import { SpecProblem } from './prepare.ts';
 import type { PreparedModel } from './prepare.ts';
+import { exploreReduced } from './reduce.ts';
 import { archetypeNotes, checkedFormulas, propertyNotes } from './report/checked.ts';
 import { explain } from './report/explain.ts';
 import { qualifyVerdict, randomnessErrors, readsOfRegisters } from './report/limits-of-verdict.ts';
@@ -49,6 +50,8 @@ export interface CheckOptions {
   readonly traceExpressions?: readonly string[];
   /** Tries to shorten the counterexample. Useful after a depth-first search. */
   readonly minimize?: boolean;
+  /** Resets dead variables and merges independent steps, where no formula can tell. The counts then differ from TLC's. */
+  readonly reduce?: boolean;
   readonly keepGraph?: boolean;
   /** Receives each line that the spec prints. Default: the hook of `setOutputHook`. */
   readonly onPrint?: (line: string) => void;
@@ -114,24 +117,28 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
   if (draws.length > 0) throw new SpecProblem(draws);
   const expressions = traceExpressions(model, config, options.traceExpressions ?? []);
   const order = options.order ?? 'breadth-first';
-  const { finding, outcome, graph, notes, workers, hasSeenCycles } = await explored(model, {
-    order,
-    maximumDepth: options.maximumDepth,
-    spill: options.spill,
-    workers: threads,
-    recipe,
-    workerSpill: options.workerSpill,
-    pool: options.pool ?? options.crew,
-    keepGraph: options.keepGraph ?? false,
-    signal: options.signal,
-    guard: options.guard,
-    onProgress: options.onProgress,
-    checkpoint: options.checkpoint && {
-      identity: prepared.identity,
-      inputs: prepared.inputs,
-      ...options.checkpoint,
+  const { finding, outcome, graph, notes, workers, hasSeenCycles, isReduced } = await explored(
+    model,
+    options.reduce === true,
+    {
+      order,
+      maximumDepth: options.maximumDepth,
+      spill: options.spill,
+      workers: threads,
+      recipe,
+      workerSpill: options.workerSpill,
+      pool: options.pool ?? options.crew,
+      keepGraph: options.keepGraph ?? false,
+      signal: options.signal,
+      guard: options.guard,
+      onProgress: options.onProgress,
+      checkpoint: options.checkpoint && {
+        identity: prepared.identity,
+        inputs: prepared.inputs,
+        ...options.checkpoint,
+      },
     },
-  });
+  );
   model.profiler?.enter(Phase.report);
   const limited = qualifyVerdict(model, finding, outcome.statistics);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
@@ -156,15 +163,16 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
       ...(options.minimize === true ? minimizeNotes(model, shown) : []),
     ],
     workers,
+    isReduced,
     seconds: (performance.now() - begin) / 1000,
   };
   return { report: withRestarts(model, { ...report, explanation: explain(prepared, report) }), graph };
 }
 
 /** Explores the model. Throws SpecProblem if a counterexample cannot be rebuilt because steps read TLC registers. */
-async function explored(model: Model, options: ExploreOptions): Promise<Exploration> {
+async function explored(model: Model, reduces: boolean, options: ExploreOptions): Promise<Exploration> {
   try {
-    return await explore(model, options);
+    return await (reduces ? exploreReduced : explore)(model, options);
   } catch (error) {
     const reads = error instanceof NondeterministicModel ? readsOfRegisters(model) : [];
     if (error instanceof NondeterministicModel && reads.length > 0)

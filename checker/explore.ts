@@ -65,6 +65,8 @@ export interface Exploration {
   readonly notes: readonly string[];
   /** True if the temporal properties were tested on at least one behaviour. */
   readonly hasSeenCycles: boolean;
+  /** Present if a reduction was asked for. */
+  readonly isReduced?: boolean;
 }
 
 /** Explores the states, then checks the temporal properties on the state graph. */
@@ -131,12 +133,12 @@ function whyOneThread(model: Model, options: ExploreOptions): string | undefined
     : undefined;
 }
 
-function supervisionOf({ signal, guard, onProgress }: ExploreOptions): Supervision {
+function supervisionOf({ ledger }: Model, { signal, guard, onProgress }: ExploreOptions): Supervision {
   return {
     now: () => performance.now(),
     pause,
     guard,
-    stopIsRequested: () => signal?.aborted === true,
+    stopIsRequested: () => signal?.aborted === true || ledger?.isContradicted === true,
     ...(onProgress === undefined ? {} : { onProgress }),
   };
 }
@@ -186,7 +188,7 @@ async function searchByThreads(
       ...(pool === undefined ? {} : { pool }),
       ...(checkpoint === undefined ? {} : { checkpoint }),
     },
-    supervisionOf(options),
+    supervisionOf(model, options),
   );
 }
 
@@ -205,7 +207,7 @@ async function searchAlone(
   if (checkpoint?.resumed !== undefined)
     search.resume(checkpoint.resumed, checkpoint.identity, checkpoint.inputs);
   supplyStatistics(model, figuresDuring(search, order));
-  const outcome = await supervise(search, supervisionOf(options), {
+  const outcome = await supervise(search, supervisionOf(model, options), {
     intervalSeconds: checkpoint?.intervalSeconds,
     save: async () => checkpoint?.save?.(search.save(checkpoint.identity, checkpoint.inputs), true),
   });
@@ -250,7 +252,7 @@ async function checkTemporal(
   let result: LivenessResult | undefined;
   try {
     const work = checkProperties(checkedFor(model, temporal), graph, { isIncomplete, watchMemory });
-    result = await supervised(work, supervisionOf(options));
+    result = await supervised(work, supervisionOf(model, options));
   } catch (error) {
     if (shortage === undefined) throw error;
   }

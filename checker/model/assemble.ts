@@ -93,7 +93,7 @@ export function assemble(
   );
 }
 
-function newModel(parts: ModelParts): ExecutableModel {
+export function newModel(parts: ModelParts): ExecutableModel {
   return parts.profiler === undefined ? new ExecutableModel(parts) : new ProfiledModel(parts, parts.profiler);
 }
 

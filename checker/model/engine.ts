@@ -4,7 +4,7 @@ import type { Value } from '../../runtime/tla/index.ts';
 import type { Recorder } from './machine/choice-recorder.ts';
 import { CrashSteps } from './machine/crash-steps.ts';
 import { Evaluator } from './machine/evaluator.ts';
-import type { Machine } from './machine/machine.ts';
+import type { Machine, MachineSpec } from './machine/machine.ts';
 import { OwnSteps } from './machine/own-steps.ts';
 import type { Stepping } from './machine/section-runner.ts';
 import { sizeOf } from './machine/section-runner.ts';
@@ -28,6 +28,7 @@ import {
   RowRunner,
   splitKeys,
 } from './rows/index.ts';
+import type { StepObservation } from './rows/remembered-steps.ts';
 import { Heap } from './words/heap.ts';
 
 /** The generated code, which works on values. */
@@ -49,6 +50,8 @@ interface RowEngine {
   namedSteps(): NamedSteps;
   stepsNamed(name: string, self: Value | undefined): StepSet;
   formula(index: number, bound: readonly Value[]): RowFormula;
+  /** For trying steps while others are under way. It is made on first use, and prints nothing. */
+  readonly trialObserver: StepObservation['observer'];
 }
 
 export type Engine = ValueEngine & RowEngine;
@@ -76,6 +79,7 @@ function rowEngineOf(
 ): RowEngine {
   const { layout, sections, purity, profiler } = parts;
   const { places, procSet } = parts.population;
+  const { constants, runtime } = parts.spec;
   const { packs = true, remembers = true, splits = true, heap } = parts.tuning;
   const keys = splits ? splitKeys(layout, sections, parts.transitions, places, stepping) : new Map();
   const rows = new RowLayout(sizeOf(layout, places), keys, new Heap(heap));
@@ -95,10 +99,11 @@ function rowEngineOf(
     ? new PackedCompiler(parts, machine, rows, stepping.steps, instances, { steps: namedSteps, stepsNamed })
     : undefined;
   const observedProgram = once(parts.loadAgain);
-  const observedMachine = (): ObservedMachine => {
-    const observed = new ObservedMachine(parts.spec, oracle, rows);
+  const observedMachine = (spec: MachineSpec = parts.spec): ObservedMachine => {
+    const observed = new ObservedMachine(spec, oracle, rows);
     observed.populate(places, procSet);
     observed.memo = machine.memo;
+    observed.onTouch = machine.onTouch;
     return observed;
   };
   const labels = sections.map(({ section }) => section.label);
@@ -107,15 +112,17 @@ function rowEngineOf(
     step < stepping.steps.length &&
     purity.ofStep(instances?.[step]?.index) &&
     stepping.mayMeetBound?.(step) !== true;
-  const runnerOf = (onValues: Stepping, profiler?: ModelParts['profiler']): RowRunner => {
-    const observer = once(() => {
-      const observed = observedMachine();
+  const observerOf = (spec?: MachineSpec): StepObservation['observer'] =>
+    once(() => {
+      const observed = observedMachine(spec);
       const runner =
         instances === undefined
           ? new ObservedSections(observed, observedProgram(), layout, sections, places)
           : new ObservedTransitions(observed, observedProgram(), instances);
       return { machine: observed, runner };
     });
+  const runnerOf = (onValues: Stepping, profiler?: ModelParts['profiler']): RowRunner => {
+    const observer = observerOf();
     const ofRunner = [rows, onValues, packed, { profiler, isPure, observer }, labels] as const;
     return profiler ? new ProfiledRunner(profiler, ...ofRunner) : new RowRunner(...ofRunner);
   };
@@ -136,6 +143,7 @@ function rowEngineOf(
       const ofFormula = [rows.heap, packed, formulas, formulas.add(index, bound)] as const;
       return profiler ? new ProfiledFormula(profiler, index, ...ofFormula) : new RowFormula(...ofFormula);
     },
+    trialObserver: observerOf({ layout, constants, runtime: { ...runtime, printValue: () => undefined } }),
   };
 }
 

@@ -14,6 +14,7 @@ import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
 import { sameStates } from './machine/step-oracle.ts';
+import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
 import type { LoweredModel, ModelParts } from './model-parts.ts';
@@ -84,12 +85,14 @@ export class ExecutableModel implements Model {
   readonly engine: Engine;
   readonly crashes: CrashSteps | undefined;
   readonly unsentIn: Model['unsentIn'];
-  private readonly parts: ModelParts;
+  readonly parts: ModelParts;
+  /** The permutations of the SYMMETRY, without the identity. */
+  readonly images: readonly SymmetricImage[];
   private readonly predicates: Predicates;
   private readonly initialFilters: readonly Test[];
   private readonly stepFilters: readonly Test[];
   /** By step: true if the specification allows it. Undefined if it allows all. */
-  private readonly allowed: readonly boolean[] | undefined;
+  readonly allowed: readonly boolean[] | undefined;
   private readonly actions: readonly OwnAction[];
   private readonly view: RowFormula | undefined;
   private readonly symmetry: RowSymmetry | undefined;
@@ -171,7 +174,8 @@ export class ExecutableModel implements Model {
     this.view = plan.view && engine.formula(plan.view.index, []);
     this.hasView = this.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
-    this.symmetry = this.hasSymmetry ? this.newSymmetry() : undefined;
+    this.images = this.symmetricImages();
+    this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, this.images) : undefined;
   }
 
   private awaitedCrashesCome(): readonly Formula[] {
@@ -188,12 +192,12 @@ export class ExecutableModel implements Model {
     return this.engine.evaluator.evaluate(index, [], []);
   }
 
-  private newSymmetry(): RowSymmetry {
+  private symmetricImages(): readonly SymmetricImage[] {
     const { layout, population, plan } = this.parts;
     const sets = plan.symmetry.map(({ index, span }) => ({ span, value: this.constant(index) }));
     const images = symmetricImages(sets, layout, population.places, this.slots.length);
     this.crashes?.requireSymmetry(images);
-    return new RowSymmetry(this.engine.rows, images);
+    return images;
   }
 
   isAboutState(): boolean {

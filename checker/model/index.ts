@@ -5,7 +5,9 @@ export type {
   Alternative,
   Fault,
   Fingerprint,
+  MergeListener,
   Model,
+  SearchLedger,
   ModelProcess,
   ModelStep,
   Possibility,
@@ -45,6 +47,8 @@ export type { Activity, ProfileMemory, SlowCause, SlowReason } from './profiler.
 export { partsOf } from './plan/names.ts';
 export { optionSpan } from './plan/restart-plan.ts';
 export { listenToWarnings } from './plan/warnings.ts';
+export { reductionOf } from './reduction/index.ts';
+export type { Move, Reduction } from './reduction/index.ts';
 export { collectorOf } from './model.ts';
 export { fromPortable, toPortable } from './handover.ts';
 export type { PortableModel } from './handover.ts';

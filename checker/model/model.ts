@@ -117,6 +117,19 @@ export interface Postcondition {
 /** Receives a successor. `next` is the model's own scratch array: valid during the call only, to be copied if kept. */
 export type SuccessorSink = (next: State, step: number) => void;
 
+/** Receives a step that a reduced model has merged into the one before it. */
+export type MergeListener = (step: number) => void;
+
+/** What a reduced model learns during a search. */
+export interface SearchLedger {
+  /** Shared with the models of other threads. */
+  readonly memory: SharedArrayBuffer;
+  /** True if a reduction was unsound, so that the search must start again. */
+  readonly isContradicted: boolean;
+  saved(): readonly number[];
+  resume(saved: readonly number[]): void;
+}
+
 /** States in transit to an equal model in another thread. It survives structured cloning. */
 export interface StateMessage {
   readonly words: Int32Array<ArrayBuffer>;
@@ -206,6 +219,9 @@ export interface Model {
   /** The most crashes in one behaviour, if restarts are explored. */
   readonly mostRestarts?: number | undefined;
 
+  /** Only a reduced model has one. */
+  readonly ledger?: SearchLedger | undefined;
+
   /** The uses of randomness, registers, printing and search statistics. */
   readonly impurities?: ModelImpurities | undefined;
   /** The registers, files and output of those uses. */
@@ -223,12 +239,12 @@ export interface Model {
    * Visits every initial state, possibly more than once. The array is scratch. Random initial values use `draw`, which
    * returns numbers in [0, 1). Without it, each call visits the same states.
    */
-  initialStates(visit: (state: State) => void, draw?: () => number): void;
+  initialStates(visit: (state: State) => void, draw?: () => number, onMerged?: MergeListener): void;
   /**
    * Passes every successor to `sink`, possibly more than once. The stuttering of a terminated algorithm is left out.
    * Throws StepFailure if an evaluation or assertion fails.
    */
-  successors(state: State, sink: SuccessorSink): void;
+  successors(state: State, sink: SuccessorSink, onMerged?: MergeListener): void;
   /** The successors by one step only. */
   successorsOf(state: State, step: number, sink: SuccessorSink): void;
   /** Every process is at Done: stuttering here is termination, not deadlock. */

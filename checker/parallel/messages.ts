@@ -11,6 +11,8 @@ export interface WorkerTask {
   readonly worker: number;
   readonly control: ControlMemory;
   readonly visited: FingerprintMemory;
+  /** Present if the model is to be reduced. */
+  readonly ledger?: SharedArrayBuffer | undefined;
   readonly maximumDepth: number;
   readonly recordsGraph: boolean;
   /** The first free state id. Lower ids belong to the resumed checkpoint. */

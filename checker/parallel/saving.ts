@@ -22,6 +22,7 @@ export interface StoppedSearch {
   readonly identity: string;
   readonly inputs?: InputDigests | undefined;
   readonly mode: string;
+  readonly ledger?: CheckpointHead['ledger'];
   readonly hasGraph?: boolean;
   readonly level: number;
   readonly numbering: Numbering;
@@ -78,7 +79,7 @@ export async function* edgesOf(
 }
 
 function headOf(
-  { identity, inputs, mode, level }: StoppedSearch,
+  { identity, inputs, mode, ledger, level }: StoppedSearch,
   members: readonly Member[],
 ): CheckpointHead {
   const counters = new Counters(members[0]?.counters.taken.length ?? 0);
@@ -87,6 +88,7 @@ function headOf(
     identity,
     inputs,
     mode,
+    ledger,
     depth: level,
     leftInLevel: members.reduce((sum, { leftInLevel }) => sum + leftInLevel, 0),
     wasCut: members.some(({ wasCut }) => wasCut),

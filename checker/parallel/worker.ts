@@ -2,7 +2,7 @@ import { getHeapStatistics } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { setHeapLimit, setOutputHook } from '../../runtime/tla/index.ts';
 import type { Model } from '../model/index.ts';
-import { Phase, during, listenToWarnings } from '../model/index.ts';
+import { Phase, during, listenToWarnings, reductionOf } from '../model/index.ts';
 import { isAllocationFailure, watched } from '../search/index.ts';
 import { Control } from './control.ts';
 import { MemoryGuard } from './memory-guard.ts';
@@ -95,7 +95,10 @@ async function main({ task, recipe }: TaskMessage): Promise<void> {
     say({ kind: 'warned', message, at });
   });
   try {
-    work(await modelOf(recipe), task, new Control(task.control, task.worker));
+    const whole = await modelOf(recipe);
+    const reduction = task.ledger && reductionOf(whole, task.ledger);
+    if (typeof reduction === 'string') throw new Error(`a worker could not reduce the model: ${reduction}`);
+    work(reduction?.model ?? whole, task, new Control(task.control, task.worker));
   } catch (error) {
     // No other worker waits for one that never joined, so the failure message is enough.
     say(failureOf(error));

@@ -71,6 +71,8 @@ export interface CheckReport extends Finding {
   readonly notes: readonly string[];
   readonly seconds: number;
   readonly workers: number;
+  /** Present if a reduction was asked for. True if the counts are those of a reduced search. */
+  readonly isReduced?: boolean | undefined;
   /** Simulations only. */
   readonly seed: number | undefined;
   /** Details of the violation in the last state of the trace, if there are any. */
@@ -97,6 +99,8 @@ export interface JsonReport {
   readonly traceLength: number | null;
   readonly seconds: number;
   readonly workers: number;
+  /** Present with `--reduce`. True if the counts are those of a reduced search. */
+  readonly reduced?: boolean;
   readonly seed: number | null;
   /** Simulations only. */
   readonly walks: number | null;
@@ -134,6 +138,7 @@ export function reportToJson(report: CheckReport): JsonReport {
     traceLength: path?.states.length ?? null,
     seconds: Number(report.seconds.toFixed(3)),
     workers: report.workers,
+    ...(report.isReduced === undefined ? {} : { reduced: report.isReduced }),
     seed: report.seed ?? null,
     walks: report.walks?.count ?? null,
     notes: report.notes,

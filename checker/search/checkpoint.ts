@@ -75,6 +75,8 @@ export interface CheckpointHead {
   readonly inputs?: InputDigests | undefined;
   /** The options that change which states are visited, or how they are kept. */
   readonly mode: string;
+  /** Present if the search is reduced. */
+  readonly ledger?: readonly number[] | undefined;
   readonly depth: number;
   readonly leftInLevel: number;
   readonly wasCut: boolean;
@@ -158,7 +160,7 @@ export function readHead(
   pieces: Iterator<Uint8Array>,
   identity: string,
   mode: string,
-  { hasSymmetry }: Pick<Model, 'hasSymmetry'>,
+  { hasSymmetry, ledger }: Pick<Model, 'hasSymmetry' | 'ledger'>,
   inputs?: CheckpointInputs,
 ): CheckpointHead {
   const head = headOf(nextPiece(pieces));
@@ -167,7 +169,10 @@ export function readHead(
   if (head.identity !== identity)
     throw new CheckpointMismatch('the specification or its configuration was changed');
   if (head.mode !== mode) throw new CheckpointMismatch(`it is of a search ${head.mode}, this one is ${mode}`);
+  if ((head.ledger === undefined) !== (ledger === undefined))
+    throw new CheckpointMismatch(`it is of a search ${ledger === undefined ? 'with' : 'without'} --reduce`);
   inputs?.resume(head.inputs);
+  ledger?.resume(head.ledger ?? []);
   return head;
 }
 

@@ -1,5 +1,12 @@
 import { TlaAssertionError, TlaEvaluationError } from '../../runtime/tla/index.ts';
-import type { ActionPredicate, Model, Possibility, State, SuccessorSink } from '../model/index.ts';
+import type {
+  ActionPredicate,
+  MergeListener,
+  Model,
+  Possibility,
+  State,
+  SuccessorSink,
+} from '../model/index.ts';
 import { awaitsCrash } from '../model/index.ts';
 import { StepFailure, ownStepCount } from '../model/model.ts';
 import type { Ancestry, NumberList } from './ancestry.ts';
@@ -106,6 +113,11 @@ export class Explorer {
     this.#evaluating = name;
   };
 
+  readonly #onMerged: MergeListener = (step) => {
+    this.counters.generated++;
+    (this.counters.taken[step] as number) += 1;
+  };
+
   constructor(model: Model, parts: ExplorerParts) {
     this.#model = model;
     this.#parts = parts;
@@ -129,9 +141,10 @@ export class Explorer {
     this.#id = NO_PARENT;
     this.#ordinal = 0;
     try {
-      this.#model.initialStates((state) => {
+      const visit = (state: State): void => {
         if (this.finding === undefined) this.#visitInitial(state);
-      });
+      };
+      this.#model.initialStates(visit, undefined, this.#onMerged);
     } catch (error) {
       this.#fail(error, undefined, undefined);
     }
@@ -147,7 +160,7 @@ export class Explorer {
     this.#faults = 0;
     const graph = this.#parts.graph;
     try {
-      this.#model.successors(state, this.#sink);
+      this.#model.successors(state, this.#sink, this.#onMerged);
     } catch (error) {
       if (this.finding === undefined) this.#failStep(error);
     }

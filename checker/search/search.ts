@@ -165,6 +165,7 @@ export class Search {
       identity,
       inputs: inputs?.saved(),
       mode: this.#mode,
+      ledger: this.model.ledger?.saved(),
       depth: this.#depth,
       leftInLevel: this.#leftInLevel,
       wasCut: this.#wasCut,

@@ -19,6 +19,7 @@ export {
   modelSections,
   parameterVariables,
   programCounter,
+  ownVariable,
   slotOf,
   variablesBeside,
 } from './model/layout.ts';

@@ -13,6 +13,7 @@ import {
   preparedEntry,
   reported,
 } from './oracle-entries.ts';
+import { expectReplay } from './reduction/compare.ts';
 
 /** `make oracle-orders` adds the large specs, two workers on every spec, and full checks in every order. */
 const isLong = process.env['ORACLE'] === 'all';
@@ -34,6 +35,13 @@ describe('the oracle', () => {
   it.each(named)('a depth-first search matches TLC: %s', (_, entry) => {
     const outcome = search(modelOfEntry(entry).model, { order: 'depth-first' });
     expect(foundBy(entry, outcome, false)).toEqual(expectedOf(entry, false));
+  });
+
+  it.each(named)("a reduced check has TLC's verdict, and a trace that replays: %s", async (_, entry) => {
+    const prepared = preparedEntry(entry);
+    const { report } = await checkModel(prepared, { reduce: true });
+    expect([report.result, report.violated]).toEqual([entry.result, entry.violated]);
+    if (report.isReduced === true) expectReplay(prepared, report);
   });
 
   it.each(withWorkers)(

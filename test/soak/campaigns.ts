@@ -52,6 +52,7 @@ const named: readonly Campaign[] = [
     ],
   },
   { name: 'random-specs', files: ['test/checker/model/packed/random-specs.long.ts'], count: 20 },
+  { name: 'random-reductions', files: ['test/checker/reduction/random.long.ts'], count: 300 },
   { name: 'random-expressions', files: ['test/naive/random.long.ts'], count: 500 },
   { name: 'random-liveness', files: ['test/checker/liveness/random.long.ts'] },
   { name: 'random-logs', files: ['test/checker/conformance/search/search.test.ts'], count: 2000 },

@@ -90,6 +90,8 @@ export class Machine {
         isWrite: boolean,
       ) => ((value: Value) => void) | undefined)
     | undefined;
+  /** Called when the process whose slots start at `base` reads or writes a slot, or an element, through a reference. */
+  onTouch: ((base: number, slot: number, key: Value | undefined) => void) | undefined;
   /** Called when a section blocks, with the values that the condition reads. */
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */

@@ -71,23 +71,27 @@ export class SlotTarget implements Target {
   }
 
   get(machine: Machine): Value {
+    machine.onTouch?.(machine.base, this.slot, undefined);
     return machine.next[this.slot] as Value;
   }
 
   set(machine: Machine, value: Value): void {
+    machine.onTouch?.(machine.base, this.slot, undefined);
     machine.next[this.slot] = value;
   }
 
   getAt(machine: Machine, indices: readonly Value[]): Value {
     const [first] = indices;
     if (first === undefined) return this.get(machine);
+    machine.onTouch?.(machine.base, this.slot, first);
     const part = machine.part(this.slot, first);
     return indices.length === 1 ? part : valueAt(part, indices.slice(1));
   }
 
   setAt(machine: Machine, indices: readonly Value[], value: Value, site?: Site): void {
-    if (indices.length === 0) this.set(machine, value);
-    else machine.setPath(this.slot, indices, value, site);
+    if (indices.length === 0) return this.set(machine, value);
+    machine.onTouch?.(machine.base, this.slot, indices[0]);
+    machine.setPath(this.slot, indices, value, site);
   }
 }
 

@@ -20,7 +20,7 @@ export type ReadVariables = ReadonlySet<string> | undefined;
 /** Finds the variables that expressions read, looking through definitions. */
 export class Reads {
   private readonly layout: ModelLayout;
-  private readonly definitions: ReadonlyMap<DefinitionSymbol, CoreDefinition>;
+  readonly definitions: ReadonlyMap<DefinitionSymbol, CoreDefinition>;
 
   constructor(layout: ModelLayout, operators: readonly LoweredOperator[]) {
     this.layout = layout;
@@ -35,11 +35,17 @@ export class Reads {
     return this.of(core.kind === 'let' ? { ...core, body: subscript } : subscript);
   }
 
-  of(core: CoreArgument): ReadVariables {
+  /** If `instead` has a result for a node, those expressions are read in its place. */
+  of(core: CoreArgument, instead?: (node: CoreArgument) => readonly Core[] | undefined): ReadVariables {
     const read = new Set<string>();
     const seen = new Set<DefinitionSymbol>();
     const pending: CoreArgument[] = [core];
     for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+      const replacement = instead?.(next);
+      if (replacement !== undefined) {
+        pending.push(...replacement);
+        continue;
+      }
       if (!this.readBy(next, read)) return undefined;
       const used = definitionUsedBy(next);
       if (used !== undefined && !seen.has(used)) {
@@ -58,8 +64,8 @@ export class Reads {
       case 'name': {
         const { symbol } = node;
         if (symbol.kind === 'translation') return addTranslation(symbol.name, read);
-        if (symbol.kind === 'archetypeParameter' || symbol.kind === 'self') return false;
-        if (symbol.kind !== 'variable') return true;
+        if (symbol.kind === 'self') return false;
+        if (symbol.kind !== 'variable' && symbol.kind !== 'archetypeParameter') return true;
         const variable = this.layout.bySymbol.get(symbol);
         if (variable !== undefined) read.add(variable.name);
         return variable !== undefined;
@@ -76,7 +82,6 @@ export class Reads {
       case 'temporary':
       case 'special':
       case 'nestedRead':
-      case 'unbounded':
       case 'fairness':
         return false;
       default:

@@ -78,6 +78,14 @@ export class RowLayout {
     return index < 0 ? -1 : this.firstPart(slot) + 1 + index;
   }
 
+  /** The part for the element at `key`. Without a key or such a part, all parts of the slot. */
+  partsAt(slot: number, key: Value | undefined): readonly number[] {
+    const part = key === undefined ? -1 : this.partAt(slot, key);
+    return part < 0
+      ? Array.from({ length: this.partCount(slot) }, (_, index) => this.firstPart(slot) + index)
+      : [part];
+  }
+
   /** True if this row stores the slot by its elements. */
   isSplitIn(row: Row, slot: number): boolean {
     return row[this.firstPart(slot)] === ABSENT;

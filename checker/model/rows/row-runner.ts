@@ -119,6 +119,11 @@ export class RowRunner {
     out.give();
   }
 
+  /** The step at the label of a process. Negative if there is none. */
+  stepAt(process: number, row: Row): number {
+    return stepAt(this.pcs[process] as ProgramCounter, row);
+  }
+
   isTerminated(row: Row): boolean {
     return this.pcs.every(({ part }) => row[part] === this.done);
   }

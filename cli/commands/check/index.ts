@@ -16,6 +16,7 @@ import { distributedOf, withTlcOptions } from './tlc/options.ts';
 interface CheckArguments extends ModelArguments, TlcArguments {
   readonly workers: string;
   readonly 'depth-first': boolean;
+  readonly reduce: boolean;
   readonly depth: number | undefined;
   readonly optimize: boolean;
   readonly profile: boolean;
@@ -44,6 +45,7 @@ export const checkCommand: Command<CheckArguments> = {
         .option('workers', workersOption)
         .option('depth', numberOption('Limit behaviours to this many states'))
         .option('depth-first', flag('Search depth-first; traces may not be the shortest'))
+        .option('reduce', flag("Explore fewer states, with the same verdict; the counts differ from TLC's"))
         .option(
           'memory',
           textOption(
@@ -64,6 +66,7 @@ export const checkCommand: Command<CheckArguments> = {
             'workers',
             'depth',
             'depth-first',
+            'reduce',
             'memory',
             'checkpoint',
             'checkpoint-every',
@@ -115,8 +118,9 @@ async function run(args: ArgumentsCamelCase<CheckArguments>, terminal: Terminal)
     throw new UsageError('--checkpoint-every needs --checkpoint FILE');
   if (args.replay !== undefined && (args.initCfg || args.engine === 'tlc'))
     throw new UsageError('--replay cannot be combined with --init-cfg or --engine tlc');
-  if (args.profile && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
-    throw new UsageError('--profile cannot be combined with --replay, --init-cfg or --engine tlc');
+  for (const option of ['profile', 'reduce'] as const)
+    if (args[option] && (args.replay !== undefined || args.initCfg || args.engine === 'tlc'))
+      throw new UsageError(`--${option} cannot be combined with --replay, --init-cfg or --engine tlc`);
   if (args.restarts !== undefined && args.engine === 'tlc')
     throw new UsageError('TLC cannot explore --restarts. Leave out --engine tlc.');
   if (args.watch && (args.initCfg || args.checkpoint !== undefined || args.resume !== undefined))

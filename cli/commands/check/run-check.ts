@@ -45,6 +45,7 @@ import { agreementsWith } from './tlc/trace.ts';
 export interface CheckRequest extends ModelRequest {
   readonly workers: number;
   readonly depthFirst: boolean;
+  readonly reduce: boolean;
   readonly depth: number | undefined;
   /** In bytes. */
   readonly memory: number | undefined;
@@ -71,7 +72,9 @@ async function checkAsAsked(run: ModelRun, request: CheckRequest, terminal: Term
   if (dump !== undefined) refuseOutput(pathOf(dumpName(request), terminal), dumpName(request));
   const texts = textsOf(request, terminal);
   const pool =
-    mayUseThreads(request) && hasSpareProcessors() ? startWorkers(texts, request.workers) : undefined;
+    mayUseThreads(request) && !request.reduce && hasSpareProcessors()
+      ? startWorkers(texts, request.workers)
+      : undefined;
   try {
     return await checkTexts(run, texts, { ...request, pool }, terminal);
   } finally {
@@ -136,6 +139,7 @@ async function search(
         workerSpill,
         traceExpressions: request.traceExpr,
         minimize: request.minimize,
+        reduce: request.reduce,
         keepGraph: request.dump !== undefined,
         ...stop,
         onProgress: (state) => {
