@@ -162,7 +162,8 @@ describe(`with seed ${seed}`, () => {
     expect(report).toMatchObject({ result: 'ok', distinct: entry.distinct });
   });
 
-  // A cut can also leave a valid module, as in `CONSTANTS Nod`. Each lost name is then an error of its own.
+  // A cut can also leave a valid module, as in `CONSTANTS Nod`. Each lost name is then an error of its own, and so is
+  // each binding of the shortened name.
   it.for(entries)(
     'cutting any line of $spec throws nothing, and gives at most three errors, or one for each lost name',
     (entry) => {
@@ -186,7 +187,10 @@ describe(`with seed ${seed}`, () => {
         const lost = new Set(
           errors.filter(({ code }) => isValid && code === 'MP201').map(({ message }) => message),
         );
-        expect.soft(errors.length - Math.max(0, lost.size - 1), place).toBeLessThanOrEqual(3);
+        const clashes = errors.filter(({ code }) => isValid && code === 'MP203').length;
+        expect
+          .soft(errors.length - Math.max(0, lost.size - 1) - Math.max(0, clashes - 1), place)
+          .toBeLessThanOrEqual(3);
         for (const feature of ['definition', 'hover', 'completions', 'references', 'outline'] as const)
           service[feature](uri, position);
         try {
