@@ -9,7 +9,8 @@ import { systems } from './mutants/files.ts';
 //
 //   check-models.ts models | walks | mutants [system]
 //
-// A check that catches a mutant must pass on the original spec, up to the same depth.
+// A check that catches a mutant must pass on the original spec, up to the same depth. With `--reduce`, it must
+// catch the mutant too.
 
 interface Row {
   readonly what: string;
@@ -104,7 +105,10 @@ for (const { what, args, isExpected, withoutDefect } of rows) {
   const found = violated === null ? result : `${result} ${violated}`;
   const control = withoutDefect === undefined ? undefined : await reportOf(withoutDefect(traceLength ?? 1));
   const isSound = control === undefined || control.result === 'ok' || control.result === 'incomplete';
-  const isRight = isExpected(report) && isSound;
+  const reduced = kind === 'mutants' ? await reportOf([...args, '--reduce']) : report;
+  const isRight = isExpected(report) && isExpected(reduced) && isSound;
+  if (reduced.result !== result || reduced.violated !== violated)
+    console.log(`${what}: --reduce gives ${reduced.result} ${reduced.violated ?? ''}`);
   const states = kind === 'walks' || distinct === 0 ? `${generated} visited` : `${distinct} distinct`;
   const length = traceLength === null ? '' : `, trace of ${traceLength}`;
   if (!isSound) console.log(`${what}: the spec without the defect gives ${control.result} as well`);

@@ -47,7 +47,8 @@ export class CrashParts {
   private addFrame(process: number): void {
     const { layout, population, restarts } = this.model.parts;
     const { declaration, base } = population.places[process] as ProcessPlace;
-    const { body } = layout.declarations[declaration] as ModelDeclaration;
+    const declared = layout.declarations[declaration] as ModelDeclaration;
+    const { body } = declared;
     const symbols = [
       ...layout.procedures.flatMap(({ params }) => params),
       ...[body, ...layout.procedures].flatMap(({ variables }) => variables.map(({ symbol }) => symbol)),
@@ -58,6 +59,7 @@ export class CrashParts {
       process,
       new Set(frame.flatMap((variable) => (variable ? rows.partsAt(slotOf(variable, base), undefined) : []))),
     );
+    this.use(this.mentions.inArguments(declared));
     for (const each of [body, ...layout.procedures])
       this.use(this.mentions.inInitialValues(each).filter(({ way }) => way === 'any'));
     // An initial value may read through a reference, and its mapping macro may write.

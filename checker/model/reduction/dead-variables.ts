@@ -44,11 +44,10 @@ function ownersOf(
   const globals = new Set(layout.globals.map(({ symbol }) => variableOf(symbol)));
   for (const body of bodiesOf(layout)) {
     const isProcedure = layout.procedures.includes(body);
-    // A restart keeps the parameters of an archetype, and may read them again.
-    const params = isProcedure ? body.params.filter(({ ref }) => !ref).map(variableOf) : [];
+    const params = body.params.filter(({ ref }) => !ref).map(variableOf);
     for (const variable of [...params, ...body.variables.map(({ symbol }) => variableOf(symbol))])
       owners.set(variable, body);
-    // A call sets the parameters before it evaluates the initial values.
+    // A call or a restart sets the parameters before it evaluates the initial values.
     if (isProcedure || restarts !== undefined)
       for (const { variable } of mentions.inInitialValues(body))
         if (!params.includes(variable)) shared.push(variable);
@@ -65,6 +64,9 @@ function ownersOf(
   for (const { instance } of layout.declarations)
     for (const argument of instance?.args ?? [])
       if (argument.kind === 'variable') shared.push(variableOf(argument.variable));
+  if (restarts !== undefined)
+    for (const { variable } of layout.declarations.flatMap((each) => mentions.inArguments(each)))
+      shared.push(variable);
   // Calls save the variables of procedures on the stack.
   const isStackRead = layout.stack !== undefined && shared.includes(layout.stack);
   for (const [variable, body] of owners)

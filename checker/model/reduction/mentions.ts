@@ -4,6 +4,7 @@ import type {
   CoreArgument,
   LoweredArchetype,
   LoweredMappingMacro,
+  ModelDeclaration,
   ModelLayout,
   ModelVariable,
   Step,
@@ -49,6 +50,13 @@ export class Mentions {
   inInitialValues(body: LoweredArchetype): readonly Mention[] {
     const initials = [...body.paramInitials, ...body.variables.map(({ initial }) => initial)];
     return initials.flatMap((initial) => (initial === undefined ? [] : this.in(initial.value, body)));
+  }
+
+  /** A restart evaluates these again. */
+  inArguments({ instance }: ModelDeclaration): readonly Mention[] {
+    return (instance?.args ?? []).flatMap((each) =>
+      each.kind === 'value' ? this.in(each.value, undefined) : [],
+    );
   }
 
   /** Only a definition that the configuration or the macro's name brings in can have any. */

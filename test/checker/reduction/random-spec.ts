@@ -131,7 +131,7 @@ Symmetry == Permutations(Ids)
     const mapping = this.pick(['', '', 'mapping @1 via Flip', 'mapping @3[_] via Guarded']);
     return {
       definition: `archetype A${number}(ref x, ref y, ref own[_], ref box, given) ${this.variables(number)} {\n${steps}\n}`,
-      process: `process (${this.header(number)}) == instance A${number}(ref ${this.pick(['g', 'k'])}, ref h, ref f[_], ref q, 1) mapping @4 via Queue ${mapping};`,
+      process: `process (${this.header(number)}) == instance A${number}(ref ${this.pick(['g', 'k'])}, ref h, ref f[_], ref q, ${this.pick(['1', '1', 'k'])}) mapping @4 via Queue ${mapping};`,
     };
   }
 

@@ -282,26 +282,26 @@ describe('merging', () => {
 
   it('merges no step that the specification leaves out', async () => {
     const body = 'process (P = 1) { a: skip; b: skip; c: assert FALSE; } process (Q = 2) { q: skip; }';
-    const { report } = await checkModel(
+    const checked = checkModel(
       prepared({
         spec: `---- MODULE Spec ----\nEXTENDS TLC\n(* --algorithm Spec { ${body} } *)\nSome == a \\/ c \\/ q\n====`,
         config: 'INIT Init NEXT Some CHECK_DEADLOCK FALSE',
       }),
       { reduce: true },
     );
-    expect([report.result, report.isReduced]).toEqual(['ok', true]);
+    await expect(checked).resolves.toMatchObject({ report: { result: 'ok', isReduced: true } });
   });
 
   it('counts the accesses that a SYMMETRY hides', async () => {
-    // Only one image of the first step is searched, so one process alone is seen to write the other's element.
-    const body = tla`variables f = [p \in Ids |-> 0], first = {};
-      archetype A(ref own[_], ref won) variables m = 0; {
-        a: if (won = {}) { won := {self}; goto w; } else { await Cardinality(won) = 1; };
-        r: m := own[self];
-        s: assert m = 1 \/ won # Ids; goto Done;
-        w: with (other \in Ids \ {self}) own[other] := 1;
-        z: won := Ids; }
-      process (P \in Ids) == instance A(ref f[_], ref first);`;
+    // The reader is `one` and the writer `two`, until the read leads to an image of a known state, where `one` writes.
+    const body = tla`variables f = [p \in Ids |-> 0], chosen = {}, open = FALSE;
+      archetype A(ref own[_], ref writer, ref isOpen) {
+        a: if (writer = {}) { either { writer := {self}; goto a; } or { writer := Ids \ {self}; }; }
+           else if (writer = {self}) { await isOpen; with (other \in Ids \ {self}) own[other] := 1; goto Done; }
+           else { isOpen := TRUE; goto Done; };
+        b: isOpen := TRUE;
+        c: assert own[self] = 0; }
+      process (P \in Ids) == instance A(ref f[_], ref chosen, ref open);`;
     expect(
       await resultOf({
         body,
@@ -366,10 +366,11 @@ describe('with restarts', () => {
     expect(await resultOf(given)).toBe('invariant');
   });
 
-  it('keeps a parameter that a restart reads again', async () => {
-    const body = `variables out = 0; archetype A(ref o, given) { a: o := o + given; b: skip; }
-      process (P = 1) == instance A(ref out, 1); process (Q = 2) { q: out := 0; }`;
-    expect(await resultOf({ body, inv: 'out # 2', restarts: 1 })).toBe('invariant');
+  it('lets a restart see each value of a global in the arguments of an instance', async () => {
+    const body = `variables out = 0, g = 0; archetype A(ref o, given) { a: o := given; b: await FALSE; }
+      process (P = 1) == instance A(ref out, g); process (Q = 2) { q: g := 1; r: g := 0; }`;
+    const config = 'CHECK_DEADLOCK FALSE';
+    expect(await resultOf({ body, inv: 'out # 1', restarts: 1, config })).toBe('invariant');
   });
 });
 

@@ -3,6 +3,7 @@ import { crdtMutants } from './crdt.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
+import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
 import { validatorMutants } from './validator.ts';
 
@@ -12,6 +13,7 @@ const areas = {
   kernel: kernelMutants,
   nested: nestedMutants,
   network: networkMutants,
+  reduction: reductionMutants,
   resources: resourcesMutants,
   validator: validatorMutants,
 };
