@@ -140,7 +140,7 @@ async function checked(prepared: PreparedModel, options: CheckOptions, threads: 
     },
   );
   model.profiler?.enter(Phase.report);
-  const limited = qualifyVerdict(model, finding, outcome.statistics);
+  const limited = qualifyVerdict(model, finding, outcome.statistics, isReduced);
   const judged = withPossible(model, limited.finding, outcome.statistics.reached);
   const figures = statisticsAfter(outcome, order, workers, (performance.now() - begin) / 1000);
   const shown =

@@ -33,9 +33,14 @@ export function qualifyVerdict(
   model: Model,
   finding: Finding,
   statistics: Counts,
+  isReduced = false,
 ): { readonly finding: Finding; readonly notes: readonly string[] } {
   if (finding.result !== 'ok' || model.variables.length === 0) return { finding, notes: [] };
-  const notes = [...registerNotes(model), ...stepNotes(model, statistics), ...claimNotes(model)];
+  const notes = [
+    ...registerNotes(model),
+    ...(isReduced ? [] : stepNotes(model, statistics)),
+    ...claimNotes(model),
+  ];
   const draws = model.impurities?.initialValues.filter(isDraw) ?? [];
   if (draws.length === 0) return { finding, notes };
   const message = `Nothing wrong was found with the values that were drawn at random: ${placesOf(draws)}`;

@@ -7,6 +7,8 @@ import type { Shortcuts } from './shortcuts.ts';
 
 /** After this many states in the shortcuts of one process, the rest are stored as they are. */
 const MOST_MERGED = 64;
+/** The shortcuts of all processes together are limited too, since each takes room on the stack. */
+const LONGEST_TRAIL = 512;
 const noChange: Outcome = { parts: [], words: [] };
 
 /** The successor with this index among those of a step. Step -1 stands for the initial states. */
@@ -30,11 +32,13 @@ export interface MergerTools {
   mayCrash(row: Row): boolean;
 }
 
-/** A state that has taken a shortcut. */
+/** A state among the shortcuts of one process. */
 interface Junction {
   readonly low: number;
   readonly high: number;
   isOnTrail: boolean;
+  /** True once the process has stayed here. */
+  isEnd: boolean;
 }
 
 /** Resets the dead variables of a state and takes its shortcuts. It changes the row in place, and then restores it. */
@@ -82,7 +86,8 @@ export class Merger {
     this.apply(row, (step < 0 ? tools.resetsWhenDone[process] : tools.resets[step]) as Outcome);
     const shortcut = step < 0 || tools.allowed?.[step] === false ? undefined : tools.shortcuts?.of(step, row);
     const isAllowed = shortcut !== undefined && (shortcut.survivesCrashes || !tools.mayCrash(row));
-    if (!isAllowed || !this.take(row, process, step, shortcut.outcomes, junctions ?? [])) {
+    const outcomes = isAllowed ? shortcut.outcomes : undefined;
+    if ((outcomes ?? junctions) === undefined || !this.take(row, process, step, outcomes, junctions ?? [])) {
       if (process === this.lastProcess) this.sink(row, this.step);
       else this.proceed(row, process + 1, noChange, undefined);
     }
@@ -94,20 +99,32 @@ export class Merger {
     row[size + 1] = high;
   }
 
-  /** Returns false if the process must stay here: the state closes a loop, or there have been too many. */
+  /**
+   * Takes the outcomes of a shortcut, unless the state has been dealt with. Returns false if the process must stay here:
+   * it has no shortcut, the state closes a loop, or there have been too many.
+   */
   private take(
     row: MutableRow,
     process: number,
     step: number,
-    outcomes: readonly Outcome[],
+    outcomes: readonly Outcome[] | undefined,
     junctions: Junction[],
   ): boolean {
     const { size } = this.tools.rows;
-    const here = { low: row[size] as number, high: row[size + 1] as number, isOnTrail: true };
-    const earlier = junctions.find(({ low, high }) => low === here.low && high === here.high);
-    if (earlier !== undefined) return !earlier.isOnTrail;
-    if (junctions.length === MOST_MERGED) return false;
-    junctions.push(here);
+    const earlier = junctions.find(({ low, high }) => low === row[size] && high === row[size + 1]);
+    if (earlier !== undefined && (earlier.isEnd || !earlier.isOnTrail)) return true;
+    const here = earlier ?? {
+      low: row[size] as number,
+      high: row[size + 1] as number,
+      isOnTrail: true,
+      isEnd: false,
+    };
+    const hasRoom = junctions.length < MOST_MERGED && this.trail.length < LONGEST_TRAIL;
+    if (earlier === undefined) junctions.push(here);
+    if (outcomes === undefined || earlier !== undefined || !hasRoom) {
+      here.isEnd = true;
+      return false;
+    }
     for (let ordinal = 0; ordinal < outcomes.length; ordinal += 1) {
       this.onMerged?.(step);
       this.trail.push({ step, ordinal });

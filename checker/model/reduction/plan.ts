@@ -28,10 +28,12 @@ export function planReduction(model: ExecutableModel): ReductionPlan | string {
   const { layout, spec } = parts;
   const { actions, stepFilters } = parts.plan.specification;
   if (layout.pc === undefined) return 'only the processes of PlusCal and Modular PlusCal can be reduced';
+  if (model.processes.length === 0) return 'there is no process';
   if (actions.length + stepFilters.length > 0)
     return "the specification adds to the algorithm's steps or restricts them, and so may read any variable";
   if (model.hasView) return 'the VIEW decides which states are equal';
   if (readsStatistics(model) || setsRegisters(model)) return 'TLCGet and TLCSet could see the difference';
+  if (model.postconditions.length > 0) return 'a POSTCONDITION can read the counts of states';
   const reads = new Reads(layout, [...spec.operators, ...spec.bound.added]);
   const sight = sightOf(parts, reads);
   const blind = sight.watchers.find(({ variables }) => variables === undefined);

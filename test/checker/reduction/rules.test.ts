@@ -265,6 +265,20 @@ describe('merging', () => {
     expect(await resultOf({ body, inv: 'x = 0' })).toBe('invariant');
   });
 
+  it('visits equal outcomes once', async () => {
+    const body = tla`process (P \in 1..3) variables m = 0; { a: with (v \in 1..20) m := v % 2; b: await m = 2; }`;
+    const { reduced } = await both({ body, config: 'CHECK_DEADLOCK FALSE' });
+    expect(reduced.generated).toBe(20 + 40 + 80 + 8);
+    expect(reduced.notes.join()).not.toContain('Only initial states');
+  });
+
+  it('copes with no process, and with many long chains', async () => {
+    expect(await resultOf({ body: tla`process (P \in {}) { a: skip; }` })).toBe('ok');
+    const body = tla`process (P \in 1..100) variables m = 0; { a: while (m < 60) { m := m + 1; } }`;
+    const checked = checkModel(modelOf({ body }), { reduce: true, maximumDepth: 1 });
+    await expect(checked).resolves.toMatchObject({ report: { result: 'incomplete', isReduced: true } });
+  });
+
   it('keeps deadlocks', async () => {
     const body = 'variables x = 0; process (P = 1) { a: skip; b: await x = 1; } process (Q = 2) { q: skip; }';
     expect(await resultOf({ body })).toBe('deadlock');
@@ -393,6 +407,7 @@ describe('the report', () => {
 
   it.each([
     ['the temporal property Ends needs every behaviour', 'Ends == <>(done = 3)', 'PROPERTY Ends'],
+    ['a POSTCONDITION can read the counts of states', 'Many == TLCGet("distinct") > 8', 'POSTCONDITION Many'],
     ['the VIEW decides which states are equal', 'Look == <<pc, done>>', 'VIEW Look'],
     ['TLCGet and TLCSet could see the difference', 'Near == TLCGet("level") < 5', 'CONSTRAINT Near'],
     [

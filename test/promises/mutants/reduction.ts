@@ -159,8 +159,8 @@ const rows: readonly Row[] = [
   [
     'drops-endless-loop',
     'merger.ts',
-    'return !earlier.isOnTrail;',
-    'return true;',
+    '(earlier.isEnd || !earlier.isOnTrail)',
+    'true',
     'lets other processes move beside a %s endless loop',
   ],
   ['merges-blocked-step', 'shortcuts.ts', 'outcomes.length === 0 || ', '', 'keeps deadlocks'],
