@@ -10,7 +10,7 @@ import { buildModel, optionSpan } from './model/index.ts';
 import type { BuiltModel, ModelOverrides } from './model/index.ts';
 import type { SpecRecipe } from './parallel/index.ts';
 import { ModuleRecorder, specRecipe } from './parallel/recipe.ts';
-import { Inputs } from './search/index.ts';
+import { Inputs, UNOPTIMIZED } from './search/index.ts';
 import { withTranslationHints, withoutAlgorithm } from './translation.ts';
 
 /** The source text of a spec and its configuration. */
@@ -114,7 +114,8 @@ export function prepareModel(texts: SpecTexts): PhaseResult<PreparedModel | unde
     seconds: (performance.now() - begin) / 1000,
     // Only checkpoints need the hash, and Node's crypto is slow to load.
     get identity() {
-      return identityOf(JSON.stringify(recipe.spec));
+      // Without optimisations, states have other parts, and so other fingerprints.
+      return identityOf(JSON.stringify(recipe.spec)) + (texts.optimize === false ? UNOPTIMIZED : '');
     },
   };
   return { value, diagnostics: all };

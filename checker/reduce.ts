@@ -17,7 +17,7 @@ export async function exploreReduced(model: Model, options: ExploreOptions): Pro
   const verdict = realVerdict(model, reduction, found.outcome.verdict);
   return {
     ...found,
-    isReduced: true,
+    isReduced: gainsOf(reduction).length > 0,
     finding: findingOf(model, verdict),
     outcome: { ...found.outcome, verdict },
     notes: [...notesOf(reduction, verdict), ...found.notes],
@@ -74,13 +74,18 @@ function successorBy(model: Model, state: State, { step, ordinal }: Move): State
   return next;
 }
 
-function notesOf({ plan, ledger }: Reduction, verdict: Verdict): readonly string[] {
+function gainsOf({ plan, ledger }: Reduction): readonly string[] {
   const reset = [...plan.dead.values()].flatMap((byLabel) => [...byLabel.values()].flat());
   const names = [...new Set(reset.map(({ name }) => name))];
-  const gains = [
+  return [
     ...(names.length === 0 ? [] : [`reset ${names.join(', ')} where dead`]),
     ...(ledger.hasClaims ? ['merged independent steps'] : []),
   ];
+}
+
+function notesOf(reduction: Reduction, verdict: Verdict): readonly string[] {
+  const { plan, ledger } = reduction;
+  const gains = gainsOf(reduction);
   const againstMerging =
     plan.againstMerging ??
     (ledger.forbidsAll
@@ -92,6 +97,8 @@ function notesOf({ plan, ledger }: Reduction, verdict: Verdict): readonly string
       : [`The counts differ from TLC's, because the search ${gains.join(' and ')}`]),
     ...(plan.kept.length === 0 ? [] : [`Some dead variables were not reset: ${plan.kept.join('; ')}`]),
     ...(ledger.hasClaims ? [] : [`No steps were merged: ${againstMerging}`]),
-    ...(ledger.hasClaims && 'path' in verdict ? ['A shorter trace may exist. --minimize looks for one'] : []),
+    ...(ledger.hasClaims && 'path' in verdict
+      ? ['The search merged steps, so a shorter trace may exist']
+      : []),
   ];
 }

@@ -17,6 +17,9 @@ const VERSION = 3;
 /** This version differs only in its fingerprints under a symmetry. */
 const VERSION_WITH_OTHER_SYMMETRY = 2;
 
+/** Ends the identity of a search without optimisations. */
+export const UNOPTIMIZED = ' unoptimized';
+
 /** The byte arrays of a saved search, in order. A parallel search collects them asynchronously from its threads. */
 export type CheckpointPieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
 
@@ -166,6 +169,8 @@ export function readHead(
   const head = headOf(nextPiece(pieces));
   if (head.version !== VERSION && (head.version !== VERSION_WITH_OTHER_SYMMETRY || hasSymmetry))
     throw new CheckpointMismatch('another version wrote it');
+  if (head.identity === identity + UNOPTIMIZED || head.identity + UNOPTIMIZED === identity)
+    throw new CheckpointMismatch('only one of the two searches has --no-optimize');
   if (head.identity !== identity)
     throw new CheckpointMismatch('the specification or its configuration was changed');
   if (head.mode !== mode) throw new CheckpointMismatch(`it is of a search ${head.mode}, this one is ${mode}`);

@@ -54,3 +54,4 @@ export { Counters, statisticsOf } from './statistics.ts';
 export { blockCodecOf } from './block-codec.ts';
 export { END_OF_EDGES, GraphBuilder, addEdges } from './graph-builder.ts';
 export type { GraphRecorder } from './graph-builder.ts';
+export { UNOPTIMIZED } from './checkpoint.ts';

@@ -7,7 +7,7 @@ import type { Draw } from '../model/rows/random-algorithms.ts';
 
 const tla = String.raw;
 
-export interface RandomSpec extends Pick<SpecTexts, 'restarts' | 'durable' | 'assumptions'> {
+export interface RandomSpec extends Pick<SpecTexts, 'restarts' | 'durable' | 'assumptions' | 'optimize'> {
   readonly spec: string;
   readonly config: string;
   /** All that the formulas can see of a state, as an expression. */

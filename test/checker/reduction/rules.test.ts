@@ -398,6 +398,11 @@ describe('the report', () => {
     expect(reportToJson(full)).not.toHaveProperty('reduced');
   });
 
+  it('says that nothing was reduced if no step is independent', async () => {
+    const body = tla`variables x = 0; process (P \in 1..2) { a: x := x + 1; }`;
+    expect((await both({ body })).reduced.isReduced).toBe(false);
+  });
+
   it('has a trace with every step and the real values, which ends at the violation', async () => {
     const body = `variables x = 0; process (P = 1) variables m = 5; { a: m := 6; b: x := m; c: m := 7; }
       process (Q = 2) { q: await x = 1; }`;

@@ -8,7 +8,7 @@ import { parallelSearch } from '../../../checker/parallel/index.ts';
 import { prepared } from './compare.ts';
 
 /** The reader's step looks independent until the counters have gone far, and the writer moves. */
-const late = (most: number, assertion = 'TRUE'): ReturnType<typeof prepared> =>
+const late = (most: number, assertion = 'TRUE', optimize = true): ReturnType<typeof prepared> =>
   prepared({
     spec: String.raw`---- MODULE Spec ----
 EXTENDS Naturals, TLC
@@ -18,6 +18,7 @@ EXTENDS Naturals, TLC
   process (Writer = 5) { write: await \A p \in 1..3 : n[p] = ${most}; x := 1; } } *)
 ====`,
     config: 'SPECIFICATION Spec',
+    optimize,
   });
 
 describe('several threads', () => {
@@ -63,6 +64,13 @@ describe('a saved search', () => {
   it.each([1, 2])('remembers its shortcuts, with %i workers', async (workers) => {
     const { report } = await resumed(await saved({ reduce: true, workers }), { reduce: true, workers });
     expect(report.result).toBe('assert');
+  });
+
+  it.each([true, false])('is refused without optimisations, if reduce is %s', async (reduce) => {
+    const checkpoint = { save: undefined, resumed: (await saved({ reduce })).values() };
+    await expect(checkModel(late(6, 'FALSE', false), { reduce, checkpoint })).rejects.toThrow(
+      '--no-optimize',
+    );
   });
 
   it.each([
