@@ -49,7 +49,7 @@ function isDocumented(system: string, config: string, distinct: number): boolean
 }
 
 function modelRows(models: typeof checkedModels): readonly Row[] {
-  return models.map(({ system, config, result, violated, walks, durable, mayRestart }) => ({
+  return models.map(({ system, config, result, violated, walks, durable, mayRestart, isReduced }) => ({
     what: `${system} ${config}`,
     args: [
       walks === undefined ? 'check' : 'simulate',
@@ -59,6 +59,7 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
       ...(walks === undefined ? [] : walkOptions(walks)),
       ...(durable === undefined ? [] : ['--restarts', '1', '--durable', durable]),
       ...restartOptions(mayRestart),
+      ...(isReduced === true ? ['--reduce'] : []),
     ],
     isExpected: (report) =>
       report.result === result &&

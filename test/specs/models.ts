@@ -8,6 +8,8 @@ export interface CheckedModel {
   readonly durable?: string;
   /** Allow one restart, which no archetype survives. */
   readonly mayRestart?: boolean;
+  /** Check it with `--reduce`. */
+  readonly isReduced?: boolean;
   /** Simulate instead of searching exhaustively. */
   readonly walks?: { readonly num: number; readonly depth: number; readonly seed: number };
   /** Finishes within seconds, so the test suite runs it. */
@@ -42,18 +44,18 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'raftkvs', config: 'MC_small.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_two.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'MC_sessions.cfg', result: 'ok', isQuick: false },
-  { system: 'raftkvs', config: 'MC_reads.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_reads.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_three.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_diverged.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_commands.cfg', result: 'ok', isQuick: false },
-  { system: 'raftkvs', config: 'MC_keys.cfg', result: 'ok', isQuick: false },
-  { system: 'raftkvs', config: 'MC_level.cfg', result: 'ok', isQuick: false },
-  { system: 'raftkvs', config: 'MC_level_outdated.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_keys.cfg', result: 'ok', isReduced: true, isQuick: false },
+  { system: 'raftkvs', config: 'MC_level.cfg', result: 'ok', isReduced: true, isQuick: false },
+  { system: 'raftkvs', config: 'MC_level_outdated.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_snapshot.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'MC_lost.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_members.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_founding.cfg', result: 'ok', isQuick: false },
-  { system: 'raftkvs', config: 'MC_late.cfg', result: 'ok', isQuick: false },
+  { system: 'raftkvs', config: 'MC_late.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_grown.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_failures.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_handover.cfg', result: 'ok', isQuick: false },

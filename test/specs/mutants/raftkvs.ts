@@ -192,6 +192,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
   },
   {
     name: 'read_too_early',
+    isSlow: true,
     defect: 'a leader reads before it has committed an entry of its term',
     edits: [['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = term) {', 'if (IsRead(m.mcmd)) {']],
     model: 'MC_reads.cfg',
