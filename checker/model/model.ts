@@ -120,7 +120,7 @@ export type SuccessorSink = (next: State, step: number) => void;
 /** Receives a step that a reduced model has merged into the one before it. */
 export type MergeListener = (step: number) => void;
 
-/** What a reduced model learns during a search. */
+/** The accesses that a reduced model records during a search. */
 export interface SearchLedger {
   /** Shared with the models of other threads. */
   readonly memory: SharedArrayBuffer;

@@ -8,7 +8,7 @@ import { Phase, during } from './profiler.ts';
 /** A model that tells a profiler what it is doing. The time in a sink belongs to the caller's activity. */
 export class ProfiledModel extends ExecutableModel {
   readonly profiler: Profiler;
-  /** What the profile's numbers of formulas stand for. */
+  /** The profile refers to these formulas by number. */
   readonly formulas: Pick<ModelParts, 'plan' | 'expressions'>;
 
   constructor(parts: ModelParts, profiler: Profiler) {

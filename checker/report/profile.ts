@@ -6,7 +6,7 @@ import type { FormulaPlan } from '../model/plan/formula-plan.ts';
 import { placeOf } from '../trace/index.ts';
 import type { SourcePosition } from '../trace/index.ts';
 
-/** Where the time of a check went. The shares of `spec` and `checker` add up to 1. */
+/** The time of a check, by activity. The shares of `spec` and `checker` add up to 1. */
 export interface Profile {
   /** The time of all threads together, with the compilation of the spec. */
   readonly seconds: number;

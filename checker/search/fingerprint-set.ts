@@ -1,3 +1,4 @@
+import { Memory } from '../model/shared-memory.ts';
 import { OutOfMemory } from './memory.ts';
 import { nextPiece, numbersOf } from './pieces.ts';
 
@@ -67,9 +68,6 @@ const TWO_TO_32 = 2 ** 32;
 const PIECE_BYTES = 1 << 22;
 const LARGEST_RESERVATION_BYTES = 2 ** 35;
 const SMALLEST_RESERVATION_BYTES = 2 ** 28;
-
-/** A web page has shared memory only if it is cross-origin isolated. One thread does not need it. */
-const Memory = (globalThis.SharedArrayBuffer ?? ArrayBuffer) as SharedArrayBufferConstructor;
 
 /** Reserves address space. Memory is committed only as the set grows. */
 function reserve(bytes: number): GrowableBuffer {

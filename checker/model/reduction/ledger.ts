@@ -5,6 +5,7 @@
 import type { SymmetricImage } from '../machine/symmetry.ts';
 import type { SearchLedger } from '../model.ts';
 import type { RowLayout } from '../rows/index.ts';
+import { Memory } from '../shared-memory.ts';
 
 /** The flags at the start of the table. */
 const IS_CONTRADICTED = 0;
@@ -21,9 +22,6 @@ export type Access = typeof READ | typeof WRITE;
 
 const NOBODY = 0;
 const SEVERAL = -1;
-
-/** A web page has shared memory only if it is cross-origin isolated. One thread does not need it. */
-const Memory = (globalThis.SharedArrayBuffer ?? ArrayBuffer) as SharedArrayBufferConstructor;
 
 /** The symmetry of a model, and the slots by which it moves processes. */
 export interface Symmetries {

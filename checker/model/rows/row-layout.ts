@@ -118,11 +118,7 @@ export class RowLayout {
   }
 
   rowOf(values: SlotValues): Row {
-    return this.rowOfWords(values.map((value) => pack(this.heap, value)));
-  }
-
-  /** `words` has one word for each slot. */
-  rowOfWords(words: readonly Word[]): Row {
+    const words = values.map((value) => pack(this.heap, value));
     const row = this.newRow();
     const target = { put: (part: number, word: Word): void => this.set(row, part, word) };
     words.forEach((word, slot) => this.spread(slot, word, target));
