@@ -76,7 +76,8 @@ function successorBy(model: Model, state: State, { step, ordinal }: Move): State
 
 function gainsOf({ plan, ledger }: Reduction): readonly string[] {
   const reset = [...plan.dead.values()].flatMap((byLabel) => [...byLabel.values()].flat());
-  const names = [...new Set(reset.map(({ name }) => name))];
+  const hidden = reset.filter((variable) => !ledger.showsAll || !plan.checked.has(variable));
+  const names = [...new Set(hidden.map(({ name }) => name))];
   return [
     ...(names.length === 0 ? [] : [`reset ${names.join(', ')} where dead`]),
     ...(ledger.hasClaims ? ['merged independent steps'] : []),
@@ -96,6 +97,9 @@ function notesOf(reduction: Reduction, verdict: Verdict): readonly string[] {
       ? []
       : [`The counts differ from TLC's, because the search ${gains.join(' and ')}`]),
     ...(plan.kept.length === 0 ? [] : [`Some dead variables were not reset: ${plan.kept.join('; ')}`]),
+    ...(ledger.showsAll && !('path' in verdict)
+      ? ['An invariant fails in a state that needs no check, so nothing that invariants read was reduced']
+      : []),
     ...(ledger.hasClaims ? [] : [`No steps were merged: ${againstMerging}`]),
     ...(ledger.hasClaims && 'path' in verdict
       ? ['The search merged steps, so a shorter trace may exist']

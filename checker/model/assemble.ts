@@ -1,6 +1,12 @@
 /** The second half of building a model, which every thread runs: it plans the formulas, and generates and loads the code. */
-import type { LoweredOperator, ModelImpurities, ModelProgram, Source } from '../../compiler/internals.ts';
-import { errorAt } from '../../compiler/internals.ts';
+import type {
+  Core,
+  LoweredOperator,
+  ModelImpurities,
+  ModelProgram,
+  Source,
+} from '../../compiler/internals.ts';
+import { errorAt, levelOf } from '../../compiler/internals.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
 import type { SpecSettings } from './compiled-spec.ts';
 import { CompiledSpec } from './compiled-spec.ts';
@@ -56,11 +62,13 @@ export function assemble(
     problems.taken(planRestarts(lowered.restarts, spec, filled, expressions, tuning.remembers));
   if (hasRestarts && restarts === undefined) return undefined;
   const { all, transitions } = expressions;
-  const loaded = problems.taken(spec.program({ expressions: all, transitions }));
+  // Packed code usually evaluates all that depends on a state, and then the generated code for it is never needed.
+  const defers = (core: Core): boolean => tuning.packs !== false && spec.levels.of(core) > levelOf.constant;
+  const loaded = problems.taken(spec.program({ expressions: all, transitions, defers }));
   if (plan === undefined || loaded === undefined) return undefined;
   const { program, impurities, analysis } = loaded;
   const purity = purityOf(expressions, unfolding, impurities, layout.pc !== undefined);
-  const reads = new Reads(layout, [...spec.operators, ...bound.added]);
+  const reads = new Reads(layout, [...bound.spec.operators, ...bound.added]);
   const population = problems.taken(populationOf(spec, program));
   if (population === undefined) return undefined;
   const wrongTypes = spec.wrongTypes(program);

@@ -20,6 +20,7 @@ import {
   modelLayout,
   modelSections,
   readyToEmit,
+  withDistinctLabels,
 } from '../../compiler/internals.ts';
 import { EvaluationContext } from '../../runtime/tla/hooks.ts';
 import { TlaEvaluationError, asEvaluationError } from '../../runtime/tla/index.ts';
@@ -107,9 +108,14 @@ export class CompiledSpec implements MachineSpec {
   readonly runtime: Runtime;
   private readonly settings: SpecSettings;
   private readonly types: SpecTypes | undefined;
+  /** See `withValues`. */
+  private readonly changed: ReadonlyMap<string, Value> | undefined = undefined;
+  /** The specs and the code of added formulas, by their texts. */
+  private readonly formulas = new Map<string, { readonly spec: CompiledSpec; readonly core: Core }>();
+  private readonly programs = new Map<string, Program>();
 
   constructor(given: BoundSpec, settings: SpecSettings) {
-    const bound = { ...given, ...readyToEmit(given.spec, given.added) };
+    const bound = { ...given, ...readyToEmit(withDistinctLabels(given.spec), given.added) };
     const { algorithm, variables, operators } = bound.spec;
     this.bound = bound;
     this.settings = settings;
@@ -129,6 +135,14 @@ export class CompiledSpec implements MachineSpec {
     this.context = settings.context ?? new EvaluationContext();
     const hasTlcIntegers = algorithm === undefined && settings.bigIntegers !== true;
     this.runtime = { ...runtimeIn(this.context), ...(hasTlcIntegers ? tlcIntegers : {}) };
+  }
+
+  /** The same spec with other values for some constants that the configuration sets. Both run the same code. */
+  withValues(changed: ReadonlyMap<string, Value>): CompiledSpec {
+    const constants = this.bound.constants
+      .filter(({ arity }) => arity === 0)
+      .map(({ name }, position) => changed.get(name) ?? this.constants[position]);
+    return Object.assign(Object.create(this) as CompiledSpec, { constants, changed });
   }
 
   /** Generates and loads code. Undefined, with diagnostics, if something in it cannot be evaluated. */
@@ -210,10 +224,15 @@ export class CompiledSpec implements MachineSpec {
   ): { readonly spec: CompiledSpec; readonly core: Core } {
     const { front } = this.settings;
     if (front === undefined) throw new Error('model: a worker cannot compile expressions');
-    const unit = taken(text, front.expression(new Source(option, text)));
-    const bound = taken(text, front.bound([unit]));
-    const spec = new CompiledSpec(bound, { ...this.settings, context: this.context });
-    return { spec, core: bodyOf(bound.added[0] as LoweredOperator) };
+    let formula = this.formulas.get(`${option} ${text}`);
+    if (formula === undefined) {
+      const unit = taken(text, front.expression(new Source(option, text)));
+      const bound = taken(text, front.bound([unit]));
+      const spec = new CompiledSpec(bound, { ...this.settings, context: this.context });
+      formula = { spec, core: bodyOf(bound.added[0] as LoweredOperator) };
+      if (this.changed !== undefined) this.formulas.set(`${option} ${text}`, formula);
+    }
+    return this.changed === undefined ? formula : { ...formula, spec: formula.spec.withValues(this.changed) };
   }
 
   /** Compiles a state function or an action. Throws ExpressionProblem. */
@@ -246,8 +265,12 @@ export class CompiledSpec implements MachineSpec {
     cores: readonly Core[],
     processes: Processes,
   ): readonly Evaluate[] {
-    const expressions = cores.map((core) => ({ core: spec.unfolding.actions(core), bound: [] }));
-    const { program } = taken(text, spec.program({ expressions, withBodies: false }));
+    let program = spec.programs.get(text);
+    if (program === undefined) {
+      const expressions = cores.map((core) => ({ core: spec.unfolding.actions(core), bound: [] }));
+      program = taken(text, spec.program({ expressions, withBodies: false })).program;
+      spec.programs.set(text, program);
+    }
     const machine = spec.newMachine(processes, this.newOracle(processes));
     return program.expressions.map((code) => (before, after) => machine.evaluate(code, before, after));
   }

@@ -104,6 +104,7 @@ function rowEngineOf(
     observed.populate(places, procSet);
     observed.memo = machine.memo;
     observed.onTouch = machine.onTouch;
+    observed.onMapped = machine.onMapped;
     return observed;
   };
   const labels = sections.map(({ section }) => section.label);

@@ -13,7 +13,7 @@ import { historyIn, unsentNames } from './machine/crash-history.ts';
 import type { CrashSteps } from './machine/crash-steps.ts';
 import type { ProcessPlace } from './machine/machine.ts';
 import { ownersAmong } from './machine/machine.ts';
-import { sameStates } from './machine/step-oracle.ts';
+import { TERMINATED, sameStates } from './machine/step-oracle.ts';
 import type { SymmetricImage } from './machine/symmetry.ts';
 import { symmetricImages } from './machine/symmetry.ts';
 import { visitInitialStates } from './machine/transition-runner.ts';
@@ -41,7 +41,7 @@ import type {
   TemporalProperty,
   ViolatedAssumption,
 } from './model.ts';
-import { awaitsCrash } from './model.ts';
+import { StepFailure, awaitsCrash } from './model.ts';
 import type { Test } from './predicates.ts';
 import { Predicates } from './predicates.ts';
 import { Random } from './random.ts';
@@ -86,16 +86,16 @@ export class ExecutableModel implements Model {
   readonly crashes: CrashSteps | undefined;
   readonly unsentIn: Model['unsentIn'];
   readonly parts: ModelParts;
-  /** The permutations of the SYMMETRY, without the identity. */
-  readonly images: readonly SymmetricImage[];
+  readonly symmetry: RowSymmetry | undefined;
   private readonly predicates: Predicates;
   private readonly initialFilters: readonly Test[];
   private readonly stepFilters: readonly Test[];
   /** By step: true if the specification allows it. Undefined if it allows all. */
   readonly allowed: readonly boolean[] | undefined;
+  /** False if the specification leaves out the stuttering step of a terminated algorithm. */
+  private readonly mayIdle: boolean;
   private readonly actions: readonly OwnAction[];
   private readonly view: RowFormula | undefined;
-  private readonly symmetry: RowSymmetry | undefined;
   private recorder: Recorder | undefined;
   private alternatives: Alternatives | undefined;
 
@@ -161,10 +161,9 @@ export class ExecutableModel implements Model {
         ? specification.initialFilters.map((index) => predicates.test(index))
         : [];
     this.stepFilters = specification.stepFilters.map((index) => predicates.test(index));
-    this.allowed = allowedSteps(
-      this.steps.length,
-      specification.steps.map((steps) => binder.stepSet(steps)),
-    );
+    const stepSets = specification.steps.map((steps) => binder.stepSet(steps));
+    this.allowed = allowedSteps(this.steps.length, stepSets);
+    this.mayIdle = layout.stuttersWhenDone && stepSets.every((steps) => steps.includes(TERMINATED));
     this.actions = specification.actions.map(({ hasSteps, translated }, number) => ({
       own: engine.stepping.steps.length + number,
       hasSteps,
@@ -174,8 +173,8 @@ export class ExecutableModel implements Model {
     this.view = plan.view && engine.formula(plan.view.index, []);
     this.hasView = this.view !== undefined;
     this.hasSymmetry = plan.symmetry.length > 0;
-    this.images = this.symmetricImages();
-    this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, this.images) : undefined;
+    const images = this.symmetricImages();
+    this.symmetry = this.hasSymmetry ? new RowSymmetry(engine.rows, images) : undefined;
   }
 
   private awaitedCrashesCome(): readonly Formula[] {
@@ -262,6 +261,8 @@ export class ExecutableModel implements Model {
       for (const { own, allowed } of this.actions)
         if (allowed === undefined) runner.successorsOf(asRow(state), own, filtered);
         else runner.successors(asRow(state), filtered, allowed);
+    // The stuttering step is no successor, but a filter may fail on it.
+    if (this.stepFilters.length > 0) this.stutters(state);
     if (this.crashes !== undefined)
       this.crash(this.crashes, state, this.crashes.first, this.steps.length, sink);
   }
@@ -302,9 +303,24 @@ export class ExecutableModel implements Model {
   }
 
   isTerminated(state: State): boolean {
+    try {
+      return this.stutters(state);
+    } catch (error) {
+      // `successors` reports it.
+      if (error instanceof StepFailure || error instanceof TlaEvaluationError) return false;
+      throw error;
+    }
+  }
+
+  /** True if the algorithm has terminated, and the specification allows its stuttering step. */
+  private stutters(state: State): boolean {
     const { ownSteps, runner } = this.engine;
-    if (!this.parts.layout.stuttersWhenDone || !runner.isTerminated(asRow(state))) return false;
-    return ownSteps?.mayStutter(this.valuesOf(state)) ?? true;
+    return (
+      this.mayIdle &&
+      runner.isTerminated(asRow(state)) &&
+      (ownSteps?.mayStutter(this.valuesOf(state)) ?? true) &&
+      this.stepFilters.every((holds) => holds(state, state))
+    );
   }
 
   fingerprint(state: State, into: Fingerprint): void {

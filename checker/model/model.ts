@@ -247,7 +247,7 @@ export interface Model {
   successors(state: State, sink: SuccessorSink, onMerged?: MergeListener): void;
   /** The successors by one step only. */
   successorsOf(state: State, step: number, sink: SuccessorSink): void;
-  /** Every process is at Done: stuttering here is termination, not deadlock. */
+  /** Every process is at Done, and the specification lets them stutter there. That is no deadlock. */
   isTerminated(state: State): boolean;
   /**
    * The mapped variables and elements whose latest writes a coming crash loses, such as `out[1]`. Undefined if the model

@@ -6,6 +6,7 @@ import type { Engine } from './engine.ts';
 import { readsStatistics } from './tlc-statistics.ts';
 import { algorithmFairness } from './machine/fairness.ts';
 import { FormulaBinder } from './machine/formula-binder.ts';
+import { TERMINATED } from './machine/step-oracle.ts';
 import type { ModelParts } from './model-parts.ts';
 import type { ActionPredicate, Slot, State, StatePredicate } from './model.ts';
 import type { PlannedPredicate } from './plan/plan.ts';
@@ -27,7 +28,8 @@ export class Predicates {
     const { layout, sections, population } = parts;
     const { actions, steps, stepFilters } = parts.plan.specification;
     const { oracle, runner, stepping } = engine;
-    const labelOf = (step: number): string => stepping.steps[step]?.label ?? '';
+    const labelOf = (step: number): string =>
+      step === TERMINATED ? 'Done' : (stepping.steps[step]?.label ?? '');
     // With fair choices, a process must take its own steps, although another action may make the same change.
     const takesNext =
       actions.length === 0 ||
@@ -39,7 +41,10 @@ export class Predicates {
       test: ({ index, span, text }, bound) => this.test(index, { span, name: text }, bound),
       untouched: (kind, index) => this.untouched(kind, index),
       isTerminated: (state) => runner.isTerminated(asRow(state)),
-      stepsNamed: (name, self) => oracle().stepsNamed(name, self),
+      stepsNamed: (name, self) => [
+        ...oracle().stepsNamed(name, self),
+        ...(oracle().mayIdle(name) ? [TERMINATED] : []),
+      ],
       labelOf,
       algorithmFairness: () => algorithmFairness(layout, sections, population.places, stepping.steps),
       areAllOfAlgorithm:

@@ -18,6 +18,7 @@ export const Phase = {
   report: 9,
   betweenSlices: 10,
   initialStates: 11,
+  reduction: 12,
 } as const;
 
 /** A phase, a step or a formula. The numbers are the same in every thread. */

@@ -47,6 +47,7 @@ const phaseNames: ReadonlyMap<Activity, string> = new Map([
   [Phase.startUp, 'start-up'],
   [Phase.search, 'fingerprints and queue'],
   [Phase.symmetry, 'symmetry'],
+  [Phase.reduction, 'reduction'],
   [Phase.crashes, 'crashes'],
   [Phase.collection, 'garbage collection'],
   [Phase.waiting, 'waiting for other threads'],
@@ -59,7 +60,7 @@ const phaseNames: ReadonlyMap<Activity, string> = new Map([
 const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?: string]>> = {
   archetype: [
     'Archetypes run the code that programs run, which is fast only where a label reads the same values again.',
-    'Let the label read fewer variables, and reset those that are no longer needed.',
+    'Let the label read fewer variables, and reset those that are no longer needed, as --reduce does.',
   ],
   annotation: ['Packed code does not check @type annotations, or follow ref parameters.'],
   'code-size': [
@@ -79,7 +80,7 @@ const explanations: Readonly<Record<SlowReason, readonly [message: string, hint?
     'Quantify over smaller sets, or test cheap conditions first.',
   ],
   'looping-action': [
-    'This determines primed variables under \\A, or in a recursive operator.',
+    'This determines primed variables under \\A, or at several levels of a recursion.',
     "Compute the new value in an expression, and then write x' = value.",
   ],
   recursion: [

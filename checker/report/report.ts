@@ -209,7 +209,7 @@ export function findingOf(model: Model, verdict: Verdict): Finding {
         message:
           model.processes.length === 0
             ? 'Deadlock: no action is enabled'
-            : `Deadlock: nothing can happen any more, ${isAtEnd(model, verdict.path) ? 'and with -noDoneDisjunct the end is no exception' : 'and not every process is done'}`,
+            : `Deadlock: nothing can happen any more, ${isAtEnd(model, verdict.path) ? 'and the next-state relation allows no Terminating step, as with -noDoneDisjunct' : 'and not every process is done'}`,
         path: pathOf(verdict.path),
       };
     case 'assert':

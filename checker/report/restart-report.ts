@@ -112,7 +112,16 @@ function otherKeys({ nodes, plan }: Crashes): readonly string[] {
   const { knownDifferences = [] } = plan.request.assumptions;
   const modelled = nodes.flatMap((node) => node.modelled.map(({ variable }) => variable));
   const replicated = nodes.flatMap((node) => node.modelled.filter(({ macro }) => macro === 'Replicated'));
+  const timers = nodes
+    .flatMap((node) => (node.resuming.length > 0 ? node.modelled : []))
+    .filter(({ macro }) => /^(Election)?Timer$/.test(macro));
   return [
+    ...sentence(
+      namesOf(timers.map(({ variable }) => variable)),
+      (names) =>
+        `A timer starts again with its process, even in a durable archetype: ${names}. ` +
+        'For a wait that survives restarts, keep a deadline in a variable and await a Clock.',
+    ),
     ...sentence(
       namesOf(modelled.filter((variable) => plan.durableVariables.has(variable))),
       (names) => `Declaring ${names} durable has no effect on a crash, because a mapping macro defines that.`,

@@ -271,6 +271,23 @@ Few == {n \in 1..100000 : n % 50000 = 0}
 ASSUME ToString(Few) = "{50000, 100000}"
 ASSUME ToString(<<1, {n \in 1..100000 : n < 2}>>) = "<<1, {1}>>"`),
 
+  'types may nest a union that is too large to list': counter(
+    tla`CONSTANT Nil
+Slot == [a : [1..9 -> 1..9]] \cup {Nil}
+Inv == /\ [m |-> [k |-> Nil], i |-> n] \in [m : [k : Slot], i : Nat] \cup {Nil}
+       /\ <<Nil, Nil>> \in [1..2 -> Slot] \cup (Slot \X Slot)
+       /\ <<{Nil}, n>> \in (SUBSET Slot) \X Nat`,
+    'CONSTANT Nil = Nil',
+  ),
+  'types may repeat their parts at each of many levels': counter(
+    tla`CONSTANT Nil
+RECURSIVE Tree(_), Forest(_)
+Tree(depth) == IF depth = 0 THEN {Nil} ELSE LET T == Tree(depth - 1) IN [left : T, right : T] \cup {Nil}
+Forest(depth) == IF depth = 0 THEN Nat ELSE LET T == Seq(Forest(depth - 1)) IN [left : T, right : T]
+Inv == /\ [left |-> Nil, right |-> Nil] \in Tree(30 + n)
+       /\ [left |-> <<>>, right |-> <<>>] \in Forest(30 + n)`,
+    'CONSTANT Nil = Nil',
+  ),
   'a random constant has one value': counter('Drawn == RandomElement(1..1000)\nInv == Drawn = Drawn'),
   'TLCGet knows registers and system properties': counter(tla`ASSUME TLCSet(2, 5) /\ TLCSet("s:a", 6)
 ASSUME TLCGet("all") = 2 :> <<5>> /\ TLCGet("all:named")["s:a"] = <<6>> /\ TLCGet("-Dunset") = "-Dunset"

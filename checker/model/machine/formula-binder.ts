@@ -13,6 +13,7 @@ import { withConstantsFolded } from '../plan/constant-folding.ts';
 import type { FormulaPlan, Range, StepsPlan } from '../plan/formula-plan.ts';
 import type { Formula } from '../formula.ts';
 import type { State, StepFairness } from '../model.ts';
+import { TERMINATED } from './step-oracle.ts';
 
 /** The view of a model's steps that formulas need. */
 export interface StepNames {
@@ -21,7 +22,7 @@ export interface StepNames {
   /** Tests whether a step leaves a predicate unaffected. See StatePredicate and ActionPredicate. */
   untouched(kind: 'state' | 'action', index: number): (() => boolean) | undefined;
   isTerminated(state: State): boolean;
-  /** The steps with this pcal.trans name, restricted to process `self` if it is given. */
+  /** The steps with this pcal.trans name, restricted to process `self` if it is given. They may include TERMINATED. */
   stepsNamed(name: string, self: Value | undefined): readonly number[];
   labelOf(step: number): string;
   /** Expands a fairness condition on steps into a formula. */
@@ -150,7 +151,10 @@ export class FormulaBinder {
       else if (part.kind === 'algorithmFairness' && this.steps.areAllOfAlgorithm)
         fairness.push(...this.steps.algorithmFairness());
       else if (part.kind === 'fairness' && part.steps !== undefined && this.steps.areAllOfAlgorithm)
-        fairness.push({ strong: part.strong, steps: new Set(this.stepSet(part.steps, bound)) });
+        fairness.push({
+          strong: part.strong,
+          steps: new Set(this.stepSet(part.steps, bound).filter((step) => step !== TERMINATED)),
+        });
       else if (part.kind !== 'constant' || !part.value) formulas.push(this.compiled(part, bound));
     };
     take(this.folded(plan, []), []);

@@ -24,7 +24,7 @@ import { Prefixes } from './prefixes.ts';
 import { Odometer } from './odometer.ts';
 import type { NamedValue } from './explanation.ts';
 import type { Initialisation, MappingBodies } from './program.ts';
-import type { Reference, Target } from './reference.ts';
+import type { MappedAccess, Reference, Target } from './reference.ts';
 import { partsOfArgument, passedThrough } from './reference.ts';
 import type { Runtime } from './runtime.ts';
 import type { StepOracle } from './step-oracle.ts';
@@ -92,6 +92,8 @@ export class Machine {
     | undefined;
   /** Called when the process whose slots start at `base` reads or writes a slot, or an element, through a reference. */
   onTouch: ((base: number, slot: number, key: Value | undefined) => void) | undefined;
+  /** Says to which access the next touches belong. Its result is called when the macro has ended or blocked. */
+  onMapped: ((access: MappedAccess) => (isDone: boolean) => void) | undefined;
   /** Called when a section blocks, with the values that the condition reads. */
   onWait: ((number: number, values: readonly unknown[]) => void) | undefined;
   /** Called after `onWait` if a mapping macro blocked, with the mapped variable or element. */

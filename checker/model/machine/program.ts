@@ -46,8 +46,29 @@ export interface Program {
   readonly mappings: readonly MappingBodies[];
 }
 
-/** Loads generated code. The text comes from the compiler, which writes spec texts into it as quoted strings only. */
+type Entry = (...args: readonly unknown[]) => unknown;
+
+/**
+ * Loads generated code. A deferred expression or transition is emitted at its first call. The text comes from the
+ * compiler, which writes spec texts into it as quoted strings only.
+ */
 export function loadProgram(program: ModelProgram, runtime: Runtime): Program {
-  const load = new Function('runtime', `'use strict';\n${program.source}`) as (names: Runtime) => Program;
-  return load(runtime);
+  const shared = {};
+  const load = (source: string): unknown =>
+    new Function('runtime', '$shared', `'use strict';\n${source}`)(runtime, shared);
+  const loaded = load(program.source) as Program;
+  const supplements: unknown[] = [];
+  for (const list of ['expressions', 'transitions'] as const) {
+    const entries = loaded[list] as (Entry | undefined)[];
+    entries.forEach((entry, index) => {
+      let code: Entry | undefined;
+      const loadEntry = (): Entry => {
+        const sources = program.supplement(list, index);
+        for (const source of sources.slice(supplements.length)) supplements.push(load(source));
+        return (entries[index] = supplements[sources.length - 1] as Entry);
+      };
+      entries[index] = entry ?? ((...args) => (code ??= loadEntry())(...args));
+    });
+  }
+  return loaded;
 }

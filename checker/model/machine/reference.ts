@@ -153,6 +153,17 @@ export class PlainReference implements Reference {
   }
 }
 
+/** A read or write that a mapping macro is about to make. */
+export interface MappedAccess {
+  readonly machine: Machine;
+  readonly macro: string;
+  readonly slot: number;
+  readonly indices: readonly Value[];
+  /** `$variable`. */
+  readonly target: Target;
+  readonly isWrite: boolean;
+}
+
 /** A variable that is read and written by a mapping macro, at the indices of the access. */
 export class MappedReference implements Reference {
   private readonly target: SlotTarget;
@@ -174,12 +185,14 @@ export class MappedReference implements Reference {
   read(machine: Machine, indices: readonly Value[]): Value | undefined {
     const part = this.part(machine, indices);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, false);
+    const onEnd = this.announce(machine, indices, part, false);
     let value: Value | undefined;
     try {
       value = this.bodies[0](machine, part);
     } catch (error) {
       this.rethrow(error, machine, indices);
     }
+    onEnd?.(value !== undefined);
     if (value === undefined) this.noteBlocked(machine, indices);
     else onDone?.(value);
     return value;
@@ -188,12 +201,14 @@ export class MappedReference implements Reference {
   write(machine: Machine, indices: readonly Value[], value: Value, site?: Site): boolean {
     const part = this.part(machine, indices, site);
     const onDone = machine.onAccess?.(this.resourceAt(indices), part, this.bodies, true);
+    const onEnd = this.announce(machine, indices, part, true);
     let isWritten: boolean;
     try {
       isWritten = this.send(machine, part, indices, value);
     } catch (error) {
       this.rethrow(error, machine, indices);
     }
+    onEnd?.(isWritten);
     if (isWritten) onDone?.(value);
     else this.noteBlocked(machine, indices);
     return isWritten;
@@ -206,6 +221,22 @@ export class MappedReference implements Reference {
   /** True if the macro has a bound, and its variable is in one of `slots`. */
   hasBoundIn(slots: readonly number[]): boolean {
     return this.bodies[7] !== undefined && slots.includes(this.target.slot);
+  }
+
+  private announce(
+    machine: Machine,
+    indices: readonly Value[],
+    target: Target,
+    isWrite: boolean,
+  ): ((isDone: boolean) => void) | undefined {
+    return machine.onMapped?.({
+      machine,
+      macro: this.macro,
+      slot: this.target.slot,
+      indices,
+      target,
+      isWrite,
+    });
   }
 
   /** A built-in macro fails deep inside its module if its variable started with the wrong kind of value. */

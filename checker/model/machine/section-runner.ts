@@ -142,7 +142,7 @@ export class SectionRunner implements Stepping {
     this.start(process);
   }
 
-  private start({ declaration, base, pcSlot }: RunnerProcess): void {
+  protected start({ declaration, base, pcSlot }: RunnerProcess): void {
     const { machine, layout } = this;
     this.program.initOwn[declaration]?.(machine);
     if (layout.stack !== undefined) machine.next[slotOf(layout.stack, base)] = emptyTuple;

@@ -12,7 +12,7 @@ import { stepNameOf } from '../plan/translation.ts';
 import { LIST } from '../words/word.ts';
 import { takeSteps } from './algorithm-steps.ts';
 import { cached } from './caching.ts';
-import { enterLet } from './calls.ts';
+import { enterLet, recursiveAction } from './calls.ts';
 import { elementwise } from './elementwise.ts';
 import { inputsOf } from './inputs.ts';
 import { armsOf, firstArm, shortCircuit } from './logic.ts';
@@ -21,6 +21,7 @@ import { MOST_CHOSEN, bind, forAll, forEach, iterable, rangesOf } from './loops.
 import { areEqual } from './equality.ts';
 import { contains } from './membership.ts';
 import { bail, bool, boolOf, toLazy, word, wordOf } from './operands.ts';
+import { outlineIfLong } from './outlining.ts';
 import type { Determined, Operand, Scalar, Scope } from './scope.ts';
 import { undetermined } from './scope.ts';
 import { variableOf } from './subject.ts';
@@ -73,11 +74,20 @@ export class ActionCompiler {
           const inner = this.at(next, scope);
           provided(`!${isUnchanged(core.subscript, inner)}`, inner, rest);
         });
+      case 'apply':
+        if (this.recursive(core, scope, rest)) return;
+        break;
       default:
     }
-    // Universal and recursive actions are compiled only where they are tests.
+    // Universal actions, and other recursive ones, are compiled only where they are tests.
     if (isComplete(scope)) provided(boolOf(core, scope), scope, rest);
     else bail(scope, 'looping-action');
+  }
+
+  /** See `branch` for ENABLED. */
+  private recursive(core: CoreOf<'apply'>, scope: Scope, rest: Rest): boolean {
+    if (scope.isEnabling || isComplete(scope)) return false;
+    return recursiveAction(core, rest, scope, (body, inner) => this.action(body, inner, rest));
   }
 
   private at(next: Determined, scope: Scope): Scope {
@@ -86,6 +96,7 @@ export class ActionCompiler {
 
   private all([first, ...others]: readonly Core[], scope: Scope, rest: Rest): void {
     if (first === undefined) rest(determined(scope));
+    else if (others.length === 0) this.action(first, scope, rest);
     else this.action(first, scope, (next) => this.all(others, this.at(next, scope), rest));
   }
 
@@ -96,7 +107,7 @@ export class ActionCompiler {
       case '/\\':
         return this.all(args, scope, rest);
       case '\\/':
-        return args.forEach((part) => this.action(part, scope, rest));
+        return args.forEach((part) => branch(scope, () => this.action(part, scope, rest)));
       case '=>':
         return this.action(
           { kind: 'if', condition: left, then: right, else: { kind: 'boolean', value: true, span }, span },
@@ -273,7 +284,14 @@ function isPartUnchanged(part: ModelVariable | Core, scope: Scope): string {
 }
 
 function provided(condition: string, scope: Scope, rest: Rest): void {
-  scope.code.block(`if (${condition})`, () => rest(determined(scope)));
+  if (condition === 'true') rest(determined(scope));
+  else scope.code.block(`if (${condition})`, () => branch(scope, () => rest(determined(scope))));
+}
+
+/** Under ENABLED, a branch ends by leaving the loops around it, so it must stay in their function. */
+function branch({ code, isEnabling }: Scope, write: () => void): void {
+  if (isEnabling) write();
+  else outlineIfLong(code, write);
 }
 
 function determined({ next }: Scope): Determined {

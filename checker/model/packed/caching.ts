@@ -7,6 +7,7 @@ import { ResultCache } from '../words/result-cache.ts';
 import type { Inputs } from './inputs.ts';
 import { LOOP_COST, inputsOf, numberOf } from './inputs.ts';
 import { fromWord, isLiteral, lazy, lazyOf, pushAll, toScalar, wordText } from './operands.ts';
+import { shared } from './outlining.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import type { Caches } from './subject.ts';
 
@@ -27,15 +28,18 @@ const FIRST_MISSES = 2000;
  */
 export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, use = 'value'): Operand {
   const inputs = inputsOf(core, scope);
-  const compile = (inputs?.cost ?? 0) < LEAST_OUTLINED_COST ? inline : (): Operand => outlined(scope, inline);
-  // An expression that reads all that varies never sees the same inputs again.
-  if (inputs === undefined || scope.code.varying.every((text) => inputs.words.includes(text)))
-    return compile();
+  if (inputs === undefined) return inline();
   const { words, wiring } = inputs;
+  // Each call of an operator is inlined, and so are its primed uses. They share their code and their results.
+  const identity =
+    wiring === undefined ? undefined : `${use} ${numberOf(core)} ${numberOf(scope.compile)} ${wiring}`;
+  const compile =
+    inputs.cost < LEAST_OUTLINED_COST ? inline : (): Operand => shared(identity, inputs, scope, inline);
+  // An expression that reads all that varies never sees the same inputs again.
+  if (scope.code.varying.every((text) => words.includes(text))) return compile();
   if (words.length === 0) return constant(scope, compile);
-  // Each call of an operator is inlined, and so are its primed uses. They share their results.
   const { caches } = scope.subject;
-  const key = wiring === undefined ? inputs : [use, numberOf(core), numberOf(scope.compile), wiring].join();
+  const key = identity ?? inputs;
   if (!caches.has(key)) caches.set(key, newCaches(inputs, scope));
   const { recent, all } = caches.get(key) as Caches;
   const slowly = all === undefined ? compile : (): Operand => memoised(words, all, scope, compile);
@@ -44,16 +48,6 @@ export function cached(core: CoreArgument, scope: Scope, inline: () => Operand, 
   const [cache, keys] = [code.external(recent), [...words, 0, 0].slice(0, 3).join(', ')];
   const result = code.declare(`${cache}.get(${keys})`);
   return unlessKnown(result, words, scope, slowly, `${cache}.set(${keys}, ${result});`);
-}
-
-function outlined(scope: Scope, compile: () => Operand): Scalar {
-  let type: Scalar['type'] = 'word';
-  const text = scope.code.outlined(() => {
-    const value = toScalar(compile(), scope);
-    type = value.type;
-    return value.text;
-  });
-  return { type, text };
 }
 
 function newCaches({ words, cost }: Inputs, { subject }: Scope): Caches {

@@ -7,14 +7,28 @@ import type {
   CoreOperatorDefinition,
   DefinitionSymbol,
 } from '../../../compiler/internals.ts';
-import { anyCore, isExpression } from '../../../compiler/internals.ts';
+import { anyCore, isExpression, operatorUsedBy } from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import { packLazily } from '../words/lazy.ts';
+import type { Word } from '../words/word.ts';
 import { ABSENT } from '../words/word.ts';
 import { cached, constant, memoised } from './caching.ts';
-import { LOOP_COST, RECURSION_COST, inputsOf } from './inputs.ts';
+import { LOOP_COST, RECURSION_COST, inputsOf, stepOperators } from './inputs.ts';
 import { bindKey, domainOf } from './loops.ts';
 import { MOST_TABULATED } from '../../../runtime/tla/functions/function-literals.ts';
 import { isMember } from './membership.ts';
-import { bail, fromWord, lazy, lazyOf, toScalar, toWord, word, wordOf, wordText } from './operands.ts';
+import {
+  bail,
+  fromWord,
+  lazy,
+  lazyOf,
+  pinned,
+  toScalar,
+  toWord,
+  word,
+  wordOf,
+  wordText,
+} from './operands.ts';
 import type { Binding, Closure, Operand, Scalar, Scope, Thunk } from './scope.ts';
 import { noNames } from './scope.ts';
 import { variableOf } from './subject.ts';
@@ -29,7 +43,9 @@ export function delay(core: Core, scope: Scope): Binding {
   if (bound !== undefined) return bound;
   const isStored = typeof scope.state === 'string' && variableOf(core, scope.subject.layout) !== undefined;
   if (isStored || core.kind === 'integer' || core.kind === 'string') return scope.compile(core, scope);
-  return { type: 'thunk', core, scope, cache: scope.code.declare(String(ABSENT)) };
+  const thunk: Thunk = { type: 'thunk', core, scope, cache: scope.code.declare(String(ABSENT)) };
+  scope.code.noteCache(thunk, thunk.cache);
+  return thunk;
 }
 
 export function force(binding: Binding | undefined, scope: Scope): Operand {
@@ -82,16 +98,20 @@ function bindingOf(operator: object, scope: Scope): Binding | undefined {
 }
 
 /** Applies anything but a standard operator. */
-export function application({ operator, args }: Application, scope: Scope): Operand {
-  const { code, subject } = scope;
+export function application(core: Application, scope: Scope): Operand {
+  const { operator } = core;
+  const { subject } = scope;
   const binding = bindingOf(operator, scope);
   if (binding?.type !== 'closure') return force(binding, scope);
   const evaluate = subject.constantDefinitions.get(operator);
   if (evaluate !== undefined && !isFoldable(valueOf(binding.definition as CoreDefinition), scope))
-    return code.once(operator, () =>
-      constant(scope, () => lazy(`packLazily(heap, ${code.external(evaluate)}())`)),
-    );
-  const bindings = args.map((argument, position) => {
+    return constantDefinition(operator, evaluate, scope);
+  return invoke(binding, argumentsOf(core, scope), scope);
+}
+
+function argumentsOf({ operator, args }: Application, scope: Scope): readonly Binding[] {
+  const { subject } = scope;
+  return args.map((argument, position) => {
     if (!isExpression(argument)) return closureOf(argument, scope);
     const isEager =
       operator.kind === 'operator' &&
@@ -99,7 +119,56 @@ export function application({ operator, args }: Application, scope: Scope): Oper
         (operator.recursive && costOf(argument, scope) < LOOP_COST));
     return isEager ? scope.compile(argument, scope) : delay(argument, scope);
   });
-  return invoke(binding, bindings, scope);
+}
+
+/**
+ * Applies a recursive action as a local function, whose body `write` compiles together with the conjuncts that follow.
+ * So each recursive call must have the same `continuation` and the same next values. Returns false for any other.
+ */
+export function recursiveAction(
+  core: Application,
+  continuation: object,
+  scope: Scope,
+  write: (body: Core, inner: Scope) => void,
+): boolean {
+  const binding = bindingOf(core.operator, scope);
+  if (binding?.type !== 'closure') return false;
+  const { definition, names } = binding;
+  if (definition.kind !== 'operator' || !isRecursive(definition)) return false;
+  if (anyCore(definition.body, primesParameter)) return false;
+  const outer = scope.recursions.findLast(({ identity }) => identity[0] === definition)?.identity;
+  if (outer !== undefined && !(outer.includes(continuation) && outer.includes(scope.next))) return false;
+  const body = (inner: Scope): Operand => {
+    write(definition.body, inner);
+    return word('0');
+  };
+  // The block keeps a second call with the same arguments from being taken for a known result.
+  scope.code.block('', () =>
+    recursiveCall(definition, argumentsOf(core, scope), { ...scope, names }, body, continuation),
+  );
+  return true;
+}
+
+/** An argument is passed as its value, which cannot be primed. */
+function primesParameter(core: CoreArgument): boolean {
+  const isPriming = core.kind === 'action' || (core.kind === 'primitive' && stepOperators.has(core.operator));
+  return (
+    isPriming &&
+    anyCore(core, (node) => (node.kind === 'name' ? node.symbol : operatorUsedBy(node))?.kind === 'parameter')
+  );
+}
+
+function constantDefinition(operator: object, evaluate: () => Value, scope: Scope): Scalar {
+  const { code, subject } = scope;
+  const { constantWords, rows } = subject;
+  const known = constantWords.get(operator);
+  if (known !== undefined) return pinned(known, scope);
+  const wordOfValue = (): Word => {
+    if (!constantWords.has(operator))
+      constantWords.set(operator, rows.heap.pin(packLazily(rows.heap, evaluate())));
+    return constantWords.get(operator) as Word;
+  };
+  return code.once(operator, () => constant(scope, () => lazy(`${code.external(wordOfValue)}()`)));
 }
 
 function costOf(core: Core, scope: Scope): number {
@@ -149,7 +218,9 @@ export function invoke({ definition, names }: Closure, args: readonly Binding[],
     }
     default:
       if (definition.kind === 'operator' && isRecursive(definition))
-        return recursiveCall(definition, args, outer);
+        return recursiveCall(definition, args, outer, (inner) =>
+          cached(definition.body, inner, () => inner.compile(definition.body, inner)),
+        );
       return scope.compile(definition.body, withArguments(definition.params, args, outer));
   }
 }
@@ -164,7 +235,13 @@ function withArguments(params: readonly object[], args: readonly Binding[], scop
  * Operators and postponed arguments are compiled into the function, and the others are passed as words. If one of those
  * fails although it was not needed, the generated code takes over.
  */
-function recursiveCall(definition: CoreOperatorDefinition, args: readonly Binding[], scope: Scope): Scalar {
+function recursiveCall(
+  definition: CoreOperatorDefinition,
+  args: readonly Binding[],
+  scope: Scope,
+  body: (inner: Scope) => Operand,
+  continuation?: object,
+): Scalar {
   const enclosing = scope.recursions.flatMap(({ identity }) => (identity[0] === definition ? identity : []));
   const words: string[] = [];
   const fixed = args.map((argument) => {
@@ -177,11 +254,10 @@ function recursiveCall(definition: CoreOperatorDefinition, args: readonly Bindin
     words.push(toWord(force(argument, scope), scope));
     return undefined;
   });
-  return callLocal([definition, ...fixed], words, scope, (params, outer) => {
+  return callLocal([definition, continuation, ...fixed], words, scope, (params, outer) => {
     const remaining = [...params];
     const bindings = fixed.map((argument) => argument ?? (remaining.shift() as Scalar));
-    const inner = withArguments(definition.params, bindings, outer);
-    return cached(definition.body, inner, () => inner.compile(definition.body, inner));
+    return body(withArguments(definition.params, bindings, outer));
   });
 }
 

@@ -7,13 +7,41 @@ export class TooLarge extends Error {}
 /** The limit on the lines written and the expressions visited for one function. */
 const BUDGET = 30_000;
 
-const FEWEST_OUTLINED_LINES = 20;
-const LOCAL_NAME = /\b(?:[va]\d+|row|after)\b/g;
+const LOCAL_NAME = /\b(?:[va]\d+|row|after|out)\b/g;
 
 interface Block {
   /** Results that the block has computed. They are valid in the rest of it, and in nested blocks. */
   readonly known: Map<unknown, unknown>;
   readonly varying: readonly string[];
+  /** True if the results of enclosing blocks are out of reach, except those in `Code.caches`. */
+  readonly isSealed: boolean;
+}
+
+/** A position in the code. */
+export interface Mark {
+  readonly line: number;
+  readonly names: number;
+  readonly known: number;
+}
+
+/** Lines that have become a function of their own. */
+export interface Outline {
+  readonly name: string;
+  /** The variables that the lines use but do not declare. They are its arguments. */
+  readonly free: readonly string[];
+  /** The caches among them that it fills. It leaves their values in `filled`. */
+  readonly fills: readonly string[];
+}
+
+/** The variables that occur in a text, each once. */
+export function namesIn(text: string): readonly string[] {
+  return [...new Set(text.match(LOCAL_NAME))];
+}
+
+/** Replaces the variables in a text by their positions among `names`, so that texts that differ only in these are equal. */
+export function normalised(text: string, names: readonly string[]): string {
+  const positions = new Map(names.map((name, position) => [name, `v${position}`]));
+  return text.replace(LOCAL_NAME, (name) => positions.get(name) ?? name);
 }
 
 /** Writes the statements of one JavaScript function, and reuses the results of expressions that occur again. */
@@ -25,6 +53,8 @@ export class Code {
   readonly externals: unknown[] = [];
   /** The names of the outlined functions, by their text. */
   private readonly outlines = new Map<string, string>();
+  /** The variables that hold postponed arguments, by the key under which `once` evaluates them. */
+  private readonly caches = new Map<unknown, string>();
   private readonly blocks: Block[];
   private names = 0;
   private budget = BUDGET;
@@ -35,7 +65,7 @@ export class Code {
 
   constructor(inputs: readonly string[], profiler?: Profiler) {
     this.profiler = profiler;
-    this.blocks = [{ known: new Map(), varying: inputs }];
+    this.blocks = [{ known: new Map(), varying: inputs, isSealed: false }];
   }
 
   /** The variables that tell one execution of the current block from another. */
@@ -84,6 +114,11 @@ export class Code {
     return name;
   }
 
+  /** Notes that `once` evaluates `key` into the variable `name`, which is declared already. */
+  noteCache(key: unknown, name: string): void {
+    this.caches.set(key, name);
+  }
+
   /** Evaluates an expression without side effects, unless an enclosing block has done so. */
   compute(expression: string): string {
     return this.once(expression, () => this.declare(expression));
@@ -107,6 +142,10 @@ export class Code {
     return /^c\d+$/.test(name);
   }
 
+  usesPrelude(text: string): boolean {
+    return /\b[cef]\d+\b/.test(text);
+  }
+
   /** Declares a variable for a constant, which keeps its value between calls. */
   persistent(initial: string): string {
     const name = `c${this.prelude.length}`;
@@ -126,11 +165,18 @@ export class Code {
 
   /** The result that `once` has stored for a key in an enclosing block. */
   lookUp(key: unknown): unknown {
-    return this.blocks.findLast(({ known }) => known.has(key))?.known.get(key);
+    for (let depth = this.blocks.length - 1; depth >= 0; depth -= 1) {
+      const { known, isSealed } = this.blocks[depth] as Block;
+      const result = known.get(key);
+      if (result !== undefined || (isSealed && !this.caches.has(key))) return result;
+    }
+    return undefined;
   }
 
   once<T>(key: unknown, write: () => T): T {
-    const result = (this.lookUp(key) as T | undefined) ?? write();
+    const known = this.lookUp(key) as T | undefined;
+    if (known !== undefined) return known;
+    const result = write();
     this.innermost.known.set(key, result);
     return result;
   }
@@ -138,38 +184,52 @@ export class Code {
   /** Writes `head { ... }`. */
   block<T>(head: string, write: () => T, varying = this.varying): T {
     this.add(`${head} {`);
-    this.blocks.push({ known: new Map(), varying });
+    this.blocks.push({ known: new Map(), varying, isSealed: false });
     const result = write();
     this.blocks.pop();
     this.add('}');
     return result;
   }
 
+  /** Writes code that reuses no earlier results, so that it needs only the variables that it is given. */
+  sealed<T>(write: () => T): T {
+    this.blocks.push({ known: new Map(), varying: this.varying, isSealed: true });
+    const result = write();
+    this.blocks.pop();
+    return result;
+  }
+
+  mark(): Mark {
+    return { line: this.lines.length, names: this.names, known: this.innermost.known.size };
+  }
+
   /**
-   * Moves the code of a long expression into a function of its own, and returns the variable that holds its value. V8
-   * takes seconds to optimise a large function, starts again at each branch that it has not seen, and inlines few calls.
+   * Moves the lines since a mark in the current block into a function that returns `result`. V8 takes seconds to optimise
+   * a large function, starts again at each branch that it has not seen, and inlines few calls.
    */
-  outlined(write: () => string): string {
-    const result = this.declare('0');
-    const [start, outerNames] = [this.lines.length, this.names];
-    this.block('', () => this.add(`${result} = ${write()};`));
-    const lines = this.lines.slice(start + 1, -1);
-    const text = [...lines.slice(0, -1), lines.at(-1)?.replace(`${result} =`, 'return')].join('\n');
-    const names = [...new Set(text.match(LOCAL_NAME))];
-    const free = names.filter((name) => !name.startsWith('v') || Number(name.slice(1)) <= outerNames);
-    // Forcing a postponed argument assigns to a variable outside.
-    if (lines.length < FEWEST_OUTLINED_LINES || free.some((name) => text.includes(`\n${name} = `)))
-      return result;
-    const source = `(${free.join(', ')}) {\n${text}\n}`.replace(
-      LOCAL_NAME,
-      (name) => `v${names.indexOf(name)}`,
-    );
-    if (!this.outlines.has(source)) {
-      this.outlines.set(source, `f${this.outlines.size}`);
-      this.prelude.push(`const ${this.outlines.get(source)} = function ${source};`);
+  outline(mark: Mark, result = ''): Outline {
+    const lines = this.lines.splice(mark.line).join('\n');
+    const isOuter = (name: string): boolean => !name.startsWith('v') || Number(name.slice(1)) <= mark.names;
+    const names = namesIn(`${lines} ${result}`);
+    const free = names.filter(isOuter);
+    const fills = free.filter((name) => lines.includes(`\n${name} = `));
+    const ending = fills.map((name, position) => `filled[${position}] = ${name};`).join(' ');
+    const source = normalised(`(${free.join(', ')}) {\n${lines}\n${ending} return ${result};\n}`, names);
+    let name = this.outlines.get(source);
+    if (name === undefined) {
+      this.outlines.set(source, (name = `f${this.outlines.size}`));
+      this.prelude.push(`const ${name} = function ${source};`);
     }
-    this.lines.length = start;
-    this.add(`${result} = ${this.outlines.get(source)}(${free.join(', ')});`);
+    const { known } = this.innermost;
+    for (const key of [...known.keys()].slice(mark.known))
+      if (!fills.includes(this.caches.get(key) ?? '')) known.delete(key);
+    return { name, free, fills };
+  }
+
+  /** Calls an outlined function, and returns the variable that holds its result. */
+  call({ name, free, fills }: Outline): string {
+    const result = this.declare(`${name}(${free.join(', ')})`);
+    fills.forEach((cache, position) => this.add(`${cache} = filled[${position}];`));
     return result;
   }
 

@@ -26,6 +26,7 @@ import {
   tupleOf,
   wordOf,
 } from './operands.ts';
+import { outlinedIfLong } from './outlining.ts';
 import type { Operand, Scalar, Scope } from './scope.ts';
 import { AT_SIGN, SELF } from './scope.ts';
 import { callRuntime, environmentVariable, equalPrefixes, standardApplication } from './standard.ts';
@@ -39,9 +40,11 @@ export function compileExpression(core: Core, scope: Scope): Operand {
   const { span } = code;
   code.spend();
   code.span = core.span;
+  const mark = code.mark();
   const operand = node(core, scope);
   code.span = span;
-  return operand;
+  // Another compiler, such as that of a membership test, may use the variables of this code later.
+  return scope.compile === compileExpression ? outlinedIfLong(operand, mark, code) : operand;
 }
 
 function node(core: Core, scope: Scope): Operand {

@@ -15,6 +15,8 @@ import { partsOf, read } from './variables.ts';
 /** The words on which the value of an expression depends, and a guess at the nanoseconds that it takes. */
 export interface Inputs {
   readonly words: readonly string[];
+  /** The variables of the postponed arguments that it may evaluate. */
+  readonly caches: readonly string[];
   readonly cost: number;
   /**
    * How the expression's free names get their values from the words. Two uses of an expression with the same wiring
@@ -40,14 +42,19 @@ const loops: ReadonlySet<string> = new Set([
 ]);
 const builders: ReadonlySet<string> = new Set(['tuple', 'set', 'record', 'except', 'setFilter', 'setMap', 'function', 'product', 'functionSet', 'recordSet']); // prettier-ignore
 const setOperators: ReadonlySet<string> = new Set(['\\cup', '\\cap', '\\', 'SUBSET', 'UNION', '\\subseteq']);
-const stepOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED', '\\cdot']);
+export const stepOperators: ReadonlySet<string> = new Set(["'", 'UNCHANGED', 'ENABLED', '\\cdot']);
 
 /** Undefined if the expression reads two states, or a variable that has no value yet. Writes no code. */
 export function inputsOf(core: CoreArgument, scope: Scope): Inputs | undefined {
   const finder = new InputFinder();
   const cost = finder.visit(core, scope);
   if (!finder.isKnown) return undefined;
-  return { words: finder.words, cost, wiring: finder.isShareable ? finder.wiring.join() : undefined };
+  return {
+    words: finder.words,
+    caches: finder.caches,
+    cost,
+    wiring: finder.isShareable ? finder.wiring.join() : undefined,
+  };
 }
 
 const numbers = new WeakMap<object, number>();
@@ -66,6 +73,7 @@ interface Visit {
 
 class InputFinder {
   readonly words: string[] = [];
+  readonly caches: string[] = [];
   readonly wiring: (string | number)[] = [];
   isShareable = true;
   isKnown = true;
@@ -126,9 +134,9 @@ class InputFinder {
       case 'thunk': {
         this.wiring.push(numberOf(binding.core));
         const forced = scope.code.lookUp(binding) as Operand | undefined;
-        return forced === undefined
-          ? this.body(binding, [binding.core], binding.scope)
-          : this.binding(forced, scope);
+        if (forced !== undefined) return this.binding(forced, scope);
+        this.caches.push(binding.cache);
+        return this.body(binding, [binding.core], binding.scope);
       }
       case 'closure': {
         const { definition, names } = binding;

@@ -7,7 +7,9 @@ import * as sets from '../words/sets.ts';
 import type { RowLayout } from '../rows/index.ts';
 import type { Code } from './code.ts';
 
-const library = { BAILOUT, ...functions, ...lazy, ...order, ...packing, ...sets };
+/** An outlined function passes the postponed arguments that it has evaluated back through this. */
+const filled: number[] = [];
+const library = { BAILOUT, filled, ...functions, ...lazy, ...order, ...packing, ...sets };
 
 /** Turns code into a function. The text holds only numbers and our own names, never text of the spec. */
 export function load(code: Code, parameters: string, rows: RowLayout): unknown {

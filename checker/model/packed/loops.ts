@@ -199,7 +199,7 @@ export function setMap({ bounds, body }: CoreOf<'setMap'>, scope: Scope): Scalar
   return word(scope.code.declare(`popSet(heap, ${start})`));
 }
 
-/** `UNION {a, b}` and `UNION {e : x \in S}`. Only with a single name x are the members never compared with each other. */
+/** `UNION {a, b}` and `UNION {e : x \in S}`. The members of the second are never compared with each other. */
 export function unionOfMembers(sets: CoreOf<'set' | 'setMap'>, onDemand: boolean, scope: Scope): Scalar {
   const ranges = sets.kind === 'set' ? [] : rangesOf(sets.bounds, scope);
   const start =
@@ -211,7 +211,7 @@ export function unionOfMembers(sets: CoreOf<'set' | 'setMap'>, onDemand: boolean
       : pushEach(ranges, scope, (inner) => lazyOf(sets.body, inner));
   return lazy(
     scope.code.declare(
-      ranges.length === 1 ? `popUnion(heap, ${start})` : `popUnionOfSet(heap, ${start}, ${onDemand})`,
+      sets.kind === 'setMap' ? `popUnion(heap, ${start})` : `popUnionOfSet(heap, ${start}, ${onDemand})`,
     ),
   );
 }

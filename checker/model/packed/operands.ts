@@ -3,7 +3,7 @@ import type { Core } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { compare, makeSet } from '../../../runtime/tla/index.ts';
 import type { SlowReason } from '../profiler.ts';
-import { pack } from '../words/packing.ts';
+import { pack, popCollection } from '../words/packing.ts';
 import { interval, popSet } from '../words/sets.ts';
 import type { Word } from '../words/word.ts';
 import {
@@ -62,17 +62,28 @@ export function setOf(words: readonly string[], scope: Scope): Scalar {
 }
 
 export function tupleOf(items: readonly string[], scope: Scope): Scalar {
-  return word(scope.code.declare(`popCollection(heap, ${SEQUENCE}, 0, ${pushAll(items, scope)})`));
+  return collectionOf(SEQUENCE, 0, items, scope);
+}
+
+/** It is built now if the items are literals. */
+function collectionOf(kind: number, link: Word, items: readonly string[], scope: Scope): Scalar {
+  const { heap } = scope.subject.rows;
+  if (!items.every(isLiteral))
+    return word(scope.code.declare(`popCollection(heap, ${kind}, ${link}, ${pushAll(items, scope)})`));
+  const start = heap.top;
+  for (const text of items) heap.push(Number(text));
+  return pinned(popCollection(heap, kind, link, start), scope);
 }
 
 export function recordOf(fields: readonly (readonly [name: string, word: string])[], scope: Scope): Scalar {
   const sorted = fields.toSorted(([a], [b]) => compare(a, b));
   const domain = literal(makeSet(sorted.map(([name]) => name)), scope).text;
-  const start = pushAll(
+  return collectionOf(
+    FUNCTION,
+    Number(domain),
     sorted.map(([, value]) => value),
     scope,
   );
-  return word(scope.code.declare(`popCollection(heap, ${FUNCTION}, ${domain}, ${start})`));
 }
 
 /** Leaves the evaluation to the generated code, if it ever gets here. The result is never used. */
@@ -84,7 +95,10 @@ export function bail({ code }: Scope, reason: SlowReason = 'construct'): Scalar 
 /** Pushes words onto the heap's stack, and returns the variable that holds their start. */
 export function pushAll(words: readonly string[], { code }: Scope): string {
   const start = code.declare('heap.top');
-  code.add(words.map((text) => `heap.push(${text});`).join(' '));
+  for (let at = 0; at < words.length; at += 4) {
+    const some = words.slice(at, at + 4);
+    code.add(`heap.pushSome(${some.length}, ${[...some, 0, 0, 0].slice(0, 4).join(', ')});`);
+  }
   return start;
 }
 

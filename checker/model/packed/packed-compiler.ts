@@ -66,6 +66,8 @@ export class PackedCompiler implements PackedCode {
         : undefined,
       procSet: parts.population.procSet,
       caches: new Map(),
+      functions: new Map(),
+      constantWords: new Map(),
     };
   }
 

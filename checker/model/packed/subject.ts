@@ -9,6 +9,8 @@ import type { Value } from '../../../runtime/tla/index.ts';
 import type { Runtime } from '../machine/runtime.ts';
 import type { CachePolicy, NamedSteps, RowLayout, StepSet } from '../rows/index.ts';
 import type { ResultCache } from '../words/result-cache.ts';
+import type { Word } from '../words/word.ts';
+import type { Code, Outline } from './code.ts';
 import type { Storage } from './storage.ts';
 
 /** The caches of one expression. Each is absent if it is unlikely to pay. */
@@ -17,6 +19,17 @@ export interface Caches {
   readonly recent: ResultCache | undefined;
   /** MEMO objects, which last until the next garbage collection. */
   readonly all: { readonly computation: number; readonly policy?: CachePolicy } | undefined;
+}
+
+/** The outlined code of an expression. */
+export interface SharedFunction {
+  readonly code: Code;
+  readonly outline: Outline;
+  /** The variables that held the inputs at its first use. */
+  readonly names: readonly string[];
+  readonly type: 'int' | 'bool' | 'word' | 'lazy';
+  /** Set when `code` is loaded. */
+  readonly run: unknown;
 }
 
 /** The steps of an algorithm, for the actions and formulas that name them. */
@@ -44,6 +57,9 @@ export interface Subject {
   readonly algorithm: Algorithm | undefined;
   readonly procSet: Value;
   readonly caches: Map<unknown, Caches>;
+  readonly functions: Map<string, SharedFunction>;
+  /** The constant definitions that packed code has evaluated. Later code has them as literals. */
+  readonly constantWords: Map<object, Word>;
 }
 
 /** The variable that an expression names. */

@@ -2,6 +2,7 @@ import type {
   Levels,
   BoundNameSymbol,
   Core,
+  CoreArgument,
   CoreBound,
   CoreDefinition,
   Diagnostic,
@@ -23,7 +24,7 @@ import type { Expressions } from './expressions.ts';
 import type { FormulaPlan, Range, StepsPlan } from './formula-plan.ts';
 import { guardsFirst } from './guards-first.ts';
 import type { Unfolding } from './unfold.ts';
-import { translation } from './translation.ts';
+import { stepNameOf, translation } from './translation.ts';
 
 /** Each level doubles the cases that the automaton must tell apart. Ten levels already take seconds. */
 const mostNestedEquivalences = 10;
@@ -246,35 +247,35 @@ export class FormulaPlanner {
     return unfolded !== undefined && this.isEverything(unfolded);
   }
 
-  /** The algorithm steps that make up an action, or undefined for any other kind of action. */
-  steps(action: Core): StepsPlan | undefined {
+  /**
+   * The algorithm steps that make up an action, or undefined for any other kind of action. Each of `actors` must name the
+   * process that takes them.
+   */
+  steps(action: Core, actors: readonly Core[] = []): StepsPlan | undefined {
     switch (action.kind) {
       case 'name':
       case 'apply': {
-        const symbol = action.kind === 'name' ? action.symbol : action.operator;
+        const name = stepNameOf(action);
         const [self] = action.kind === 'apply' ? action.args : [];
         if (
-          symbol.kind === 'translation' &&
-          (self === undefined || (isExpression(self) && this.isConstant(self)))
+          name !== undefined &&
+          (self === undefined || (isExpression(self) && this.isConstant(self))) &&
+          actors.every((actor) => isSameAtom(actor, self))
         )
-          return {
-            kind: 'named',
-            name: symbol.name,
-            self: self === undefined ? undefined : this.add(self),
-          };
+          return { kind: 'named', name, self: self === undefined ? undefined : this.add(self) };
         const unfolded = action.kind === 'apply' ? this.unfolding.once(action) : undefined;
-        return unfolded === undefined ? undefined : this.steps(unfolded);
+        return unfolded === undefined ? undefined : this.steps(unfolded, actors);
       }
       case 'primitive': {
-        if (action.operator === '/\\') return this.conjunction(action.args);
+        if (action.operator === '/\\') return this.conjunction(action.args, actors);
         if (action.operator !== '\\/') return undefined;
-        const parts = action.args.map((part) => this.steps(part));
+        const parts = action.args.map((part) => this.steps(part, actors));
         const known = parts.filter((part) => part !== undefined);
         return known.length === parts.length ? { kind: 'union', parts: known } : undefined;
       }
       case 'if': {
         const [then, otherwise] = [action.then, action.else].map((part) =>
-          part.kind === 'boolean' && !part.value ? noSteps : this.steps(part),
+          part.kind === 'boolean' && !part.value ? noSteps : this.steps(part, actors),
         );
         return this.either(action.condition, then, otherwise);
       }
@@ -283,7 +284,7 @@ export class FormulaPlanner {
         if (action.bounds.some(({ set }) => this.levels.of(set) > levelOf.constant)) return undefined;
         return this.ranges<StepsPlan | undefined>(
           action.bounds,
-          () => this.steps(action.body),
+          () => this.steps(action.body, actors),
           (range, body) => (body === undefined ? undefined : { kind: 'exists', range, body }),
         );
       }
@@ -302,17 +303,21 @@ export class FormulaPlanner {
   }
 
   /** `pc[self] # "l" /\ P(self)`, as pcal.trans writes the fair part of a process. It may have constant guards too. */
-  private conjunction(parts: readonly Core[]): StepsPlan | undefined {
+  private conjunction(parts: readonly Core[], outerActors: readonly Core[]): StepsPlan | undefined {
     const labels: string[] = [];
+    const actors = [...outerActors];
     const others: Core[] = [];
     for (const part of parts) {
-      const label = otherLabel(part);
-      if (label === undefined) others.push(part);
-      else labels.push(label);
+      const test = otherLabel(part, this.layout);
+      if (test === undefined) others.push(part);
+      else {
+        labels.push(test.label);
+        actors.push(...test.actors);
+      }
     }
     const guards = others.filter((part) => this.isConstant(part));
     const [only, second] = others.filter((part) => !guards.includes(part));
-    const part = only !== undefined && second === undefined ? this.steps(only) : undefined;
+    const part = only !== undefined && second === undefined ? this.steps(only, actors) : undefined;
     return guards.reduceRight<StepsPlan | undefined>(
       (plan, guard) => this.either(guard, plan, noSteps),
       part && { kind: 'without', part, labels },
@@ -357,10 +362,21 @@ function textOf({ span }: Core): string {
   return spanText(span).replace(/\s+/g, ' ');
 }
 
-/** The label in `pc[self] # "l"` or `pc # "l"`. */
-function otherLabel(core: Core): string | undefined {
+/** The label and the process in `pc[self] # "l"`. An algorithm without processes has `pc # "l"`. */
+function otherLabel(
+  core: Core,
+  { isSequential }: ModelLayout,
+): { readonly label: string; readonly actors: readonly Core[] } | undefined {
   if (core.kind !== 'primitive' || (core.operator !== '#' && core.operator !== '/=')) return undefined;
   const [place, label] = core.args;
-  const pc = place?.kind === 'functionApplication' ? place.function : place;
-  return isTranslation(pc, 'pc') && label?.kind === 'string' ? label.value : undefined;
+  const [pc, ...actors] = place?.kind === 'functionApplication' ? [place.function, ...place.args] : [place];
+  return isTranslation(pc, 'pc') && label?.kind === 'string' && actors.length === (isSequential ? 0 : 1)
+    ? { label: label.value, actors }
+    : undefined;
+}
+
+/** True for two occurrences of one name or literal. */
+function isSameAtom(a: Core, b: CoreArgument | undefined): boolean {
+  if (a.kind === 'name' && b?.kind === 'name') return a.symbol === b.symbol;
+  return (a.kind === 'integer' || a.kind === 'string') && b?.kind === a.kind && a.value === b.value;
 }

@@ -12,7 +12,6 @@ import type {
   Step,
 } from '../../../compiler/internals.ts';
 import {
-  anyCore,
   beginningRoots,
   boundSymbols,
   coreChildren,
@@ -23,6 +22,7 @@ import {
   levelOf,
   operatorUsedBy,
   patternSymbols,
+  referencesIn,
   stepExpressions,
   substituted,
   withNeededDefinitions,
@@ -35,7 +35,7 @@ interface Spec {
   readonly layout: ModelLayout;
   readonly levels: Levels;
   readonly unfolding: Unfolding;
-  readonly operators: readonly LoweredOperator[];
+  readonly bound: { readonly spec: { readonly operators: readonly LoweredOperator[] } };
   /** Undefined if the evaluation fails. */
   constantValue(core: Core): Value | undefined;
 }
@@ -69,7 +69,8 @@ export class LiveCode {
     drawn: readonly DefinitionSymbol[],
     startsAnywhere: boolean,
   ) {
-    const { layout, operators } = spec;
+    const { layout } = spec;
+    const { operators } = spec.bound.spec;
     this.spec = spec;
     this.definitions = new Map(operators.map(({ symbol, definition }) => [symbol, definition]));
     this.notable = new Set(drawn);
@@ -203,7 +204,7 @@ export class LiveCode {
   }
 
   private usesNotable(core: CoreArgument): boolean {
-    return anyCore(core, (node) => this.notable.has(definitionUsedBy(node) ?? node));
+    return referencesIn([core]).some((node) => this.notable.has(definitionUsedBy(node) ?? node));
   }
 
   private isEmpty(set: Core, lets: Lets): boolean {

@@ -189,15 +189,25 @@ export class Unfolding {
     return isEnabling ? this.enabledVariables.prepare(unfolded) : unfolded;
   }
 
-  /** The definitions, with the actions unfolded in those that are recursive or use ENABLED. */
+  /**
+   * The definitions, with the actions unfolded in those that are recursive or use ENABLED. Few of those are still in
+   * use once the formulas are unfolded, so each is unfolded when its `definition` is first read.
+   */
   operators(operators: readonly LoweredOperator[]): readonly LoweredOperator[] {
     return operators.map((operator) => {
       const { symbol } = operator;
       const isRecursiveAction =
         symbol.kind === 'operator' && symbol.recursive && this.levels.ofDefinition(symbol) === levelOf.action;
       if (!isRecursiveAction && !this.definitionUsesEnabled(symbol)) return operator;
-      const definition = mapDefinition(operator.definition, this.unfoldAction);
-      return { ...operator, definition: mapDefinition(definition, this.prepareEnabled) };
+      const unfold = (): CoreDefinition =>
+        mapDefinition(mapDefinition(operator.definition, this.unfoldAction), this.prepareEnabled);
+      let unfolded: CoreDefinition | undefined;
+      return {
+        ...operator,
+        get definition() {
+          return (unfolded ??= unfold());
+        },
+      };
     });
   }
 

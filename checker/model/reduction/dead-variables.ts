@@ -15,7 +15,7 @@ import type { Mentions } from './mentions.ts';
 
 type Variables = ReadonlySet<ModelVariable>;
 
-/** For each body, by label. A process's own body has an entry for "Done" too. */
+/** For each body, by label. A body that can reach "Done" has an entry for that too. */
 export type DeadVariables = ReadonlyMap<LoweredArchetype, ReadonlyMap<string, readonly ModelVariable[]>>;
 
 export function deadVariables(parts: ModelParts, mentions: Mentions): DeadVariables {
@@ -23,6 +23,7 @@ export function deadVariables(parts: ModelParts, mentions: Mentions): DeadVariab
   const dead = new Map<LoweredArchetype, ReadonlyMap<string, readonly ModelVariable[]>>();
   for (const body of bodiesOf(parts.layout)) {
     const own = [...owners].flatMap(([variable, owner]) => (owner === body ? [variable] : []));
+    if (own.length === 0) continue;
     const live = new Liveness(parts.layout, mentions, body).atLabels();
     dead.set(body, new Map([...live].map(([label, set]) => [label, own.filter((each) => !set.has(each))])));
   }
@@ -69,9 +70,9 @@ function ownersOf(
       shared.push(variable);
   // Calls save the variables of procedures on the stack.
   const isStackRead = layout.stack !== undefined && shared.includes(layout.stack);
+  for (const variable of shared) owners.delete(variable);
   for (const [variable, body] of owners)
-    if (shared.includes(variable) || (isStackRead && layout.procedures.includes(body)))
-      owners.delete(variable);
+    if (isStackRead && layout.procedures.includes(body)) owners.delete(variable);
   return owners;
 }
 
@@ -91,7 +92,6 @@ class Liveness {
 
   atLabels(): ReadonlyMap<string, Variables> {
     const { live, body } = this;
-    if (!this.layout.procedures.includes(body)) live.set('Done', new Set());
     for (let isGrowing = true; isGrowing;) {
       isGrowing = false;
       for (const { label, body: steps } of body.sections.toReversed()) {
@@ -104,10 +104,11 @@ class Liveness {
   }
 
   private before(steps: readonly Step[], after: Variables): Variables {
-    return steps.reduceRight(
-      (live, step) => new Set([...this.past(step, live), ...this.readBy(step)]),
-      after,
-    );
+    return steps.reduceRight((live, step) => {
+      const past = this.past(step, live);
+      const read = this.readBy(step);
+      return past === live && read.every((each) => live.has(each)) ? live : new Set([...past, ...read]);
+    }, after);
   }
 
   /** The variables that are live before a step, apart from those that its own expressions read. */
@@ -116,6 +117,7 @@ class Liveness {
       case 'set':
         return [...after].filter((variable) => variable !== this.layout.bySymbol.get(step.target));
       case 'if':
+        if (step.condition.kind === 'boolean' && step.condition.value) return this.before(step.then, after);
         return [...this.before(step.then, after), ...this.before(step.else, after)];
       case 'either':
         return step.branches.flatMap((branch) => [...this.before(branch, after)]);
@@ -137,6 +139,8 @@ class Liveness {
   }
 
   private at(target: JumpTarget): Iterable<ModelVariable> {
+    if (target.kind === 'done' && !this.layout.procedures.includes(this.body))
+      this.live.set('Done', new Set());
     return target.kind === 'section' ? (this.live.get(target.label) ?? []) : [];
   }
 

@@ -47,6 +47,16 @@ export class Mentions {
     return found;
   }
 
+  /** True if a process or a procedure names the variable. */
+  isInCode(variable: ModelVariable): boolean {
+    const { declarations, procedures } = this.layout;
+    const all = [
+      ...declarations.flatMap(({ body }) => this.inBody(body)),
+      ...procedures.flatMap((body) => [...this.inBody(body), ...this.inInitialValues(body)]),
+    ];
+    return all.some((mention) => mention.variable === variable);
+  }
+
   inInitialValues(body: LoweredArchetype): readonly Mention[] {
     const initials = [...body.paramInitials, ...body.variables.map(({ initial }) => initial)];
     return initials.flatMap((initial) => (initial === undefined ? [] : this.in(initial.value, body)));

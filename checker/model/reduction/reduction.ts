@@ -1,28 +1,28 @@
-import type { ModelDeclaration } from '../../../compiler/internals.ts';
-import { slotOf } from '../../../compiler/internals.ts';
 import { TlaEvaluationError } from '../../../runtime/tla/index.ts';
 import type { ExecutableModel } from '../executable-model.ts';
-import type { ProcessPlace } from '../machine/machine.ts';
 import type { MergeListener, Model, ModelStep, State, SuccessorSink } from '../model.ts';
 import { unlessStepFails } from '../model.ts';
-import type { Outcome } from '../rows/observed-machine.ts';
-import type { Word } from '../words/word.ts';
-import { FALSE } from '../words/word.ts';
-import { noteReads, partsOf } from './accesses.ts';
+import { Phase, during } from '../profiler.ts';
+import { Accesses } from './accesses.ts';
 import { CrashParts } from './crash-parts.ts';
-import { Ledger, WRITE } from './ledger.ts';
+import { Ledger } from './ledger.ts';
 import type { Move } from './merger.ts';
 import { Merger } from './merger.ts';
 import type { ReductionPlan } from './plan.ts';
+import { Resets } from './resets.ts';
 import { Shortcuts } from './shortcuts.ts';
+import { Visibility } from './visibility.ts';
 
 export class Reduction {
-  /** Its dead variables are FALSE, and each successor has also taken the shortcuts that follow its step. */
+  /** Its dead variables have fixed values, and each successor has also taken the shortcuts that follow its step. */
   readonly model: Model;
   readonly plan: ReductionPlan;
   readonly ledger: Ledger;
   private readonly whole: ExecutableModel;
-  private readonly merges: boolean;
+  /** Undefined if no steps may be merged. */
+  private readonly accesses: Accesses | undefined;
+  private readonly visibility: Visibility;
+  private readonly resets: Resets;
   private merger: Merger;
 
   /**
@@ -31,17 +31,20 @@ export class Reduction {
    */
   constructor(whole: ExecutableModel, plan: ReductionPlan, memory?: SharedArrayBuffer) {
     const { rows, stepping } = whole.engine;
-    const ledger = new Ledger(rows, { images: whole.images, pcSlots: stepping.pcSlots }, memory);
+    const pcs = stepping.pcSlots.map((slot) => rows.firstPart(slot));
+    const images = whole.symmetry?.targets ?? [];
+    const ledger = new Ledger({ steps: whole.steps.length, parts: rows.size, pcs, images }, memory);
     this.whole = whole;
     this.plan = plan;
     this.ledger = ledger;
-    this.merges = plan.againstMerging === undefined;
-    if (this.merges) noteReads(whole, plan.mentions, ledger);
+    this.accesses = plan.againstMerging === undefined ? new Accesses(whole, plan, ledger) : undefined;
+    this.visibility = new Visibility(whole, plan.watchers, ledger);
+    this.resets = new Resets(whole, plan, ledger, this.visibility);
     this.merger = this.newMerger();
     const changes: Pick<Model, 'ledger' | 'initialStates' | 'successors'> = {
       ledger,
       initialStates: (visit, draw, onMerged) =>
-        whole.initialStates((state) => this.merger.settle(state, -1, visit, onMerged), draw),
+        whole.initialStates((state) => this.settle(state, -1, visit, onMerged), draw),
       successors: (state, sink, onMerged) => this.successors(state, sink, onMerged),
     };
     this.model = Object.assign(Object.create(whole) as Model, changes);
@@ -78,16 +81,21 @@ export class Reduction {
   }
 
   private successors(state: State, sink: SuccessorSink, onMerged: MergeListener | undefined): void {
-    const { whole, ledger, merger, merges } = this;
-    const { size } = whole.engine.rows;
-    if (merges && !this.mayStutter(state)) ledger.forbidAll();
+    const { whole, accesses } = this;
+    if (accesses !== undefined && !this.mayStutter(state)) this.ledger.forbidAll();
     whole.successors(state, (next, step) => {
       const { process, fault } = whole.steps[step] as ModelStep;
-      if (merges && fault === undefined)
-        for (let part = 0; part < size; part += 1)
-          if (next[part] !== state[part]) ledger.note(process, part, WRITE);
-      merger.settle(next, step, sink, onMerged);
+      if (fault === undefined) accesses?.noteWrites(process, state, next);
+      this.settle(next, step, sink, onMerged);
     });
+  }
+
+  private settle(state: State, step: number, sink: SuccessorSink, onMerged: MergeListener | undefined): void {
+    const { profiler } = this.whole.parts;
+    if (profiler === undefined) return this.merger.settle(state, step, sink, onMerged);
+    const { activity } = profiler;
+    const ofCaller: SuccessorSink = (next) => during(profiler, activity, () => sink(next, step));
+    during(profiler, Phase.reduction, () => this.merger.settle(state, step, ofCaller, onMerged));
   }
 
   /** To an action constraint, a shortcut looks like a step that changes nothing. */
@@ -103,49 +111,19 @@ export class Reduction {
   }
 
   private newMerger(): Merger {
-    const { whole } = this;
-    const { rows, runner, stepping } = whole.engine;
-    const history = whole.crashes && rows.firstPart(whole.crashes.historySlot);
-    return new Merger({
-      rows,
-      runner,
-      shortcuts: this.merges ? this.newShortcuts() : undefined,
-      steps: whole.steps,
-      allowed: whole.allowed,
-      resets: stepping.steps.map(({ process, label }) => this.resetsAt(process, label)),
-      resetsWhenDone: whole.processes.map((_, process) => this.resetsAt(process, 'Done')),
-      mayCrash: (row) => history !== undefined && row[history] !== FALSE,
-    });
+    const { whole: model, plan, ledger, accesses, visibility, resets } = this;
+    if (accesses === undefined) return new Merger({ model, resets, shortcuts: undefined, listeners: [] });
+    const crashes = model.crashes && new CrashParts(model, model.crashes, plan.mentions);
+    const shortcuts = new Shortcuts({ model, ledger, accesses, visibility, crashes });
+    return new Merger({ model, resets, shortcuts, listeners: this.usersOfMailboxes() });
   }
 
-  private newShortcuts(): Shortcuts {
-    const { whole, plan, ledger } = this;
-    const { rows, stepping, trialObserver } = whole.engine;
-    const watched = whole.parts.layout.variables.filter(({ name }) => plan.visible.has(name));
-    const visible = new Set(watched.flatMap((variable) => partsOf(whole, variable)));
-    const pcs = stepping.pcSlots.map((slot) => rows.firstPart(slot));
-    return new Shortcuts({
-      rows,
-      ledger,
-      steps: stepping.steps,
-      crashes: whole.crashes && new CrashParts(whole, whole.crashes, plan.mentions),
-      observer: trialObserver,
-      isVisible: (label, part, value) =>
-        visible.has(part) || (pcs.includes(part) && !plan.sight.areAlike(label, value() as string)),
-    });
-  }
-
-  private resetsAt(process: number, label: string): Outcome {
+  private usersOfMailboxes(): readonly number[] {
     const { layout, population } = this.whole.parts;
-    const { declaration, base } = population.places[process] as ProcessPlace;
-    const bodies = [(layout.declarations[declaration] as ModelDeclaration).body, ...layout.procedures];
-    const resets: Outcome = { parts: [], words: [] };
-    const put = (part: number, word: Word): void => {
-      resets.parts.push(part);
-      resets.words.push(word);
-    };
-    for (const variable of bodies.flatMap((body) => this.plan.dead.get(body)?.get(label) ?? []))
-      this.whole.engine.rows.spread(slotOf(variable, base), FALSE, { put });
-    return resets;
+    const macros = [...this.plan.mailboxes.values()].map(({ macro }) => macro);
+    return population.places.flatMap(({ declaration }, process) => {
+      const mappings = layout.declarations[declaration]?.instance?.mappings ?? [];
+      return macros.some((macro) => mappings.includes(macro)) ? [process] : [];
+    });
   }
 }

@@ -1,21 +1,30 @@
-/** Finds what the formulas of a configuration can see of a state. A reduction must leave that alone. */
-import type { Core, CoreArgument, CoreDefinition } from '../../../compiler/internals.ts';
-import { definitionChildren, isTranslation } from '../../../compiler/internals.ts';
+/** Finds what the formulas of a configuration can see of a state. */
+import type { Core, CoreArgument, ModelLayout } from '../../../compiler/internals.ts';
+import { boundSymbols, definitionChildren, isExpression } from '../../../compiler/internals.ts';
 import type { ModelParts } from '../model-parts.ts';
 import type { Role } from '../plan/plan.ts';
-import type { ReadVariables, Reads } from '../plan/reads.ts';
+import type { Reads } from '../plan/reads.ts';
+import { LabelTests } from './label-tests.ts';
 
+/**
+ * A formula, or one conjunct of an invariant. `\A i \in S : x[i] <= y` has an *instance* for each `i`, which reads the
+ * whole of `y` and one element of `x`.
+ */
 export interface Watcher {
   /** Such as "invariant TypeOK". */
   readonly name: string;
-  /** `pc` is not among them if the formula only compares it with fixed labels. */
-  readonly variables: ReadVariables;
+  /** True if the reduction may hide a state from it, after checking the invariants there. */
+  readonly isCheckable: boolean;
+  /** True if it may read any variable. */
+  readonly seesAll: boolean;
+  readonly whole: ReadonlySet<string>;
+  readonly indexed: ReadonlySet<string>;
+  /** The sets in which it looks labels up. Undefined if it does more with `pc`. */
+  readonly labelSets: readonly (readonly string[])[] | undefined;
 }
 
-export interface Sight {
-  readonly watchers: readonly Watcher[];
-  /** True if no formula can tell the two labels apart, provided that none has `pc` among its variables. */
-  areAlike(label: string, other: string): boolean;
+export function isReadBy({ whole, indexed }: Watcher, variable: string): boolean {
+  return whole.has(variable) || indexed.has(variable);
 }
 
 const watchingRoles: Partial<Record<Role, string>> = {
@@ -27,81 +36,128 @@ const watchingRoles: Partial<Record<Role, string>> = {
   recovery: 'recovery',
 };
 
-export function sightOf({ lowered, spec }: ModelParts, reads: Reads): Sight {
-  const tests = new LabelTests(reads);
-  const watchers = lowered.roles.flatMap(({ role, expression }, index): Watcher[] => {
+export function watchersOf(
+  { lowered, spec, layout, impurities }: ModelParts,
+  reads: Reads,
+): readonly Watcher[] {
+  const scanner = new Scanner(reads, layout);
+  // Checking evaluates the invariants and the initial values once more.
+  const isPure = impurities.formulas.length + impurities.initialValues.length === 0;
+  return lowered.roles.flatMap(({ role, expression }, index): Watcher[] => {
     const definition = spec.bound.added[index]?.definition;
     const kind = watchingRoles[role];
     if (kind === undefined || definition === undefined) return [];
     const [core] = definitionChildren(definition) as [Core];
-    return [{ name: `${kind} ${expression.name}`, variables: reads.of(core, (node) => tests.rest(node)) }];
+    const isCheckable = role === 'invariant' && isPure;
+    const conjuncts = isCheckable ? scanner.conjuncts(core, new Map(), []) : [scanner.uses(core, new Map())];
+    return conjuncts.map((uses) => ({ name: `${kind} ${expression.name}`, isCheckable, ...summaryOf(uses) }));
   });
+}
+
+interface Use {
+  /** Undefined if it may be any. */
+  readonly variable: string | undefined;
+  /** Present if only the element at this bound name is read, or only the domain. */
+  readonly index?: object | 'domain' | undefined;
+  /** Present if a label is only looked up in this set. */
+  readonly labels?: readonly string[];
+}
+
+/** The bound names around a conjunct, and the parameters that stand for them. */
+type Scope = ReadonlyMap<object, object>;
+
+function summaryOf(uses: readonly Use[]): Omit<Watcher, 'name' | 'isCheckable'> {
+  const first = uses.find(({ index }) => typeof index === 'object')?.index;
+  const isIndexed = ({ index }: Use): boolean =>
+    index === 'domain' || (index !== undefined && index === first);
+  const names = (some: readonly Use[]): Set<string> =>
+    new Set(some.flatMap(({ variable }) => variable ?? []));
+  const labelSets = uses.filter(({ variable }) => variable === 'pc').map(({ labels }) => labels);
   return {
-    watchers,
-    areAlike: (label, other) => tests.sets.every((set) => set.includes(label) === set.includes(other)),
+    seesAll: uses.some(({ variable }) => variable === undefined),
+    whole: names(uses.filter((use) => !isIndexed(use))),
+    indexed: names(uses.filter(isIndexed)),
+    labelSets: labelSets.every((set) => set !== undefined) ? labelSets : undefined,
   };
 }
 
-/** Recognises the uses of `pc` that only ask whether a label is in a fixed set, and collects those sets. */
-class LabelTests {
-  readonly sets: (readonly string[])[] = [];
+class Scanner {
   private readonly reads: Reads;
-  private readonly local = new Map<object, CoreDefinition>();
+  private readonly tests: LabelTests;
+  /** The variables that are functions of process ids. Their domains never change. */
+  private readonly owned: readonly string[];
 
-  constructor(reads: Reads) {
+  constructor(reads: Reads, { variables }: ModelLayout) {
+    this.owned = variables.filter(({ place }) => place.kind !== 'shared').map(({ name }) => name);
     this.reads = reads;
+    this.tests = new LabelTests(reads);
   }
 
-  /** If the node is such a use, the expressions in it that are still to be read. */
-  rest(node: CoreArgument): readonly Core[] | undefined {
-    if (node.kind === 'let') for (const each of node.definitions) this.local.set(each.symbol, each);
-    if (node.kind !== 'primitive') return undefined;
-    const [left, right] = node.args.map((argument) => this.unfolded(argument));
-    if (node.operator === 'DOMAIN') return isPc(left) ? [] : undefined;
-    if (left === undefined || right === undefined) return undefined;
-    if (node.operator === '=' || node.operator === '/=')
-      return this.test(left, [right]) ?? this.test(right, [left]);
-    if (node.operator !== '\\in' && node.operator !== '\\notin') return undefined;
-    if (right.kind !== 'functionSet' || !isPc(left)) return this.test(left, this.elementsOf(right));
-    return this.test(left, this.elementsOf(right.range)) && [right.domain];
+  /** Splits at `/\`, also under `\A` and in definitions. `around` are the uses in their bounds and arguments. */
+  conjuncts(core: Core, scope: Scope, around: readonly Use[]): readonly (readonly Use[])[] {
+    const within = (cores: readonly CoreArgument[]): readonly Use[] => [
+      ...around,
+      ...cores.flatMap((each) => this.uses(each, scope)),
+    ];
+    if (core.kind === 'primitive' && core.operator === '/\\')
+      return core.args.flatMap((each) => this.conjuncts(each, scope, around));
+    if (core.kind === 'quantifier' && core.quantifier === '\\A') {
+      const names = boundSymbols(core.bounds).map((symbol) => [symbol, symbol] as const);
+      const sets = core.bounds.map(({ set }) => set);
+      return this.conjuncts(core.body, new Map([...scope, ...names]), within(sets));
+    }
+    if (core.kind === 'apply' && core.operator.kind === 'operator' && !core.operator.recursive) {
+      const definition = this.reads.definitions.get(core.operator);
+      if (definition?.kind === 'operator' && core.args.every(isExpression)) {
+        const names = definition.params.flatMap((param, position) => {
+          const name = nameIn(scope, core.args.slice(position, position + 1));
+          return name === undefined ? [] : [[param, name] as const];
+        });
+        return this.conjuncts(definition.body, new Map(names), within(core.args));
+      }
+    }
+    if (core.kind === 'primitive' && core.operator === '\\in') {
+      // `f \in [S -> T]` is about one element at a time.
+      const [left, right] = core.args.map((each) => this.tests.unfolded(each));
+      const variable = this.variableIn(left);
+      if (variable !== undefined && right?.kind === 'functionSet') {
+        const labels = this.tests.of(core)?.labels;
+        return [[{ variable, index: core, ...(labels && { labels }) }, ...within([right])]];
+      }
+    }
+    return [within([core])];
   }
 
-  private test(subject: Core, candidates: readonly Core[] | undefined): readonly Core[] | undefined {
-    const indices = indicesOfPc(subject);
-    const labels = candidates?.map((each) => this.unfolded(each));
-    if (indices === undefined || labels?.every((each) => each.kind === 'string') !== true) return undefined;
-    this.sets.push(labels.map(({ value }) => value));
-    return indices;
+  uses(core: CoreArgument, scope: Scope): readonly Use[] {
+    const uses: Use[] = [];
+    const whole = this.reads.of(core, (node) => {
+      const test = this.tests.of(node);
+      if (test !== undefined) {
+        uses.push({ variable: 'pc', index: nameIn(scope, test.indices), labels: test.labels });
+        return [...test.indices, ...test.others];
+      }
+      const use = this.partialUse(node, scope);
+      if (use?.variable === undefined || use.index === undefined) return undefined;
+      if (use.index !== 'domain' || !this.owned.includes(use.variable)) uses.push(use);
+      return [];
+    });
+    return [...uses, ...[...(whole ?? [undefined])].map((variable) => ({ variable }))];
   }
 
-  private elementsOf(set: Core): readonly Core[] | undefined {
-    const core = this.unfolded(set);
-    if (core.kind === 'set') return core.elements;
-    if (core.kind !== 'primitive' || core.operator !== '\\cup') return undefined;
-    const parts = core.args.map((part) => this.elementsOf(part));
-    return parts.every((part) => part !== undefined) ? parts.flat() : undefined;
+  private partialUse(node: CoreArgument, scope: Scope): Use | undefined {
+    if (node.kind === 'functionApplication')
+      return { variable: this.variableIn(node.function), index: nameIn(scope, node.args) };
+    const isDomain = node.kind === 'primitive' && node.operator === 'DOMAIN';
+    return isDomain ? { variable: this.variableIn(node.args[0]), index: 'domain' } : undefined;
   }
 
-  /** The body of a definition without parameters. One that refers to itself stays. */
-  private unfolded(core: Core): Core {
-    if (core.kind !== 'apply' || core.operator.kind !== 'operator') return core;
-    const definition = this.local.get(core.operator) ?? this.reads.definitions.get(core.operator);
-    const isPlain = definition?.kind === 'operator' && definition.params.length === 0;
-    return isPlain && !core.operator.recursive ? this.unfolded(definition.body) : core;
+  private variableIn(core: Core | undefined): string | undefined {
+    const [variable] = (core?.kind === 'name' ? this.reads.of(core) : undefined) ?? [];
+    return variable;
   }
 }
 
-function unprimed(core: Core | undefined): Core | undefined {
-  return core?.kind === 'primitive' && core.operator === "'" ? core.args[0] : core;
-}
-
-function isPc(core: Core | undefined): boolean {
-  return isTranslation(unprimed(core), 'pc');
-}
-
-/** The indices of `pc`, `pc[i]`, `pc'[i]` or `pc[i]'`. Undefined for any other expression. */
-function indicesOfPc(subject: Core): readonly Core[] | undefined {
-  const core = unprimed(subject);
-  if (core?.kind === 'functionApplication' && isPc(core.function)) return core.args;
-  return isPc(core) ? [] : undefined;
+/** The bound name that is the only argument. */
+function nameIn(scope: Scope, [only, ...others]: readonly CoreArgument[]): object | undefined {
+  return only?.kind === 'name' && others.length === 0 ? scope.get(only.symbol) : undefined;
 }

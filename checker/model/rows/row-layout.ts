@@ -81,9 +81,7 @@ export class RowLayout {
   /** The part for the element at `key`. Without a key or such a part, all parts of the slot. */
   partsAt(slot: number, key: Value | undefined): readonly number[] {
     const part = key === undefined ? -1 : this.partAt(slot, key);
-    return part < 0
-      ? Array.from({ length: this.partCount(slot) }, (_, index) => this.firstPart(slot) + index)
-      : [part];
+    return part < 0 ? this.partsOf(slot) : [part];
   }
 
   /** True if this row stores the slot by its elements. */

@@ -21,7 +21,7 @@ export class RowSymmetry {
   private readonly rows: RowLayout;
   private readonly images: readonly SymmetricImage[];
   /** By image and part: the part that it moves to. Undefined if an image changes the domain of a split slot. */
-  private readonly targets: readonly Int32Array[] | undefined;
+  readonly targets: readonly Int32Array[] | undefined;
   private readonly hashes: ImageHashes;
   private readonly sums: ImageSums;
   private readonly candidate: Fingerprint = { low: 0, high: 0 };

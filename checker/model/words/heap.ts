@@ -112,6 +112,18 @@ export class Heap extends Arena {
     this.stack[this.top++] = word;
   }
 
+  /** Pushes the first `count` of four words. One call costs V8 less to run and to optimise than several. */
+  pushSome(count: number, a: Word, b: Word, c: Word, d: Word): void {
+    const { top } = this;
+    if (top + 4 > this.stack.length) this.growStack();
+    const { stack } = this;
+    stack[top] = a;
+    stack[top + 1] = b;
+    stack[top + 2] = c;
+    stack[top + 3] = d;
+    this.top = top + count;
+  }
+
   /** Pushes the items of an object from index `from` up to, but not including, `to`. */
   pushItems(word: Word, from: number, to: number): void {
     while (this.top + to - from > this.stack.length) this.growStack();

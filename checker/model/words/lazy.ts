@@ -35,26 +35,34 @@ const constructions: Readonly<Record<string, number>> = {
 
 /** Like `pack`, but a value that would be costly to list or hash becomes a LAZY word. */
 export function packLazily(heap: Heap, value: Value): Word {
+  return packPart(heap, value, undefined);
+}
+
+/** `known` has the LAZY words of one construction so far. A type such as `[left : T, right : T]` repeats its parts. */
+function packPart(heap: Heap, value: Value, known: Map<Value, Word> | undefined): Word {
   const isLazy =
     (value instanceof TlaSet || value instanceof TlaFunctionLike) &&
     (value.kind === Kind.LazySet || value instanceof LazyFunction || value.size > heap.largestCollection);
   if (!isLazy) return pack(heap, value);
-  const items = value instanceof TlaSet ? constructionOf(heap, value) : [OPAQUE];
+  if (known?.has(value) === true) return known.get(value) as Word;
+  const items = value instanceof TlaSet ? constructionOf(heap, value, known ?? new Map()) : [OPAQUE];
   const word = heap.allocate(LAZY, 0, items.length);
   heap.cells.set(items, word + ITEMS);
   heap.attach(word, value);
+  known?.set(value, word);
   return word;
 }
 
-function constructionOf(heap: Heap, set: TlaSet): readonly Word[] {
+function constructionOf(heap: Heap, set: TlaSet, known: Map<Value, Word>): readonly Word[] {
   const [operator, ...parts] = (set instanceof DeferredSet && set.combines) || [
     set.constructedBy,
     ...set.parts,
   ];
-  const packEach = (sets: readonly Value[]): readonly Word[] => sets.map((each) => packLazily(heap, each));
+  const packEach = (sets: readonly Value[]): readonly Word[] =>
+    sets.map((each) => packPart(heap, each, known));
   const [first, second] = parts as readonly Value[] as readonly [TlaSet, TlaSet];
   if (operator === '->' && !first.isDeferred && first.size <= heap.largestCollection)
-    return [FUNCTIONS, packLazily(heap, second), pack(heap, first)];
+    return [FUNCTIONS, packPart(heap, second, known), pack(heap, first)];
   const fields = parts.length / 2;
   if (operator === ':')
     return [RECORDS, ...packEach(parts.slice(fields)), pack(heap, makeSet(parts.slice(0, fields)))];

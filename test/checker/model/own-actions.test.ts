@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { renderTrace, reportToJson } from '../../../checker/index.ts';
 import { checked } from '../checked.ts';
+import { checkFiles } from '../model-files.ts';
 import { pluscal } from './specs.ts';
 
 const countdown =
@@ -163,3 +164,48 @@ Two == <>(x = 2)`;
     expect(report).toMatchObject({ result: 'ok', distinct: 2 });
   });
 });
+
+describe.each([true, false])(
+  'a next-state relation that restricts the algorithm, with optimize: %s',
+  (optimize) => {
+    const pair = 'variable x = 0; process p \\in {1, 2} begin a: x := x + 1; b: x := x + 1; end process;';
+    const alone = 'variable x = 0; begin a: x := 1; b: x := 2;';
+    const outcome = async (algorithm: string, definitions: string, config: string): Promise<string> => {
+      const files = {
+        'Root.tla': pluscal(algorithm, definitions).replace('Spec', 'Root'),
+        'Root.cfg': config,
+      };
+      const { report } = await checkFiles(files, { optimize });
+      return report?.result === 'ok' ? `ok ${report.distinct}` : String(report?.result);
+    };
+
+    // These are TLC's results.
+    it.each([
+      ['p(1) \\/ p(2)', 'deadlock', pair],
+      ['p(1) \\/ p(2) \\/ Terminating', 'ok 9', pair],
+      ['IF 1 = 2 THEN Next ELSE \\E i \\in 1..2 : p(i)', 'deadlock', pair],
+      ['IF 1 = 1 THEN Next ELSE \\E i \\in 1..2 : p(i)', 'ok 9', pair],
+      ["Next /\\ x' > x", 'deadlock', pair],
+      ["Next /\\ x' >= x", 'ok 9', pair],
+      ["Next /\\ 1 \\div (x' - x) = 1", 'error', pair],
+      ['pc # "Done" /\\ Next', 'deadlock', alone],
+      ['pc # "c" /\\ Next', 'ok 3', alone],
+      ['(pc[2] # "b" /\\ p(1)) \\/ (pc[1] # "b" /\\ p(2)) \\/ Terminating', 'ok 8', pair],
+      ['\\E i \\in 1..2 : pc[3 - i] # "b" /\\ (p(i) \\/ Terminating)', 'ok 8', pair],
+      ['\\E i \\in 1..2 : pc[i] # "b" /\\ \\E j \\in 1..2 : p(j)', 'deadlock', pair],
+      ['pc # "b" /\\ Next', 'error', pair],
+    ])('%s gives %s', async (next, expected, algorithm) => {
+      expect(await outcome(algorithm, `Mine == ${next}`, 'INIT Init NEXT Mine')).toBe(expected);
+    });
+
+    it.each([
+      ['pc[2] # "a" /\\ p(1)', '<>(pc[1] # "a")', 'property'],
+      ['pc[2] # "b" /\\ p(1)', '<>(x > 0)', 'ok 9'],
+      ['pc[2] # "b" /\\ p(1)', '<>(pc[1] # "a")', 'property'],
+      ['pc[1] # "b" /\\ p(1)', '<>(pc[1] # "a")', 'ok 9'],
+    ])('under WF_vars(%s), %s gives %s', async (action, property, expected) => {
+      const definitions = `Mine == Spec /\\ WF_vars(${action})\nLive == ${property}`;
+      expect(await outcome(pair, definitions, 'SPECIFICATION Mine PROPERTY Live')).toBe(expected);
+    });
+  },
+);

@@ -320,3 +320,13 @@ describe('infinite values', () => {
     expect(failures[0]).toContain(message);
   });
 });
+
+test('each body of Modular PlusCal has its own labels', () => {
+  const spec = mpcal(`
+    procedure Inner(ref v) { l: v := Append(v, 1); m: if (Len(v) < 3) { goto l } else { return } }
+    procedure Outer(ref v) { l: v := Append(v, 2); call Inner(ref v); m: v := Append(v, 3); return; }
+    archetype A(ref v) { l: call Outer(ref v); n: v := Append(v, 4) }
+    variables x = <<>>;
+    process (P = 1) == instance A(ref x);`);
+  expect(finalValuesOf(modelOf({ spec }), 'x')).toEqual(['<<2, 1, 1, 3, 4>>']);
+});

@@ -1,9 +1,18 @@
 import { expect, it } from 'vitest';
 import { drawFrom } from '../model/rows/random-algorithms.ts';
-import { compare } from './compare.ts';
+import { Comparison } from './compare.ts';
+import type { RandomSpec } from './random-spec.ts';
 import { randomSpec } from './random-spec.ts';
 
 const [first, count] = [Number(process.env['SEED'] ?? 1), Number(process.env['COUNT'] ?? 100)];
+
+/** The counts of states without and with the reduction. */
+async function compare(texts: RandomSpec): Promise<readonly [number, number] | undefined> {
+  const comparison = new Comparison(texts);
+  const reduced = comparison.expectSameSightings();
+  await comparison.expectSameVerdict();
+  return comparison.expected && [comparison.expected.states, reduced ?? comparison.expected.states];
+}
 
 it(
   'a reduced search sees what the full one sees, in random specs',

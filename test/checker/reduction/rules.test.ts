@@ -1,57 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckOptions, CheckReport } from '../../../checker/index.ts';
 import { checkModel, reportToJson } from '../../../checker/index.ts';
-import { expectReplay, prepared } from './compare.ts';
-import type { RandomSpec } from './random-spec.ts';
+import type { Case } from './cases.ts';
+import { both, countsOf, modelOf, resultOf } from './cases.ts';
+import { prepared } from './compare.ts';
 
 const tla = String.raw;
-
-interface Case extends Pick<RandomSpec, 'restarts' | 'durable' | 'assumptions'> {
-  readonly body: string;
-  /** The invariant. */
-  readonly inv?: string;
-  readonly units?: string;
-  readonly config?: string;
-}
-
-function modelOf({
-  body,
-  inv = 'TRUE',
-  units = '',
-  config = '',
-  ...options
-}: Case): ReturnType<typeof prepared> {
-  const spec = `---- MODULE Spec ----
-EXTENDS Integers, Sequences, FiniteSets, TLC
-CONSTANT Ids
-(* --${body.includes('archetype') ? 'mpcal' : 'algorithm'} Spec { ${body} } *)
-Inv == ${inv}
-${units}
-====`;
-  const constants = 'CONSTANTS Ids = {one, two} defaultInitValue = defaultInitValue';
-  return prepared({ ...options, spec, config: `SPECIFICATION Spec ${constants} INVARIANT Inv ${config}` });
-}
-
-/** Expects the result of the full search, and a trace that replays. */
-async function both(
-  given: Case,
-  options: CheckOptions = {},
-): Promise<{ full: CheckReport; reduced: CheckReport }> {
-  const model = modelOf(given);
-  const { report: reduced } = await checkModel(model, { ...options, reduce: true });
-  const { report: full } = await checkModel(model, options);
-  expect([reduced.result, reduced.violated]).toEqual([full.result, full.violated]);
-  expectReplay(model, reduced);
-  return { full, reduced };
-}
-
-const countsOf = async (given: Case): Promise<number[]> => {
-  const { full, reduced } = await both(given);
-  expect(full.result).toBe('ok');
-  return [full.distinct, reduced.distinct];
-};
-
-const resultOf = async (given: Case): Promise<string> => (await both(given)).reduced.result;
 
 /** Three counters with private variables, which meet only in `done`. */
 const counters: Case = {
@@ -64,12 +17,12 @@ describe('dead variables', () => {
   it('are reset where they are written before they are read', async () => {
     const body = tla`variables seen = 0;
       process (P = 1) variables m = 0; { a: while (TRUE) { with (v \in 1..5) m := v; b: seen := m % 2; } }`;
-    expect(await countsOf({ body, inv: 'seen < 2' })).toEqual([16, 12]);
+    expect(await countsOf({ body, inv: 'seen < 2' })).toEqual([16, 6]);
   });
 
   it('include a global that only one process uses, and all locals at the end', async () => {
     const body = tla`variables x \in 1..4, y = 0; { a: y := x % 2; b: skip; }`;
-    expect(await countsOf({ body, inv: 'y < 2' })).toEqual([12, 8]);
+    expect(await countsOf({ body, inv: 'y < 2' })).toEqual([12, 6]);
   });
 
   it.each([
@@ -88,11 +41,16 @@ describe('dead variables', () => {
     expect(await resultOf({ body, inv: 'x # 1' })).toBe('invariant');
   });
 
-  it('stay if a formula reads them, and the report names it', async () => {
-    const body = 'process (P = 1) variables m = 0; { a: m := 1; b: m := 2; }';
-    const { reduced } = await both({ body, inv: 'm # 1' });
-    expect(reduced.result).toBe('invariant');
-    expect(reduced.notes).toContain('Some dead variables were not reset: invariant Inv can see m');
+  it('stay if a constraint reads them, and the report names it', async () => {
+    const body = 'process (P = 1) variables m = 0; { a: m := 1; b: m := 2; c: assert FALSE; }';
+    const { reduced } = await both({ body, units: 'Even == m # 1', config: 'CONSTRAINT Even' });
+    expect(reduced.result).toBe('ok');
+    expect(reduced.notes).toContain('Some dead variables were not reset: constraint Even can see m');
+  });
+
+  it('are not reported if only an endless loop keeps them alive', async () => {
+    const body = 'process (P = 1) variables m = 0; { a: while (TRUE) { m := 1 - m; } }';
+    expect((await both({ body })).reduced.isReduced).toBe(false);
   });
 
   it.each([
@@ -277,6 +235,12 @@ describe('merging', () => {
     const body = tla`process (P \in 1..100) variables m = 0; { a: while (m < 60) { m := m + 1; } }`;
     const checked = checkModel(modelOf({ body }), { reduce: true, maximumDepth: 1 });
     await expect(checked).resolves.toMatchObject({ report: { result: 'incomplete', isReduced: true } });
+  });
+
+  it('gives up a step that is seldom independent, without changing the verdict', async () => {
+    const body = `variables x = 0; process (Q = 2) { q: await x = 200; }
+      process (P = 1) variables m = 0; { a: while (m < 100) { m := m + 1; x := m; }; b: x := 200; }`;
+    expect((await both({ body, inv: 'x # 200' })).reduced.notes.join()).toContain('No steps were merged');
   });
 
   it('keeps deadlocks', async () => {

@@ -71,6 +71,16 @@ describe('a profile', () => {
     expect(callsOf(profile)['invariant Low']).toBeGreaterThan(1);
   });
 
+  it('gives the trials of a reduction to their label', async () => {
+    const spec = module(`(* --algorithm Spec { process (P \\in 1..2) variables m = 0; {
+  costly: await \\A a \\in 1..400 : \\A b \\in 1..1000 : a + b + m > 1; } } *)`);
+    const { profile } = await profiled(spec, 'SPECIFICATION Spec', { reduce: true });
+    const [first] = profile.spec;
+    const ofChecker = profile.checker.filter(({ name }) => /reduction|fingerprints/.test(name));
+    expect(first).toMatchObject({ name: expect.stringContaining('costly'), calls: 2 });
+    for (const { seconds } of ofChecker) expect(seconds).toBeLessThan(first?.seconds ?? 0);
+  });
+
   it('gives the time to the formula that takes it, and not to the step before it', async () => {
     const spec = module(`VARIABLE x
 Init == x = 0

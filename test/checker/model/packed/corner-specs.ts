@@ -223,6 +223,50 @@ process P \in 1..2 begin p: while g[self] < 2 do g[self] := g[self] + 1; r.a := 
 RECURSIVE Down(_)
 Down(n) == IF n = 0 THEN y ELSE Cardinality({i \in 0..2 : \E k \in 0..n : \A l \in 1..2 : i + k + l > Down(n - 1) + x})`,
   ),
+  'functions that steps share': withValues(
+    tla`Long(x, 1); Long(y, 1); Long(x, x); Long(x, y); Long(y, 1)'; Long(x + 0, C); Long(y + 0, C);
+      LET a == 6 \div x IN <<Lazy(y, a), Lazy(x, a), IF x > 0 THEN a ELSE 0>>; LET a == 6 \div x b == 6 \div y IN <<Lazy(y, a), Lazy(y, b)>>;
+      LET a == x + 7 IN <<a, Lazy(y, a)>>; LET a == x + 7 IN {Lazy(i, a) + (IF i = y THEN a ELSE 0) : i \in 0..2}`,
+    tla`C == Cardinality({1, 2})
+Long(a, b) == Cardinality({<<i, j>> \in (0..2) \X (0..2) : \E k \in 0..a : i + j + k > 4 /\ \A l \in 1..2 : l + b # i * j})
+Lazy(a, b) == Cardinality({<<i, j>> \in (0..2) \X (0..2) : \E k \in 1..a : i + j + k > 2 /\ \A l \in 1..2 : l + b > i * j + 3})`,
+  ),
+  'a shared function whose argument compares a constant': withValues(
+    tla`Flagged(x < Cardinality({i \in 0..3 : i > 2})); Flagged(x < Cardinality({i \in 0..3 : i > 1}))`,
+    tla`Flagged(a) == IF a \in BOOLEAN THEN {<<i, j>> \in (0..2) \X (0..2) : \E k \in 0..2 : i + j + k > 4 /\ \A l \in 1..2 : a \/ l # i + x} ELSE {}`,
+  ),
+  'long branches of an action, which become functions': withAction(
+    tla`LET a == 6 \div x IN \E i \in {x, y} : (i > 0 /\ Move /\ z' = Long(i, IF i > 1 THEN a ELSE 1))
+  \/ (i > 1 /\ z' \in {Long(a, i), a} /\ Move /\ Long(x', y') # 0) \/ (ENABLED (Move /\ x' > 0 /\ z' = Long(x', i)) /\ Move /\ z' = 0)`,
+    `Long(a, b) == ${Array.from({ length: 50 }, (_, index) => `(a * ${index + 2} + b)`).join(' + ')}`,
+  ),
+  'recursive actions': withAction(
+    [
+      'Count(x, 0)',
+      'Pick(0..y)',
+      'Pick(0..y)',
+      'Early(x)',
+      'Late(x)',
+      'Primes(x, y)',
+      'Ping(x + y)',
+      "Count(x', 1)",
+    ]
+      .map((each) => tla`(${each} /\ Move) \/ (Move /\ ${each})`)
+      .concat(tla`(ENABLED Pick({x}) /\ Move /\ z' = 9)`)
+      .join(tla` \/ `),
+    tla`RECURSIVE Count(_, _), Pick(_), Early(_), Late(_), Primes(_, _), Ping(_), Pong(_)
+Count(n, sum) == IF n = 0 THEN z' = sum ELSE LET more == sum + n + y IN n > 0 /\ Count(n - 1, more)
+Pick(S) == z' = Cardinality(S) \/ \E e \in S : Pick(S \ {e}) \/ Pick(S \ {e})
+Early(n) == IF n = 0 THEN TRUE ELSE z' \in {n, 1} /\ Early(n - 1)
+Late(n) == IF n = 0 THEN z' \in 0..2 ELSE Late(n - 1) /\ z' # n
+Primes(a, n) == IF n = 0 THEN z' = a' ELSE Primes(a + 1, n - 1)
+Ping(n) == IF n = 0 THEN z' = 0 ELSE Pong(n - 1)
+Pong(n) == IF n = 0 THEN z' = 1 ELSE Ping(n - 1)`,
+  ),
+  'a UNION of infinite sets over several names': withValues(
+    tla`<<x>> \in UNION {[i..j -> Nat] : i, j \in 1..2}; <<x, -y>> \in UNION {[i..j -> Nat \cup {-x}] : i \in {1}, j \in 1..x};
+      UNION {{a + b, c} : <<a, b>> \in {<<x, y>>}, c \in 0..x}`,
+  ),
   'functions that are assigned element by element': {
     spec: tla`---- MODULE Spec ----
 EXTENDS Integers

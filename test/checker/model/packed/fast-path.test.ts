@@ -28,6 +28,41 @@ ${definitions}`,
   config: `SPECIFICATION Mine ${config}`,
 });
 
+describe('a check generates little code', () => {
+  const costly = tla`Costly(a) == \A i, j \in 0..2 : \E k \in 0..a + 2 : i + j + k > 1 /\ \A l \in 1..2 : l + k > i - 7919`;
+  const texts = withAction(
+    tla`(\E i \in {x} : Costly(i) /\ Move /\ z' = 104729) \/ (\E j \in {y} : Costly(j) /\ Move /\ z' = 0)`,
+    `${costly}\nInv == \\A k \\in {x + y} : Costly(k)`,
+    'INVARIANT Inv',
+  );
+
+  /** The number of loaded sources that have a number in them, for generated code and for packed code. */
+  function sourcesWith(number: number, spec: SpecTexts): readonly number[] {
+    const sources: string[][] = [];
+    const construct = (target: FunctionConstructor, args: string[]): object => {
+      sources.push(args);
+      return new target(...args);
+    };
+    vi.stubGlobal('Function', new Proxy(Function, { construct }));
+    try {
+      explore(modelOf(spec));
+    } finally {
+      vi.unstubAllGlobals();
+    }
+    const found = sources.filter((args) => new RegExp(`\\b${number}\\b`).test(args.at(-1) ?? ''));
+    return ['runtime', 'library'].map((first) => found.filter((args) => args[0] === first).length);
+  }
+
+  it('steps and formulas share the packed code of a costly operator', () => {
+    expect(sourcesWith(7919, texts)).toEqual([0, 1]);
+  });
+
+  it('an action gets generated code only if packed code gives way', () => {
+    expect(sourcesWith(104729, texts)).toEqual([0, 1]);
+    expect(sourcesWith(104729, { ...texts, tuning: { packs: false, remembers: false } })).toEqual([1, 0]);
+  });
+});
+
 describe('typical specs run packed, without bailouts', () => {
   it.each(
     Object.entries({
@@ -70,6 +105,14 @@ Mine == n = <<0, 0>> /\ pc = <<"up", "up">> /\ h = 0 /\ [][Next /\ h' = n[1]]_<<
         'Sum({x, y})',
         tla`RECURSIVE Sum(_)
 Sum(S) == IF S = {} THEN 0 ELSE LET e == CHOOSE i \in S : TRUE IN e + Sum(S \ {e})`,
+      ),
+      'a recursive action': withAction(
+        tla`Drain({x, y}, 0) /\ Move`,
+        tla`RECURSIVE Drain(_, _)
+Drain(S, n) == IF S = {} THEN z' = n ELSE \E e \in S : e >= 0 /\ Drain(S \ {e}, 2 * n + e)`,
+      ),
+      'a UNION of infinite sets over two names': withInvariant(
+        tla`<<x>> \in UNION {[i..j -> Nat] : i, j \in 1..2}`,
       ),
       'a recursive function': withValue(
         tla`LET f[n \in Nat] == IF n < 2 THEN x ELSE f[n - 1] + f[n - 2] IN f[20]`,

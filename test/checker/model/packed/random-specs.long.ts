@@ -47,7 +47,7 @@ describe.each([
   { kind: 'algorithm', make: randomSpec, seeds: [2, 6, 17, 23, 25, 32, 37, 56, 63, 81] },
   { kind: 'plain spec', make: randomActions, seeds: [2, 3, 5, 7, 8] },
   { kind: 'wrapped algorithm', make: randomWrapper, seeds: [1, 5, 12, 23] },
-  { kind: 'types', make: randomTypes, seeds: [1, 2, 3, 123, 151] },
+  { kind: 'types', make: randomTypes, seeds: [1, 2, 3, 123, 151, 37505278] },
 ])('random $kind', ({ make, seeds }) => {
   it.each([...seeds, ...more])(
     'packed, remembered, boxed and interrupted runs match the generated code: seed %i',
