@@ -99,6 +99,13 @@ const arrows = {
     'runtime/tla',
   ],
   'runtime/node': ['runtime/resources', 'runtime/kernel', 'runtime/net', 'runtime/schema', 'runtime/tla'],
+  'runtime/postgres': [
+    'runtime/node',
+    'runtime/resources',
+    'runtime/kernel',
+    'runtime/schema',
+    'runtime/tla',
+  ],
   'runtime/testing': ['runtime/kernel', 'runtime/tla'],
 };
 
@@ -111,11 +118,13 @@ const doors = {
   'vscode-languageserver': ['editor', 'cli', 'web'],
   'vscode-languageserver-textdocument': ['editor'],
   level: ['runtime/resources'],
+  pg: ['runtime/postgres'],
   'node:net': ['runtime/net', 'simulation'],
   'node:tls': ['runtime/net'],
   immutable: ['runtime/tla'],
   hono: ['systems'],
   '@hono': ['systems'],
+  protobufjs: ['systems'],
   yaml: ['systems'],
   zod: ['systems'],
   pino: ['systems'],

@@ -26,10 +26,9 @@ function builtFiles(part: unknown): readonly string[] {
  */
 const bundled = ['immutable', 'chevrotain'];
 
-const { bin, exports, imports, dependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<
-  string,
-  unknown
->;
+const { bin, exports, imports, dependencies, peerDependencies } = JSON.parse(
+  readFileSync('package.json', 'utf8'),
+) as Record<string, unknown>;
 const entries = new Set(builtFiles([bin, exports, imports]));
 const browserEntry = 'checker/browser';
 for (const name of [browserEntry, 'cli/main']) entries.delete(name);
@@ -53,7 +52,9 @@ const { outputFiles, metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'es2023',
-  external: Object.keys(dependencies as object).filter((name) => !bundled.includes(name)),
+  external: Object.keys({ ...(dependencies as object), ...(peerDependencies as object) }).filter(
+    (name) => !bundled.includes(name),
+  ),
   mainFields: ['module', 'main'],
   plugins: [inlinePageScript],
   metafile: true,
@@ -70,6 +71,7 @@ for (const { path, text } of outputFiles) {
 writeFileSync('dist/chunks/LICENSES.txt', licencesOf(Object.keys(metafile.inputs)));
 const inputs = await Promise.all(Object.entries(programs).map(([name, entry]) => bundleProgram(name, entry)));
 inputs.push(await bundleModule('cli/commands/lsp/serve.ts', 'dist/programs/lsp.cjs'));
+inputs.push(await bundleModule('cli/commands/state/show.ts', 'dist/programs/state.cjs'));
 inputs.push(await bundleModule('cli/commands/explore/thread.ts', 'dist/programs/explore.cjs'));
 writeFileSync('dist/programs/LICENSES.txt', licencesOf(inputs.flat()));
 await bundleLauncher('dist/checker/parallel/worker.cjs', true);

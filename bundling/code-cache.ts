@@ -12,8 +12,8 @@ import { crc32 } from 'node:zlib';
 const CHECKSUM_BYTES = 4;
 /** Beyond this number, the oldest files are removed. One version of the package and of Node needs four. */
 const MOST_FILES = 12;
-/** Only functions that have run have bytecode, so this many different uses add theirs. */
-const MOST_USES = 24;
+/** Only functions that have run have bytecode, so this many different uses add theirs. Later ones would add little. */
+const MOST_USES = 8;
 const OUR_FILES = /^\w+-[\da-f]+\.v8(?:\.[\da-z]+)?$/;
 
 interface Header {

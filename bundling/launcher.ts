@@ -8,7 +8,7 @@ declare const PROGRAMS: string;
 declare const IS_WORKER: boolean;
 
 /** Most runs never call these modules, which are slow to load. */
-const deferred = /^(?:node:)?(?:child_process|crypto|readline|worker_threads)$/;
+const deferred = /^(?:node:)?(?:child_process|crypto|perf_hooks|readline|worker_threads)$/;
 
 function load(id: string): unknown {
   const now = (): Record<string | symbol, unknown> => module.require(id);

@@ -4,14 +4,14 @@ import { build } from 'esbuild';
 import type { Plugin } from 'esbuild';
 import { inlinePageScript } from './page-script.ts';
 
-/** Keeps string-width from loading until it is called. */
-const deferStringWidth: Plugin = {
-  name: 'defer-string-width',
+/** Replaces two modules of yargs that are slow to start with the files of the same names in this folder. */
+const standIns: Plugin = {
+  name: 'stand-ins',
   setup(bundler) {
-    const path = resolve('bundling/string-width.ts');
-    bundler.onResolve({ filter: /^string-width$/ }, ({ importer }) =>
-      importer === path ? undefined : { path },
-    );
+    bundler.onResolve({ filter: /^(?:assert|string-width)$/ }, ({ path: name, importer }) => {
+      const path = resolve(`bundling/${name}.ts`);
+      return importer === path ? undefined : { path };
+    });
   },
 };
 
@@ -28,7 +28,7 @@ export async function bundleProgram(name: string, entry: string): Promise<readon
     minifyWhitespace: true,
     lineLimit: 200,
     legalComments: 'none',
-    plugins: [deferStringWidth, inlinePageScript],
+    plugins: [standIns, inlinePageScript],
     logLevel: 'warning',
     metafile: true,
     write: false,
@@ -51,8 +51,8 @@ export async function bundleModule(entry: string, outfile: string): Promise<read
     platform: 'node',
     target: 'es2023',
     mainFields: ['module', 'main'],
-    // VS Code supplies this module to its extensions.
-    external: ['vscode'],
+    // VS Code supplies this module to its extensions. `pg` is the user's own, if there is one.
+    external: ['vscode', 'pg'],
     banner: { js: `'use strict';const importMetaUrl = require('node:url').pathToFileURL(__filename).href;` },
     define: { 'import.meta.url': 'importMetaUrl' },
     minifyWhitespace: true,

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
+import { Agenda } from '../runtime/agenda.ts';
 import { LogProblem, LogReader, isLogName } from './conformance/index.ts';
 import type { Log, LogReaderOptions } from './conformance/index.ts';
 import type { LogSource } from './log-lines.ts';
@@ -37,8 +38,9 @@ export function logSourcesIn(paths: readonly string[], options: ReadLogsOptions)
     if (!statSync(path).isDirectory()) return [path];
     const entries = entriesOf(path);
     const logs = entries.filter(isLogFile);
+    const known = new Set(logs);
     for (const entry of logs.length === 0 ? [] : entries) {
-      const other = logs.includes(entry) ? undefined : logAt(entry, named, options);
+      const other = known.has(entry) ? undefined : logAt(entry, named, options);
       if (other !== undefined)
         throw new LogProblem(
           nameOf(other),
@@ -129,14 +131,13 @@ export function readSources(
   const reader = new LogReader(options);
   const files = sources.map((source) => {
     const read = linesOf(source);
-    return { parser: reader.open(source.name), read, lines: read(), time: -Infinity };
+    return { parser: reader.open(source.name), read, lines: read() };
   });
   let budget = maxMegabytes === undefined ? getHeapStatistics().heap_size_limit / 20 : maxMegabytes * 2 ** 20;
   let hasSteps = false;
-  let open = files;
-  while (open.length > 0) {
-    // Read in time order, so that all logs are cut at the same moment if the budget runs out.
-    const file = open.reduce((earliest, other) => (other.time < earliest.time ? other : earliest));
+  // Read in time order, so that all logs are cut at the same moment if the budget runs out.
+  const open = new Agenda();
+  const readLine = (file: (typeof files)[number]): void => {
     const { parser } = file;
     const { log } = parser;
     const line = file.lines.next();
@@ -146,8 +147,7 @@ export function readSources(
         log.unread = { file: log.file, line: parser.lines + 1 };
         log.isLimited = maxMegabytes !== undefined;
       }
-      open = open.filter((other) => other !== file);
-      continue;
+      return;
     }
     const { skipped } = log;
     parser.add(line.value);
@@ -155,7 +155,13 @@ export function readSources(
     if (!hasSteps && log.steps.length > 0 && maxMegabytes === undefined)
       budget = Math.min(budget, keptMegabytes * 2 ** 20);
     hasSteps ||= log.steps.length > 0;
-    file.time = log.events.at(-1)?.time ?? Number(log.steps.at(-1)?.sequence ?? parser.lines);
+    const time = log.events.at(-1)?.time ?? Number(log.steps.at(-1)?.sequence ?? parser.lines);
+    open.add(time < Infinity ? time : Number.MAX_VALUE, () => readLine(file));
+  };
+  for (const file of files) open.add(-Infinity, () => readLine(file));
+  for (let next = open.first; next !== undefined; next = open.first) {
+    next.cancel();
+    next.action();
   }
   return files.map(({ parser }) => parser.log);
 }

@@ -9,6 +9,8 @@ export interface Command<Arguments> {
   readonly summary: string;
   /** Declares options, positionals and examples. */
   readonly options: (yargs: Argv) => Argv<Arguments>;
+  /** True if `--json` prints one object even after an InputProblem. */
+  readonly alwaysPrintsJson?: boolean;
   /** Throws InputProblem or UsageError for mistakes that the user can fix. Any other error is a bug. */
   readonly run: (args: ArgumentsCamelCase<Arguments>, terminal: Terminal) => ExitCode | Promise<ExitCode>;
 }

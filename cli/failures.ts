@@ -37,3 +37,10 @@ export function causeOf(error: unknown): string {
   const code = 'code' in error && 'syscall' in error ? String(error.code) : '';
   return reasons[code] ?? error.message;
 }
+
+/** Hides the password of a URL or a connection string that a message repeats, even if that is malformed. */
+export function withoutPasswords(text: string): string {
+  return text
+    .replace(/(:\/+[^\s:]*|^[^\s:]+(?!:[/\s])):.*@/su, '$1:***@')
+    .replace(/(password\s*=).*/isu, '$1***');
+}

@@ -1,5 +1,5 @@
 import yargs from 'yargs';
-import { InputProblem, UsageError } from './failures.ts';
+import { InputProblem, UsageError, withoutPasswords } from './failures.ts';
 import { packageManifest } from './own-package.ts';
 import { protectedArguments } from './protected-arguments.ts';
 import { exitCode, processTerminal } from './terminal.ts';
@@ -73,7 +73,7 @@ export async function runVerbs(
 export function reportFailure(error: unknown, terminal: Terminal, verb: string | undefined): ExitCode {
   if (error instanceof UsageError) {
     terminal.error(
-      `mpcal-ts: ${error.message}\nTry mpcal-ts ${verb === undefined ? '' : `${verb} `}--help.\n`,
+      `mpcal-ts: ${withoutPasswords(error.message)}\nTry mpcal-ts ${verb === undefined ? '' : `${verb} `}--help.\n`,
     );
     return exitCode.usage;
   }

@@ -11,6 +11,8 @@ export interface Keyboard {
 /** The program's input and output. Tests supply their own. */
 export interface Terminal {
   readonly out: (text: string) => void;
+  /** Like `out`, but waits for a slow reader. Resolves with false if the reader has gone. */
+  readonly stream?: (text: string) => Promise<boolean>;
   readonly error: (text: string) => void;
   /** True if `error` supports colours. */
   readonly color: boolean;
@@ -83,6 +85,7 @@ export function processTerminal(): Terminal & { processCode(code: ExitCode): num
   };
   return {
     out: (text) => void stdout.write(text),
+    stream: (text) => new Promise((resolve) => stdout.write(text, (error) => resolve(!error))),
     error: (text) => void stderr.write(text),
     color: stderr.isTTY && isColorful,
     outColor: stdout.isTTY && isColorful,

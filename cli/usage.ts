@@ -73,6 +73,11 @@ function nameOf(positional: string): string {
   return positional.slice(1, -1).replace(/\.\.$/, '');
 }
 
+const examples: Readonly<Record<string, readonly [what: string, example: string]>> = {
+  '<spec>': ['a spec', 'queue.tla'],
+  '<source>': ['a data directory or the URL of a database', 'data'],
+};
+
 class CommandLine {
   private readonly verb: string;
   /** In usage notation: `<spec>`, `[code]`. */
@@ -120,16 +125,15 @@ class CommandLine {
   private argumentProblem(given: readonly string[]): string | undefined {
     const missing = this.positionals[given.length];
     if (missing?.startsWith('<') === true) {
-      const [what, example] =
-        missing === '<spec>' ? ['a spec', 'queue.tla'] : [`an ${missing.slice(1, -1)}`, "'1 + 1'"];
+      const [what, example] = examples[missing] ?? [`an ${missing.slice(1, -1)}`, "'1 + 1'"];
       return `${this.verb} needs ${what}, as in: mpcal-ts ${this.verb} ${example}`;
     }
     const surplus = given[this.positionals.length];
     if (surplus === undefined || this.positionals.at(-1)?.endsWith('..]') === true) return undefined;
-    const most = this.positionals.length === 0 ? 'no argument' : `one ${this.positionals[0]?.slice(1, -1)}`;
+    const most = this.positionals.map((one) => `one ${nameOf(one)}`).join(' and ') || 'no argument';
     const remedy = surplus.endsWith('.cfg')
       ? ` Name a configuration with -c ${surplus}.`
-      : surplus.endsWith('.tla') || this.positionals.length === 0
+      : surplus.endsWith('.tla') || this.positionals.length !== 1
         ? ''
         : ' Put a formula in single quotes, and repeat an option for each value.';
     return `${surplus} is one argument too many: ${this.verb} takes ${most}.${remedy}`;

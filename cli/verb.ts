@@ -1,7 +1,7 @@
 import type { Argv, ArgumentsCamelCase } from 'yargs';
 import type { Command, CommandShape } from './command.ts';
-import { UsageError } from './failures.ts';
-import { findSpec } from './inputs.ts';
+import { InputProblem, UsageError } from './failures.ts';
+import { findSpec, jsonText } from './inputs.ts';
 import type { ExitCode, Terminal } from './terminal.ts';
 import { optionsKnownTo } from './usage.ts';
 
@@ -33,11 +33,37 @@ function add<Arguments>(
     },
     async (args) => {
       refuseRepetitions(args, single);
-      const { spec } = args as { readonly spec?: unknown };
-      const found = typeof spec === 'string' ? { spec: findSpec(spec, terminal) } : {};
-      finished(await command.run({ ...args, ...found } as ArgumentsCamelCase<Arguments>, terminal));
+      const { spec, json } = args as { readonly spec?: unknown; readonly json?: unknown };
+      const run = (each: Terminal): ExitCode | Promise<ExitCode> => {
+        const found = typeof spec === 'string' ? { spec: findSpec(spec, each) } : {};
+        return command.run({ ...args, ...found } as ArgumentsCamelCase<Arguments>, each);
+      };
+      finished(
+        await (json === true && command.alwaysPrintsJson === true
+          ? printingJson(run, terminal)
+          : run(terminal)),
+      );
     },
   );
+}
+
+/** Prints an InputProblem as JSON too, unless the verb has printed its object. */
+async function printingJson(
+  run: (terminal: Terminal) => ExitCode | Promise<ExitCode>,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  let hasPrinted = false as boolean;
+  const out = (text: string): void => {
+    hasPrinted = true;
+    terminal.out(text);
+  };
+  try {
+    return await run({ ...terminal, out });
+  } catch (error) {
+    if (error instanceof InputProblem && !hasPrinted)
+      terminal.out(jsonText({ diagnostics: [], error: error.message }));
+    throw error;
+  }
 }
 
 /** Rejects a repeated single-valued option instead of silently dropping a value. */

@@ -9,6 +9,8 @@ export * as schema from './schema/builders.ts';
 export type { Schema } from './schema/index.ts';
 export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 export { BLOCKED, DONE, Frame, newMPCalContext } from './kernel/index.ts';
+export { timedComparison, timedDivision } from './kernel/forecast.ts';
+export { narrowChoice, timedExists, timedFilter, timedForAll } from './kernel/timed-selection.ts';
 export { plainOperators } from './kernel/plain-operators.ts';
 export { newBoundContext, withConstants } from './kernel/typed-bindings.ts';
 export { defineConstantOperator, defineConstantValue } from './kernel/index.ts';

@@ -11,8 +11,10 @@ export type { Indexed, Readable, Writable } from './kernel/directions.ts';
 
 // Nodes.
 export { openNode } from './node/index.ts';
+export type { CloseOptions } from './node/index.ts';
 export type { DurableOptions, NodeBindings, NodeCrdtOptions, NodeMailboxesOptions } from './node/index.ts';
 export type { NodeOptions, Peers, SystemNode } from './node/index.ts';
+export type { Instance, InstanceQuery, Instances, InstancesOptions, InstanceStatus } from './node/index.ts';
 export type { DurableStateOptions, StoredCall, StoredState } from './kernel/index.ts';
 export type { InspectedFrame, Inspection } from './kernel/index.ts';
 export { Durations } from './kernel/index.ts';

@@ -47,6 +47,8 @@ export class SimulatedDisk {
       incarnation: storage.incarnation,
       origin: storage.origin,
       entries: (prefix) => access().then(() => storage.entries(prefix)),
+      page: (...range) => access().then(() => storage.page(...range)),
+      get: (key) => access().then(() => storage.get(key)),
       write: (batch) => {
         if (user.refusesWrite())
           storage.failNextWrite(new ResourceError('STORAGE_WRITE_FAILED', `no space left for ${name}`));

@@ -4,7 +4,9 @@ import type { VirtualTime } from './virtual-time.ts';
 
 /** The faults that every deployment meets, and that the mapping macros of the library allow for. */
 export const usualFaults = ['delay', 'loss', 'partition', 'crash', 'pause', 'slowDisk', 'fullDisk'] as const;
-export const allFaults = [...usualFaults, 'clockJump', 'forgetfulDisk'] as const;
+/** The meaning of `faults: 'all'`. One more kind would change what every seed does. */
+export const machineFaults = [...usualFaults, 'clockJump', 'forgetfulDisk'] as const;
+export const allFaults = [...machineFaults, 'taskFails', 'taskHangs', 'taskLate'] as const;
 
 export type FaultKind = (typeof allFaults)[number];
 
@@ -20,6 +22,8 @@ export interface Fault {
   readonly size?: number;
   readonly cuts?: (from: string, to: string) => boolean;
   readonly onEnd?: () => void;
+  /** For a fault of tasks: decides the fate of each call. */
+  readonly random?: () => number;
 }
 
 /** The faults of one run that are in effect, and the schedule of all so far. */
@@ -62,8 +66,12 @@ export class Faults {
   }
 
   has(kind: FaultKind, machine: string): boolean {
-    for (const fault of this.active) if (fault.kind === kind && fault.machine === machine) return true;
-    return false;
+    return this.find(kind, machine) !== undefined;
+  }
+
+  find(kind: FaultKind, machine: string): Fault | undefined {
+    for (const fault of this.active) if (fault.kind === kind && fault.machine === machine) return fault;
+    return undefined;
   }
 
   /** Lets the faults of a kind act on a machine. Returns their total size. */

@@ -10,7 +10,9 @@ import type { ConformanceReport, Log, TraceSpec } from '../checker/index.ts';
 import { loadValidation } from '../checker/internals.ts';
 import type { Problem } from './errors.ts';
 import type { SimulationOptions } from './options.ts';
-import type { SimulatedRun } from './run.ts';
+import type { Outcome, SimulatedRun } from './run.ts';
+
+const setBackNote = 'Assumed: the time of the macro Clock goes back where a fault has set a clock back.';
 
 export interface Verdict {
   readonly problem?: Problem;
@@ -32,10 +34,14 @@ export class Judge {
   }
 
   /** Throws SpecProblem if the spec does not compile. */
-  verdictOn(run: SimulatedRun): Verdict {
+  verdictOn(run: Outcome): Verdict {
     try {
-      const report = run.sections === 0 ? undefined : this.validate?.(logsOf(run));
-      if (report === undefined || report.result === 'conforms') return { notes: report?.notes ?? [] };
+      const { sections, isSetBack } = run;
+      const report =
+        sections === 0 ? undefined : this.validate?.(logsOf(run).map((log) => ({ ...log, isSetBack })));
+      if (report === undefined) return { notes: [] };
+      if (report.result === 'conforms')
+        return { notes: [...report.notes, ...(isSetBack ? [setBackNote] : [])] };
       return {
         problem: { code: 'SPEC_VIOLATED', message: conformanceText(report).trimEnd(), report },
         notes: [],

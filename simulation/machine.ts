@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import type { MPCalContext } from '../runtime/kernel/index.ts';
 import { numberFault } from '../runtime/option-faults.ts';
+import { seededRandom } from '../runtime/testing/seeded-random.ts';
 import type { CrashOptions, NodeFaultOptions, SimulatedNode } from './api.ts';
 import { SimulatedDisk } from './disk.ts';
 import { refuse, refuseUnknown, SimulationError } from './errors.ts';
@@ -40,6 +41,12 @@ const nodeFaults: Record<
   },
   fullDisk: { text: (name) => `the disk of ${name} is full` },
   forgetfulDisk: { text: (name) => `${name} will crash and lose what it writes` },
+  taskFails: { text: (name) => `the tasks of ${name} fail` },
+  taskHangs: { text: (name) => `the tasks of ${name} hang` },
+  taskLate: {
+    draw: (random) => drawBetween(random, 10, 5000),
+    text: (name, size) => `the tasks of ${name} land up to ${timeText(size)} late`,
+  },
 };
 
 /** A crash that waits for a label. */
@@ -63,6 +70,8 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
   private readonly run: Run;
   private readonly host: () => Result | PromiseLike<Result>;
   private process: SimulatedProcess | undefined = undefined;
+  /** The process before the last crash. */
+  private former: SimulatedProcess | undefined = undefined;
   private readonly waiters: (() => void)[] = [];
   private readonly armed = new Set<Trap>();
 
@@ -164,8 +173,10 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
       machine: name,
       milliseconds,
       size,
+      ...(kind.startsWith('task') && { random: seededRandom(random() * 2 ** 32) }),
       onEnd: () => this.recover(kind),
     });
+    if (kind === 'clockJump') this.process?.clockJumped();
   }
 
   /** True if the context has reached the label of a crash, and must go no further. */
@@ -195,12 +206,17 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
     if (process === undefined) return [...lines, `${name} is down`];
     if (process.started === undefined && this !== this.run.scenario && this.waiters.length > 0)
       lines.push(`the scenario waits for the host function of ${name} to resolve`);
-    for (const { status, label, place, waitsFor } of [...process.contexts].map((context) =>
+    if (process.tasks.hasEndlessCall)
+      lines.push(`a call of a task of ${name} hangs. Give the task the option timeoutMilliseconds.`);
+    for (const { status, label, place, waitsFor, polls } of [...process.contexts].map((context) =>
       context.inspect(),
     )) {
       const what = waitsFor.length === 0 ? '' : ` for ${waitsFor.join(', ')}`;
+      const how = polls === true ? ', and polls the clock' : '';
       if (status !== 'ended')
-        lines.push(`${name} is ${status}${what} at ${label}${place === undefined ? '' : ` (${place})`}`);
+        lines.push(
+          `${name} is ${status}${what} at ${label}${place === undefined ? '' : ` (${place})`}${how}`,
+        );
     }
     return lines;
   }
@@ -212,8 +228,10 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
 
   private recover(kind: NodeFaultKind): void {
     const { process } = this;
+    if (kind === 'clockJump') process?.clockJumped();
     if (this.run.faults.has(kind, this.name)) return;
     if (kind === 'pause') process?.resume();
+    if (kind === 'taskLate') process?.tasks.release();
     const mustRestart =
       kind === 'forgetfulDisk' ? this.isRunning : kind === 'fullDisk' && process?.hasDiskFailed === true;
     if (mustRestart) this.kill();
@@ -223,6 +241,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
 
   private kill(): void {
     this.process?.kill();
+    this.former = this.process ?? this.former;
     this.process = undefined;
     this.disk.crash();
   }
@@ -231,6 +250,7 @@ export class Machine<Result = unknown> implements SimulatedNode<Result> {
     if (this.process !== undefined || this.run.faults.has('crash', this.name)) return;
     const process = new SimulatedProcess(this as Machine, this.run);
     this.process = process;
+    this.former?.tasks.abandon();
     const onStart = (result: Result): void => {
       process.started = { result };
       for (const wake of this.waiters.splice(0)) wake();

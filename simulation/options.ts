@@ -1,7 +1,7 @@
 import type { ValidateTraceOptions } from '../checker/index.ts';
 import { numberFault } from '../runtime/option-faults.ts';
 import { refuse, refuseUnknown } from './errors.ts';
-import { allFaults, usualFaults } from './faults.ts';
+import { allFaults, machineFaults, usualFaults } from './faults.ts';
 import type { FaultKind } from './faults.ts';
 import type { SimulatedRun } from './run.ts';
 
@@ -13,7 +13,7 @@ export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof va
   readonly spec: string | false;
   /** Runs the seeds from 1 to this number, or the listed ones. `MPCAL_SEED` overrides it. Default: 100. */
   readonly seeds?: number | readonly number[];
-  /** The kinds of random faults. Default: all but `clockJump` and `forgetfulDisk`. */
+  /** The kinds of random faults. `'all'` adds `clockJump` and `forgetfulDisk` to the default. Faults of tasks must be listed. */
   readonly faults?: readonly FaultKind[] | 'all';
   /** Labels, kinds of faults and names for `world.sometimes`. Each must happen in at least one seed. */
   readonly sometimes?: readonly string[];
@@ -21,7 +21,7 @@ export interface SimulationOptions extends Pick<ValidateTraceOptions, (typeof va
   readonly maxFaults?: number;
   /** The longest time that a fault lasts, unless the scenario says otherwise. Default: 5,000. */
   readonly faultMilliseconds?: number;
-  /** The scenario must end this long after the last fault. Default: 60,000. */
+  /** The scenario must end this long after the last fault. Default: 60,000, after the last fault or long wait. */
   readonly progressMilliseconds?: number;
   /** The most events of timers, disks and sockets in one run. Default: 500,000. */
   readonly maxSteps?: number;
@@ -39,6 +39,8 @@ export type Settings = typeof limits &
     readonly faults: readonly FaultKind[];
     /** `MPCAL_SEED` has chosen one seed, which need not meet the demands on all of them. */
     readonly isReplay: boolean;
+    /** `progressMilliseconds` counts only from the end of the last long wait. */
+    readonly allowsLongWaits: boolean;
   };
 
 /** Throws SIMULATION_BAD_OPTION. */
@@ -60,7 +62,7 @@ export function settingsOf(options: SimulationOptions): Settings {
       typeof spec !== 'string' &&
       'simulate needs the option spec: the path of a .tla file, or false to validate nothing',
   );
-  const kinds = faults === 'all' ? allFaults : faults;
+  const kinds = faults === 'all' ? machineFaults : faults;
   refuse(!Array.isArray(kinds) && "faults must be 'all', or a list such as ['crash', 'partition']");
   refuseUnknown('a fault', kinds, allFaults);
   refuse(
@@ -74,6 +76,7 @@ export function settingsOf(options: SimulationOptions): Settings {
     faults: kinds,
     seeds: seedsOf(seeds, forced),
     isReplay: forced !== '',
+    allowsLongWaits: options.progressMilliseconds === undefined,
   };
   for (const name of Object.keys(limits) as (keyof typeof limits)[])
     refuse(

@@ -8,7 +8,8 @@ import { SimulationError } from './errors.ts';
 import type { Machine } from './machine.ts';
 import type { Host } from './network.ts';
 import type { Run } from './run.ts';
-import { runAs } from './tenant.ts';
+import { TaskFaults } from './task-faults.ts';
+import { currentTenant, runAs } from './tenant.ts';
 import type { Tenant } from './tenant.ts';
 
 /** The chance that a section waits a moment. This varies the order of sections, and lets time pass in a busy loop. */
@@ -22,6 +23,7 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   readonly clock: ProcessClock;
   readonly chance: () => number;
   readonly contexts = new Set<MPCalContext>();
+  readonly tasks: TaskFaults;
   isAlive = true;
   /** A write has failed. The program is expected to fail, and is restarted once the disk has room. */
   hasDiskFailed = false;
@@ -31,6 +33,7 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
   private readonly run: Run;
   /** The events that came during a pause. */
   private readonly held = new Deque<() => void>();
+  private readonly jumpListeners: (() => void)[] = [];
   private readonly callers = new Set<(error: Error) => void>();
 
   constructor(machine: Machine, run: Run) {
@@ -43,13 +46,18 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     this.transport = run.network.transportOf(this);
     this.clock = new ProcessClock(time, () => run.faults.apply('clockJump', name));
     this.chance = machine.chance;
+    this.tasks = new TaskFaults(this, run);
     const simulation = {
+      tasks: this.tasks,
       originMilliseconds: epochMilliseconds,
       nowMicroseconds: recordings.nowMicroseconds,
       newLifeId: recordings.newLifeId,
       newSink: recordings.newSink.bind(recordings, this),
       openStorage: machine.disk.openStorage.bind(machine.disk, this),
+      claimDatabase: (key: string) => this.claimDatabase(key),
       delayBefore: (context: MPCalContext) => this.delayBefore(context),
+      expectWait: (milliseconds: number) => run.longWaits.begin(milliseconds),
+      onClockJump: (listener: () => void) => void this.jumpListeners.push(listener),
       died: (error: unknown) => this.died(error),
       get scheduler(): Scheduler {
         return (scheduler ??= new Scheduler(environment));
@@ -59,12 +67,15 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
       clock: {
         nowMilliseconds: () => time.nowMilliseconds(),
         unixMilliseconds: () => this.clock.unixMilliseconds(),
-        setTimer: (delayMilliseconds, action) => this.after(delayMilliseconds, action),
+        setTimer: (delayMilliseconds, action) => this.timekeeper().after(delayMilliseconds, action),
       },
       random: machine.random,
       defer: (action) => void this.after(0, action),
       print: (line) => run.note(`${name} prints ${line}`),
-      warn: ({ message }) => run.note(`${name} warns: ${message}`),
+      warn: (warning) => {
+        run.isSetBack ||= 'code' in warning && warning.code === 'CLOCK_SET_BACK';
+        run.note(`${name} warns: ${warning.message}`);
+      },
       simulation,
     };
     this.environment = environment;
@@ -101,6 +112,10 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     if (!this.isAlive) return;
     if (this.held.length > 0 || this.isStopped) this.held.push(action);
     else this.execute(action);
+  }
+
+  clockJumped(): void {
+    for (const listener of this.jumpListeners) this.after(0, listener);
   }
 
   /** Catches up after a pause. Each event gets its own step, so that its promises settle before the next. */
@@ -163,12 +178,27 @@ export class SimulatedProcess implements Host, Tenant, DiskUser {
     return (this.hasDiskFailed ||= faults.has('fullDisk', this.name));
   }
 
+  /** A late call may sleep on the node of a process that has died. */
+  private timekeeper(): SimulatedProcess {
+    return !this.isAlive && currentTenant() === this.run.outside ? this.run.outside : this;
+  }
+
   private execute(action: () => void): void {
     try {
       runAs(this, action);
     } catch (error) {
       this.died(error);
     }
+  }
+
+  private claimDatabase(key: string): void {
+    const user = this.run.databases.get(key) ?? this.machine;
+    this.run.databases.set(key, user);
+    if (user === this.machine) return;
+    throw new SimulationError(
+      'SIMULATION_UNSUPPORTED',
+      `${user.name} and ${this.name} open the same PostgreSQL storage, but simulated nodes cannot share one. Simulate one of them: to the spec, a hand-over is a restart.`,
+    );
   }
 
   private delayBefore(context: MPCalContext): number {

@@ -3,11 +3,13 @@ import type { FaultOptions, PartitionOptions, SimulatedNode, StartOptions, World
 import { refuse, refuseUnknown } from './errors.ts';
 import type { Problem } from './errors.ts';
 import { allFaults, drawBetween, Faults, timedLine, timeText } from './faults.ts';
+import { LongWaits } from './long-waits.ts';
 import { Machine } from './machine.ts';
 import { SimulatedNetwork } from './network.ts';
 import type { Settings } from './options.ts';
 import { isExposed, randomOf, strike } from './plan.ts';
 import type { PlannedFault } from './plan.ts';
+import { SimulatedProcess } from './process.ts';
 import { nextTurn } from './promises.ts';
 import { Recordings } from './recordings.ts';
 import { asyncActivity } from './sandbox.ts';
@@ -34,11 +36,12 @@ export interface Outcome extends SimulatedRun {
   readonly plan: readonly PlannedFault[];
   readonly steps: number;
   readonly sightings: Sightings;
+  /** A clock has followed a fault that set the time far back. */
+  readonly isSetBack: boolean;
 }
 
 export type Scenario = (world: World) => unknown;
 
-const pollMilliseconds = 20;
 /** The real event loop gets a turn at least this often, so that the timeout of a test runner works. */
 const stepsPerTurn = 4096;
 
@@ -50,11 +53,18 @@ export class Run {
   readonly scripted: () => number;
   readonly network: SimulatedNetwork;
   readonly faults = new Faults(this.time, () => this.network.resume());
+  readonly longWaits = new LongWaits(this.time);
   readonly recordings = new Recordings(this.time, () =>
     this.strikeIfDue('sections', this.recordings.sections),
   );
   /** The scenario is a process too, which no fault hits. */
   readonly scenario: Machine;
+  /** Runs the late calls of tasks, out of the reach of any fault. */
+  readonly outside: SimulatedProcess;
+  /** The machine whose disk stands for each database. */
+  readonly databases = new Map<string, Machine>();
+  /** See `Outcome`. */
+  isSetBack = false;
   private readonly settings: Settings;
   /** The faults that wait for their count of sections or steps, in order. */
   private readonly waiting: Record<'sections' | 'steps', PlannedFault[]> = { sections: [], steps: [] };
@@ -89,23 +99,27 @@ export class Run {
       this.isDone = true;
     };
     this.scenario = new Machine<unknown>(this, 'the scenario', main, []);
+    this.outside = new SimulatedProcess(this.scenario, this);
   }
 
   /** Runs until the scenario ends or fails. Must be called inside `inSandbox`. */
   async execute(): Promise<Outcome> {
     const { time, faults, recordings, seed } = this;
-    const { progressMilliseconds, maxSteps } = this.settings;
+    const { progressMilliseconds, maxSteps, allowsLongWaits } = this.settings;
     let steps = 0;
     await nextTurn();
     while (!this.isDone && this.problem === undefined) {
       const activity = asyncActivity.count;
+      const quiet = Math.max(faults.quietMilliseconds, allowsLongWaits ? this.longWaits.endMilliseconds : 0);
       this.strikeIfDue('steps', steps);
       if ((steps += 1) > maxSteps)
         this.stall(
           `The scenario has not ended after ${maxSteps} steps. Look for a busy loop, or raise maxSteps.`,
         );
-      else if (!time.step(faults.quietMilliseconds + progressMilliseconds))
-        this.stall(`The scenario has not ended ${timeText(progressMilliseconds)} after the last fault.`);
+      else if (!time.step(quiet + progressMilliseconds))
+        this.stall(
+          `The scenario has not ended ${timeText(progressMilliseconds)} after the last fault${quiet > faults.quietMilliseconds ? ' and the last long wait' : ''}.`,
+        );
       if (asyncActivity.count !== activity || steps % stepsPerTurn === 0) await nextTurn();
       while (this.jobs.length > 0) await Promise.all(this.jobs.splice(0)).then(nextTurn);
     }
@@ -120,6 +134,7 @@ export class Run {
       problem: this.problem,
       plan: this.struck,
       steps,
+      isSetBack: this.isSetBack,
       sightings: {
         faults: [...faults.felt].map(({ kind }) => kind),
         labels: recordings.labels,
@@ -195,15 +210,19 @@ export class Run {
 
   private newWorld(): World {
     const { time } = this;
-    const sleep = (milliseconds: number): Promise<void> => {
-      refuse(numberFault('the time to sleep', milliseconds, 0, false));
+    const pause = (schedule: (wake: () => void) => void): Promise<void> => {
       const sleeper = currentTenant();
       return new Promise((resolve) =>
-        time.setTimer(milliseconds, () => {
+        schedule(() => {
           if (sleeper?.isAlive === false) this.deadSleepers.add(sleeper.name);
           resolve();
         }),
       );
+    };
+    const sleep = (milliseconds: number): Promise<void> => {
+      refuse(numberFault('the time to sleep', milliseconds, 0, false));
+      this.longWaits.begin(milliseconds);
+      return pause((wake) => time.setTimer(milliseconds, wake));
     };
     return {
       seed: this.seed,
@@ -228,7 +247,8 @@ export class Run {
       },
       sleep,
       until: async (condition) => {
-        while (!(await condition())) await sleep(pollMilliseconds);
+        const start = time.nowMilliseconds();
+        while (!(await condition())) await pause((wake) => this.longWaits.pause(start, wake));
       },
     };
   }

@@ -27,6 +27,7 @@ export interface SimulationSummary {
 
 const networkNeed = 'traffic between two nodes';
 const writeNeed = 'a node that writes to its data directory';
+const taskNeed = 'a node that calls a task';
 const needs: Record<FaultKind, string> = {
   delay: networkNeed,
   loss: networkNeed,
@@ -37,6 +38,9 @@ const needs: Record<FaultKind, string> = {
   fullDisk: writeNeed,
   clockJump: 'a node that reads the time of day',
   forgetfulDisk: writeNeed,
+  taskFails: taskNeed,
+  taskHangs: taskNeed,
+  taskLate: taskNeed,
 };
 
 /** Adds up the runs of a simulation, and decides whether they have looked at enough. */

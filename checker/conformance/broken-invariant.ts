@@ -4,6 +4,7 @@ import type { Invariants } from './invariants.ts';
 import type { LoggedSpec } from './logged-spec.ts';
 import type { Log } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
+import { knownSlots } from './report/stored-data.ts';
 import type { Violation } from './report/warnings.ts';
 import { statesOf } from './search/behaviour.ts';
 import type { BoundEvent } from './search/bound-event.ts';
@@ -35,8 +36,9 @@ export function brokenInvariant(
 function firstViolation(
   invariants: Invariants,
   { layout }: LoggedSpec,
-  { start, moves, bound, restarts }: Explanation,
+  explanation: Explanation,
 ): { readonly violation: Violation; readonly lost: readonly BoundEvent[] } | undefined {
+  const { start, moves, bound, restarts } = explanation;
   const [first] = moves;
   if (start === undefined || first === undefined) return undefined;
   const violationAt = (
@@ -52,7 +54,13 @@ function firstViolation(
     ...invariants.failure(state, before),
   });
   const lost: BoundEvent[] = [];
-  if (!invariants.hold(start, undefined)) return { violation: violationAt(first.event, 0, start), lost };
+  const known = knownSlots(explanation);
+  const hold = (state: SlotValues, before: SlotValues | undefined): boolean =>
+    invariants.hold(state, before) ||
+    (known !== undefined && invariants.excuse(state, before, known) && hold(state, before));
+  // Stored data are no initial state of the spec, and taking them is none of its steps.
+  const beforeStart = known === undefined ? undefined : start;
+  if (!hold(start, beforeStart)) return { violation: violationAt(first.event, 0, start, beforeStart), lost };
   const before = start.slice();
   for (const [{ event, change }, state, explained] of statesOf(
     start,
@@ -61,8 +69,8 @@ function firstViolation(
     layout.sharedSize,
   )) {
     if (event.restarted !== undefined) lost.push(...restarts.firstLost(event, change));
-    if (!invariants.hold(state, before))
-      return { violation: violationAt(event, explained, state, before), lost };
+    const from = (event.entered?.start?.entry?.kind ?? 'continued') === 'continued' ? before : state;
+    if (!hold(state, from)) return { violation: violationAt(event, explained, state, from), lost };
     for (const slot of change.slots) before[slot] = state[slot] as Value;
   }
   return undefined;

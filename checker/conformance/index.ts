@@ -2,7 +2,8 @@
  * Validates the logs of programs against a spec.
  *
  * logs/ parses the lines. For recorded logs, search/ resolves names and looks for an order of the events, and report/
- * explains a failure; validate.ts joins them, and broken-invariant.ts judges the behaviour. Step logs have their own
+ * explains a failure; judgement.ts joins them, and broken-invariant.ts judges the behaviour. validate.ts does that for
+ * the whole run, or for each group of instances/. Step logs have their own
  * search in steps/. Add a log format to logs/formats/ and to `LineParser`, a kind of mismatch to search/mismatch.ts and
  * report/reasons.ts, a caveat to report/notes.ts, and a finding that only `strict` fails on to a `Warnings`.
  */

@@ -31,11 +31,15 @@ const lenientSeconds = 5;
  * explains a run. Its methods take a state with the one before it, which an initial state lacks.
  */
 export class Invariants {
-  private readonly names: readonly string[];
-  private readonly spec: CompiledSpec;
+  private names: readonly string[];
+  private spec: CompiledSpec;
+  private compiler: Compiler;
   /** Gives the index of the first false invariant, or "none". */
-  private readonly evaluate: ((state: SlotValues) => Value) | undefined;
-  private readonly properties: readonly (CompiledSafety & { readonly name: string })[];
+  private evaluate: ((state: SlotValues) => Value) | undefined;
+  private properties: readonly (CompiledSafety & { readonly name: string })[];
+  /** The formulas that are left out in the present group, and those that were in any. */
+  private readonly skipped = new Set<string>();
+  private readonly everSkipped = new Set<string>();
   private readonly config: Config;
   private readonly warnings: Warnings;
   private millisecondsLeft: number;
@@ -46,20 +50,66 @@ export class Invariants {
     this.warnings = warnings;
     this.millisecondsLeft = warnings.isStrict ? Infinity : 1000 * lenientSeconds;
     this.spec = spec;
-    const names = config.invariants.map(({ text }) => text);
-    // Each expression costs a compilation of the spec, so there is only one.
-    const arms = names.map((name, index) => `~${name} -> ${index}`);
-    this.evaluate =
-      names.length === 0
-        ? undefined
-        : this.compiled('The invariants', () =>
-            compiler.expression(`CASE ${arms.join(' [] ')} [] OTHER -> "none"`),
-          );
-    this.names = this.evaluate === undefined ? [] : names;
+    this.compiler = compiler;
+    this.names = config.invariants.map(({ text }) => text);
+    this.evaluate = this.compiled('The invariants', () => this.firstFalse());
+    if (this.evaluate === undefined) this.names = [];
     this.properties = config.properties.flatMap(
       ({ text: name }) =>
         this.compiled(`The property ${name}`, () => ({ ...compiler.safety(name), name })) ?? [],
     );
+  }
+
+  /** Goes on with the same spec for other processes. */
+  use(spec: CompiledSpec, compiler: Compiler): void {
+    this.spec = spec;
+    this.compiler = compiler;
+    this.skipped.clear();
+    this.evaluate = this.firstFalse();
+    this.properties = this.properties.map(({ name }) => ({ ...compiler.safety(name), name }));
+  }
+
+  /** One violation is enough for a run. */
+  stop(): void {
+    this.millisecondsLeft = 0;
+  }
+
+  /** Leaves out the formula for which `hold` is false, if it reads other slots than `known`. Returns true if so. */
+  excuse(state: SlotValues, before: SlotValues | undefined, known: ReadonlySet<number>): boolean {
+    let isUnknown = false;
+    const watched = (values: SlotValues): SlotValues =>
+      new Proxy(values, {
+        get: (target, key) => {
+          if (typeof key === 'string' && /^\d+$/.test(key) && !known.has(Number(key))) isUnknown = true;
+          return Reflect.get(target, key) as unknown;
+        },
+      });
+    const [after, earlier] = [watched(state), before && watched(before)];
+    const fails = (name: string): boolean => {
+      isUnknown = false;
+      try {
+        const property = this.properties.find((each) => each.name === name);
+        if (property !== undefined) return falsePart(property, after, earlier) !== undefined;
+        return !asBoolean(this.compiler.expression(name)(after));
+      } catch (error) {
+        if (error instanceof TlaEvaluationError) return true;
+        throw error;
+      }
+    };
+    const name = this.judged.find((each) => !this.skipped.has(each) && fails(each));
+    if (name === undefined || !isUnknown) return false;
+    this.skipped.add(name);
+    this.everSkipped.add(name);
+    this.evaluate = this.firstFalse();
+    return true;
+  }
+
+  /** Each expression costs a compilation of the spec, so there is only one. */
+  private firstFalse(): ((state: SlotValues) => Value) | undefined {
+    const arms = this.names.flatMap((name, index) => (this.skipped.has(name) ? [] : `~${name} -> ${index}`));
+    return arms.length === 0
+      ? undefined
+      : this.compiler.expression(`CASE ${arms.join(' [] ')} [] OTHER -> "none"`);
   }
 
   /** True if there is nothing to check. */
@@ -75,7 +125,9 @@ export class Invariants {
   notes(wereKept: boolean): readonly string[] {
     const { constraints, actionConstraints, postconditions, possible } = this.config;
     const open = this.properties.filter(({ isWhole }) => !isWhole);
-    const whole = this.judged.filter((name) => open.every((property) => property.name !== name));
+    const whole = this.judged.filter(
+      (name) => !this.everSkipped.has(name) && open.every((property) => property.name !== name),
+    );
     const unjudged = open.map(({ name, parts }) => (parts.length > 0 ? `a part of ${name}` : name));
     const ignored = [...constraints, ...actionConstraints, ...postconditions, ...possible].map(
       ({ text }) => text,
@@ -84,6 +136,8 @@ export class Invariants {
       wereKept && this.millisecondsLeft > 0 && whole.length > 0 && `The run satisfies ${whole.join(', ')}.`,
       unjudged.length > 0 &&
         `Not judged: ${unjudged.join(', ')}. Validation tests only properties of the forms P, []P and [][A]_v.`,
+      this.everSkipped.size > 0 &&
+        `Not judged: ${[...this.everSkipped].join(', ')}. Such a formula was false after a start from stored data, but it reads a part of the state that the logs do not determine.`,
       ignored.length > 0 && `Ignored, because only a search of the model uses them: ${ignored.join(', ')}.`,
     ].filter((note) => note !== false);
   }
@@ -127,17 +181,16 @@ export class Invariants {
     try {
       const name = this.names[this.evaluate?.(state) as number];
       if (name !== undefined) return { subject: `the invariant ${name}`, name, place: 'initial' };
-      for (const { name, parts } of this.properties) {
+      for (const property of this.properties) {
+        const { name } = property;
         subject = `the property ${name}`;
-        for (const { kind, evaluate } of parts) {
-          if (kind === (before === undefined ? 'step' : 'initially')) continue;
-          if (asBoolean(evaluate(kind === 'step' ? (before as SlotValues) : state, state))) continue;
+        const kind = this.skipped.has(name) ? undefined : falsePart(property, state, before);
+        if (kind !== undefined)
           return {
             subject,
             name,
             place: kind === 'step' ? kind : before === undefined ? 'initial' : 'later',
           };
-        }
       }
       return undefined;
     } catch (error) {
@@ -159,4 +212,17 @@ export class Invariants {
       return undefined;
     }
   }
+}
+
+/** The kind of the first part of a property that is false. */
+function falsePart(
+  { parts }: CompiledSafety,
+  state: SlotValues,
+  before: SlotValues | undefined,
+): CompiledSafety['parts'][number]['kind'] | undefined {
+  return parts.find(
+    ({ kind, evaluate }) =>
+      kind !== (before === undefined ? 'step' : 'initially') &&
+      !asBoolean(evaluate(kind === 'step' ? (before as SlotValues) : state, state)),
+  )?.kind;
 }

@@ -1,7 +1,7 @@
 import type { FindModule, LoweredSpec, ModelSection, PhaseResult, Source } from '../../compiler/internals.ts';
 import { checkWithUnits, errorAt, specDigest } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { makeSet, sameValue, toTlaString } from '../../runtime/tla/index.ts';
+import { makeSet, toTlaString } from '../../runtime/tla/index.ts';
 import type { Config } from '../config/index.ts';
 import type {
   CompiledSafety,
@@ -36,6 +36,8 @@ export interface LoggedSpec extends MachineSpec {
   safety(text: string): CompiledSafety;
   /** Compiles the sections again, to report their choices, their false conditions and their blocked accesses. */
   detailed(): LoadedProgram;
+  /** The same code with other values for constants that the configuration sets. This compiles nothing. */
+  withIds(ids: ReadonlyMap<string, Value>): PhaseResult<LoggedSpec | undefined>;
 }
 
 export interface SpecToCompile {
@@ -56,12 +58,18 @@ export class SpecCompiler {
     return (this.written ??= checkWithUnits(spec.source, spec, []).value?.spec);
   }
 
-  compile(spec: SpecToCompile): PhaseResult<LoggedSpec | undefined> {
-    const key = spec.config.values.map(({ name, value }) => `${name.text}=${toTlaString(value)}`).join();
+  /** `ids` are those values of the configuration that change from run to run. */
+  compile(
+    spec: SpecToCompile,
+    ids: ReadonlyMap<string, Value> = new Map(),
+  ): PhaseResult<LoggedSpec | undefined> {
+    const key = spec.config.values
+      .map(({ name: { text }, value }) => (ids.has(text) ? text : `${text}=${toTlaString(value)}`))
+      .join();
     const result = this.kept.get(key) ?? compileSpec(spec);
     if (this.kept.size >= mostKeptConfigs) this.kept.clear();
-    this.kept.set(key, result);
-    return result;
+    if (result.value !== undefined || ids.size === 0) this.kept.set(key, result);
+    return ids.size === 0 ? result : (result.value?.withIds(ids) ?? result);
   }
 }
 
@@ -84,47 +92,71 @@ export function compileSpec(spec: SpecToCompile): PhaseResult<LoggedSpec | undef
     return { value: undefined, diagnostics: [...diagnostics, missing] };
   }
   const compiled = new CompiledSpec(bound, { source: spec.source, front });
-  const { layout, sections, constants, runtime } = compiled;
-  const loaded = compiled.program({ layout: withRangeMacros(layout) });
+  const loaded = compiled.program({ layout: withRangeMacros(compiled.layout) });
   if (loaded.value === undefined)
     return { value: undefined, diagnostics: [...diagnostics, ...loaded.diagnostics] };
-  const program = withNarrowedReads(loaded.value.program, layout);
-  const { value: population, diagnostics: ofIds } = instancesOf(compiled, program);
-  const wrongTypes = population === undefined ? [] : compiled.wrongTypes(program);
-  if (wrongTypes.length > 0) return { value: undefined, diagnostics: [...diagnostics, ...wrongTypes] };
+  const program = withNarrowedReads(loaded.value.program, compiled.layout);
+  let digest: string | undefined;
+  let detailed: LoadedProgram | undefined;
+  const code: Code = {
+    name,
+    program,
+    config: spec.config,
+    digest: () => (digest ??= specDigest(front.written ?? bound.spec)),
+    detailed: () => {
+      if (detailed !== undefined) return detailed;
+      const { value } = compiled.program({ notesChoices: true, notesRefusals: true });
+      if (value === undefined) throw new Error('conformance: the detailed program does not compile');
+      return (detailed = { ...value, program: withValidateOperators(value.program) });
+    },
+    withIds: (ids) => populated(code, compiled.withValues(ids), ids),
+  };
+  const { value, diagnostics: ofIds } = populated(code, compiled, new Map());
+  return { value, diagnostics: [...diagnostics, ...ofIds] };
+}
+
+/** The parts of a spec that do not depend on the ids of its processes. */
+type Code = Pick<LoggedSpec, 'name' | 'program' | 'config' | 'digest' | 'detailed' | 'withIds'>;
+
+function populated(
+  code: Code,
+  compiled: CompiledSpec,
+  ids: ReadonlyMap<string, Value>,
+): PhaseResult<LoggedSpec | undefined> {
+  const { layout, sections, constants, runtime, bound } = compiled;
+  const { program } = code;
+  const { value: population, diagnostics } = instancesOf(compiled, program);
+  if (population === undefined) return { value: undefined, diagnostics };
+  const wrongTypes = compiled.wrongTypes(program);
+  if (wrongTypes.length > 0) return { value: undefined, diagnostics: wrongTypes };
   const expressions = new Map<string, ReturnType<CompiledSpec['expression']>>();
   const properties = new Map<string, CompiledSafety>();
-  let digest: string | undefined;
-  const processes = (population?.places ?? []).map(({ declaration, self = false }) => ({
+  const processes = population.places.map(({ declaration, self = false }) => ({
     archetype: layout.declarations[declaration]?.body.name ?? '',
     self,
   }));
-  return {
-    value: population && {
-      ...{ name, layout, sections, program, constants, runtime, population, processes, compiled },
-      config: spec.config,
-      processOf: ({ archetype, self }) =>
-        processes.findIndex((process) => process.archetype === archetype && sameValue(process.self, self)),
-      digest: () => (digest ??= specDigest(front.written ?? bound.spec)),
-      constantsByName: new Map([...bound.values].map(([symbol, value]) => [symbol.name, value])),
-      expression: (text) => {
-        const evaluate = expressions.get(text) ?? compiled.expression(text, { program, population });
-        expressions.set(text, evaluate);
-        return (state) => evaluate(state, state);
-      },
-      safety: (text) => {
-        const safety = properties.get(text) ?? compiled.safety(text, { program, population });
-        properties.set(text, safety);
-        return safety;
-      },
-      detailed: () => {
-        const { value } = compiled.program({ notesChoices: true, notesRefusals: true });
-        if (value === undefined) throw new Error('conformance: the detailed program does not compile');
-        return { ...value, program: withValidateOperators(value.program) };
-      },
+  const numbers = new Map<string, number>(
+    processes
+      .map(({ archetype, self }, process) => [`${archetype}(${toTlaString(self)})`, process] as const)
+      .reverse(),
+  );
+  const value: LoggedSpec = {
+    ...code,
+    ...{ layout, sections, constants, runtime, population, processes, compiled },
+    processOf: ({ name }) => numbers.get(name) ?? -1,
+    constantsByName: new Map([...[...bound.values].map(([{ name }, one]) => [name, one] as const), ...ids]),
+    expression: (text) => {
+      const evaluate = expressions.get(text) ?? compiled.expression(text, { program, population });
+      expressions.set(text, evaluate);
+      return (state) => evaluate(state, state);
     },
-    diagnostics: [...diagnostics, ...ofIds],
+    safety: (text) => {
+      const safety = properties.get(text) ?? compiled.safety(text, { program, population });
+      properties.set(text, safety);
+      return safety;
+    },
   };
+  return { value, diagnostics };
 }
 
 /** Evaluates the ids of each declaration separately. Logs name the archetype too, so different archetypes may share an id. */
@@ -144,5 +176,10 @@ function instancesOf(spec: MachineSpec, program: Program): PhaseResult<Populatio
       base += declaration.size;
     }
   }
-  return { value: { places, procSet: makeSet(places.map(({ self }) => self as Value)) }, diagnostics: [] };
+  try {
+    return { value: { places, procSet: makeSet(places.map(({ self }) => self as Value)) }, diagnostics: [] };
+  } catch {
+    // The checker's own message has the place and the remedy.
+    return populationOf(spec, program);
+  }
 }

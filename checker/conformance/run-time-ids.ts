@@ -23,6 +23,15 @@ export interface IdSource {
   idsOf(name: string, declarations: readonly NamedIds[], spec: LoweredSpec): readonly Value[];
   /** True if the configured ids only stand in for those that the program chose. */
   areStandIns(configured: readonly Value[], logged: readonly Value[]): boolean;
+  /** True for the ids of a node's instances. They replace whatever the spec or the configuration says. */
+  areInstances?(declaration: NamedIds): boolean;
+}
+
+export interface LoggedIds {
+  readonly spec: SpecToCompile;
+  /** The constants that were set. */
+  readonly taken: ReadonlyMap<string, Value>;
+  readonly note: string;
 }
 
 /** The name of a constant or of a definition without parameters, if the expression is one. */
@@ -40,7 +49,7 @@ export function withLoggedIds(
   source: IdSource,
   wanted: readonly string[],
   compiler = new SpecCompiler(),
-): { readonly spec: SpecToCompile; readonly note: string } | undefined {
+): LoggedIds | undefined {
   const { config } = spec;
   const written = compiler.lowered(spec);
   if (written === undefined) return undefined;
@@ -48,14 +57,16 @@ export function withLoggedIds(
   const constants = written.constants.filter(({ arity }) => arity === 0).map(({ name }) => name);
   const known = [...constants, ...declarations.map(({ name }) => name)];
   const taken = new Map<string, Value>();
-  for (const name of new Set([...wanted, ...constants])) {
+  const ofInstances = declarations.filter((each) => source.areInstances?.(each)).map(({ name }) => name);
+  for (const name of new Set([...wanted, ...ofInstances, ...constants])) {
     const isWanted = wanted.includes(name);
     if (!known.includes(name) && !written.operators.some(({ symbol }) => symbol.name === name))
       throw new LogProblem('--ids', `The spec has no constant ${name}. ${suggestion(name, known)}`);
     const declaration = declarations.find((each) => each.name === name);
     const configured = config.values.find((each) => each.name.text === name)?.value;
     const isReplaced = config.replacements.some((each) => each.name.text === name);
-    if (!isWanted && (isReplaced || (configured !== undefined && declaration === undefined))) continue;
+    const isForced = isWanted || ofInstances.includes(name);
+    if (!isForced && (isReplaced || (configured !== undefined && declaration === undefined))) continue;
     const ids = source.idsOf(name, declarations, written);
     const isSet = declaration?.isSet ?? true;
     if (ids.length === 0 || (!isSet && ids.length > 1)) {
@@ -63,7 +74,7 @@ export function withLoggedIds(
       throw new LogProblem('--ids', `The logs have ${ids.length} ids for ${name}. Set it with --const.`);
     }
     const given = isSet && configured instanceof TlaSet ? [...configured] : [configured as Value];
-    if (isWanted || configured === undefined || source.areStandIns(given, ids))
+    if (isForced || configured === undefined || source.areStandIns(given, ids))
       taken.set(name, isSet ? makeSet([...ids]) : (ids[0] as Value));
   }
   if (taken.size === 0) return undefined;
@@ -76,6 +87,7 @@ export function withLoggedIds(
   const texts = [...taken].map(([name, value]) => `${name} = ${shortened(toTlaString(value))}`);
   return {
     spec: { ...spec, config: { ...config, values, replacements } },
+    taken,
     note: `Ids from the logs: ${texts.join(', ')}.`,
   };
 }

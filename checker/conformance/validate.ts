@@ -1,36 +1,28 @@
 import type { PhaseResult } from '../../compiler/internals.ts';
 import type { Value } from '../../runtime/tla/index.ts';
-import { sameValue } from '../../runtime/tla/index.ts';
-import type { SlotValues } from '../model/internals.ts';
-import { brokenInvariant } from './broken-invariant.ts';
+import { makeSet, sameValue } from '../../runtime/tla/index.ts';
+import { groupsOf } from './instances/groups.ts';
+import { Sharing } from './instances/sharing.ts';
+import { withEntries } from './instances/with-entries.ts';
 import { Invariants } from './invariants.ts';
+import { judgementOf } from './judgement.ts';
+import type { Judgement } from './judgement.ts';
 import type { LoggedSpec, SpecCompiler, SpecToCompile } from './logged-spec.ts';
 import type { Log, LoggedContext } from './logs/log.ts';
-import { LogProblem, placeText } from './logs/log.ts';
+import { LogProblem } from './logs/log.ts';
 import type { ValidationOptions } from './options.ts';
-import { differencesAt } from './report/diagnosis.ts';
-import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
-import {
-  assumedStepsNote,
-  constantNotes,
-  fileNotes,
-  limitNote,
-  parameterNotes,
-  partialNote,
-  resumptionNotes,
-  scopeNotes,
-  staleCodeNote,
-  truncationNote,
-  unreadNotes,
-} from './report/notes.ts';
+import { constantNotes, fileNotes, partialNote, scopeNotes, staleCodeNote } from './report/notes.ts';
 import type { ConformanceReport } from './report/report.ts';
-import { reportOf } from './report/report.ts';
+import { counted, reportOf } from './report/report.ts';
+import { assumptionNotes } from './report/stored-data.ts';
 import { Tally } from './report/tally.ts';
-import { failureInSpec, missingDurability, volatileWrite } from './report/violations.ts';
 import { Warnings } from './report/warnings.ts';
 import type { IdSource } from './run-time-ids.ts';
-import { withLoggedIds } from './run-time-ids.ts';
-import { explanationOf, isAttempt } from './search/explanation.ts';
+import { nameIn, withLoggedIds } from './run-time-ids.ts';
+import { isAttempt } from './search/explanation.ts';
+
+/** A run with more instances is split into groups, because each event costs time for every process beside it. */
+const mostInstancesTogether = 8;
 
 /** Compiles a spec for recorded logs, with their ids if it needs them, and validates them. Throws LogProblem. */
 export function validateRecordings(
@@ -51,15 +43,20 @@ export function validateRecordings(
   }
   const { ids: wanted = [] } = options;
   const fits = [...contexts].every((context) => (configured.value?.processOf(context) ?? -1) >= 0);
+  const instances = instancesIn(logs);
+  const unlisted = instances.filter(
+    (context) => instances.length > mostInstancesTogether || (configured.value?.processOf(context) ?? -1) < 0,
+  );
+  const source = idsOfContexts([...contexts], new Set(unlisted.map(({ archetype }) => archetype)));
   const ids =
-    fits && wanted.length === 0
+    fits && wanted.length + unlisted.length === 0
       ? undefined
-      : withLoggedIds(given, idsOfContexts([...contexts]), wanted, compiler);
-  const { value: spec, diagnostics } = ids === undefined ? configured : compiler.compile(ids.spec);
+      : withLoggedIds(given, source, wanted, compiler);
+  const { value: spec, diagnostics } = ids === undefined ? configured : compiler.compile(ids.spec, ids.taken);
   if (spec === undefined) return { value: undefined, diagnostics };
   const stale = staleCodeNote(logs, spec);
   try {
-    const report = validateLogs(spec, logs, options, ids !== undefined);
+    const report = validateLogs(spec, logs, options, ids !== undefined && [...ids.taken.keys()]);
     const notes = [ids?.note, nestedNote, ...report.notes, stale].filter((note) => note !== undefined);
     // The run fits the spec, but the next run of that code may not.
     if (options.strict === true && stale !== undefined && report.result === 'conforms') {
@@ -99,7 +96,8 @@ function withoutForeignNested(
   return [judged, `Not judged: the spec has no instance of the nested archetype ${[...names].join(' or ')}.`];
 }
 
-function idsOfContexts(contexts: readonly LoggedContext[]): IdSource {
+/** `unlisted` has the archetypes with instances that the configured spec lacks, or with too many to judge together. */
+function idsOfContexts(contexts: readonly LoggedContext[], unlisted: ReadonlySet<string>): IdSource {
   const has = (ids: readonly Value[], id: Value): boolean => ids.some((other) => sameValue(other, id));
   return {
     idsOf(name, declarations) {
@@ -112,89 +110,141 @@ function idsOfContexts(contexts: readonly LoggedContext[]): IdSource {
       return [...new Map(own.map((context) => [context.name, context.self])).values()];
     },
     areStandIns: (configured, logged) => !logged.some((id) => has(configured, id)),
+    areInstances: ({ owners }) => unlisted.has(owners.at(-1) ?? ''),
   };
 }
 
+/** One context for each instance. */
+function instancesIn(logs: readonly Log[]): readonly LoggedContext[] {
+  const stays = logs.flatMap(({ starts }) => starts.filter(({ stay }) => stay !== undefined));
+  return [...new Map(stays.map(({ context }) => [context.name, context])).values()];
+}
+
 /**
- * Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. `hasLoggedIds` is true if the
- * processes were taken from the logs. Throws LogProblem.
+ * Decides whether one behaviour of the spec explains all recorded logs, ours or PGo's. `loggedIds` are the constants that
+ * were taken from the logs. Throws LogProblem.
  */
 export function validateLogs(
   spec: LoggedSpec,
-  logs: readonly Log[],
+  given: readonly Log[],
   options: ValidationOptions = {},
-  hasLoggedIds = false,
+  loggedIds: readonly string[] | boolean = false,
 ): ConformanceReport {
   const begin = performance.now();
   const warnings = new Warnings(options.strict);
   const invariants = new Invariants(spec.config, spec.compiled, spec, warnings);
-  const explanation = explanationOf(spec, logs, options);
-  const { runner, bound, restarts, initial, judged, limit } = explanation;
-  const { result, moves, start, prefixes, blamed, gaveUpAssuming = false } = explanation;
-  const unsafe =
-    missingDurability(bound.histories, options.restarts) ??
-    // A host may store and restore such a variable by its own means.
-    warnings.fatal(volatileWrite(bound, (process, variable) => restarts.isListed(process, variable)));
+  const sharing = new Sharing(spec, given);
+  const entered = withEntries(given, sharing, options.restarts?.rollback === true);
+  const { logs } = entered;
+  const parts = partsOf(spec, logs, Array.isArray(loggedIds) ? loggedIds : [], sharing);
+  const judgements: Judgement[] = [];
+  let skipped = 0;
+  for (const part of parts) {
+    const last = judgements.at(-1);
+    if (last !== undefined && isFailed(last)) {
+      skipped += part.logs.reduce((sum, { events }) => sum + events.length, 0);
+      continue;
+    }
+    const own = part.spec();
+    if (own !== spec) invariants.use(own.compiled, own);
+    const setting = { options, invariants, warnings, hasLoggedIds: loggedIds !== false };
+    judgements.push(judgementOf(own, part.logs, setting));
+  }
+  const explanations = judgements.map(({ explanation }) => explanation);
+  const worst = judgements.find(isFailed) ?? judgements.find(({ result }) => result === 'undecided');
+  const { result = 'conforms', differences = [] } = worst ?? {};
+  const violation = entered.violation ?? worst?.violation;
+  const isPartial = entered.hasGaps && options.partial !== true;
   const tally = new Tally();
-  for (const { event, change } of moves)
-    if (isAttempt(event))
+  let offset = 0;
+  for (const { moves, runner } of explanations) {
+    for (const { event, change } of moves.filter((move) => isAttempt(move.event)))
       tally.add({
         place: event.logged.place,
-        step: event.logged.isAborted ? undefined : event.step,
+        step: event.logged.isAborted || event.step === undefined ? undefined : offset + event.step,
         known: change.known ?? [],
       });
-  const isTruncated = logs.some(
-    ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
-  );
-  const differences = differencesAt(spec, bound.events, prefixes);
-  // Taking a message makes room in a queue without appearing in the sender's clock.
-  const mayNeedUnjudged = bound.unjudgedReads.some(
-    ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
-  );
-  const senders = unseenSenders(logs, bound, runner, { differences, blamed }, hasLoggedIds);
-  const doubts = {
-    conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
-    undecided: [limitNote(limit)],
-    differs: [
-      ...resumptionNotes(bound),
-      ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),
-      ...(senders.length > 0
-        ? [`The stuck event may have read a message from ${senders.join(' or ')}. Add the missing logs.`]
-        : []),
-    ],
-  }[result];
-  const broken = invariants.isEmpty ? undefined : brokenInvariant(invariants, spec, explanation, options);
-  const violation = unsafe ?? failureInSpec(bound.histories, tally.events) ?? warnings.fatal(broken);
-  const assumed = moves.filter(({ event }) => event.isAssumed);
+    offset += runner.sections.steps.length;
+  }
+  const judged = explanations.reduce((sum, one) => sum + one.judged, skipped);
+  const unexplained = explanations.find((one) => one.result === 'differs');
+  const isKept =
+    explanations.every((one) => one.result === 'conforms') && judgements.every((one) => !one.isBroken);
   const report = reportOf({
     spec: spec.name,
-    // The lack of durability explains whatever the search stumbled over.
-    result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
+    // A lost step explains whatever the search stumbled over.
+    result: entered.violation !== undefined || (isPartial && result === 'conforms') ? 'undecided' : result,
     judged,
-    unjudged: bound.unjudged.reduce((sum, { count }) => sum + count, 0),
-    isTruncated,
+    unjudged: explanations.flatMap(({ bound }) => bound.unjudged).reduce((sum, { count }) => sum + count, 0),
+    isTruncated: judgements.some(({ isTruncated }) => isTruncated),
     tally,
-    steps: runner.sections.steps,
+    steps: explanations.flatMap(({ runner }) => runner.sections.steps),
     listed: options.knownDifferences ?? [],
     differences,
     violation,
     warnings: warnings.texts,
     notes: [
-      ...constantNotes(logs, spec, result === 'differs' ? initial[0] : undefined),
-      ...parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
-      ...fileNotes(logs),
-      ...scopeNotes(bound, options.restarts),
-      ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0
-        ? unreadNotes(bound, runner)
-        : []),
-      ...assumed.map(
-        ({ event: { logged } }) =>
-          `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
-      ),
-      ...invariants.notes(result === 'conforms' && judged > 0 && broken === undefined),
-      ...(gaveUpAssuming ? [assumedStepsNote] : []),
-      ...doubts,
+      ...new Set([
+        ...constantNotes(logs, judgements.at(-1)?.spec ?? spec, unexplained?.initial[0]),
+        ...judgements.flatMap(({ parameterNotes }) => parameterNotes),
+        ...fileNotes(given),
+        ...entered.notes,
+        ...(parts.length > 1 ? [groupsNote(parts.length, invariants)] : []),
+        ...assumptionNotes(explanations),
+        ...scopeNotes(
+          explanations.map(({ bound }) => bound),
+          options.restarts,
+        ),
+        ...judgements.flatMap(({ notes }) => notes),
+        ...invariants.notes(isKept && judged > 0),
+        ...judgements.flatMap(({ doubts }) => doubts),
+        ...(isPartial ? [partialNote] : []),
+      ]),
     ],
   });
   return { ...report, seconds: (performance.now() - begin) / 1000 };
+}
+
+function isFailed({ result, violation }: Judgement): boolean {
+  return result === 'differs' || violation !== undefined;
+}
+
+/** The groups of a run with many instances, each with a spec that has only its own. Any other run is one part. */
+function partsOf(
+  spec: LoggedSpec,
+  logs: readonly Log[],
+  loggedIds: readonly string[],
+  sharing: Sharing,
+): readonly { readonly logs: readonly Log[]; spec(): LoggedSpec }[] {
+  const instances = instancesIn(logs);
+  const archetypes = new Set(instances.map(({ archetype }) => archetype));
+  const declarations = spec.layout.declarations.filter(({ body }) => archetypes.has(body.name));
+  const names = declarations.map(({ id, relation }) => (relation === '=' ? '' : (nameIn(id) ?? '')));
+  // The code of an archetype may depend on the set of all ids.
+  const isFree = (name: string): boolean =>
+    loggedIds.includes(name) &&
+    !logs.some(({ starts }) => starts.some(({ constants }) => constants.has(name)));
+  const groups =
+    instances.length > mostInstancesTogether && names.every(isFree) ? groupsOf(logs, sharing) : [];
+  if (groups.length < 2) return [{ logs, spec: () => spec }];
+  const whole = new Map(loggedIds.map((name) => [name, spec.constantsByName.get(name) as Value]));
+  return groups.map(({ logs, contexts }) => ({
+    logs,
+    spec() {
+      const ids = names.map((name) => {
+        const users = spec.layout.declarations.filter(({ id }) => nameIn(id) === name);
+        const own = contexts.filter(({ archetype }) => users.some(({ body }) => body.name === archetype));
+        return [name, makeSet(own.map(({ self }) => self))] as const;
+      });
+      const { value, diagnostics } = spec.withIds(new Map([...whole, ...ids]));
+      if (value === undefined)
+        throw new LogProblem(spec.name, diagnostics.map(({ message }) => message).join(' '));
+      return value;
+    },
+  }));
+}
+
+function groupsNote(groups: number, { isEmpty }: Invariants): string {
+  const formulas = isEmpty ? '' : ' A formula that relates two groups was not tested across them.';
+  return `The processes form ${counted(groups, 'group')} that share no state, and each was judged alone.${formulas}`;
 }

@@ -108,10 +108,19 @@ function drawEvents(logs: readonly Log[], spec: SpecIndex): Drawing {
   const latest = new Map(histories.map((history) => [history.context.name, history]));
   const killed = histories.filter((one) => one.stop === undefined && latest.get(one.context.name) !== one);
   const lastEvents = new Set(killed.map(({ events }) => events.at(-1)?.place));
+  const stays = new Set(
+    histories.flatMap(({ context, start }) => (start?.stay === undefined ? [] : context)),
+  );
   const boxes = timeline.map(
-    ({ process, restarted, logged: { label, next, isAborted, place, accesses, choices, time } }): Box => ({
+    ({
+      process,
+      restarted,
+      isRerun,
+      logged: { context, label, next, isAborted, place, accesses, choices, time },
+    }): Box => ({
       lane: process,
-      label: splitName(label)[1],
+      // An instance that only returns to memory is no sign of a crash.
+      label: isRerun && stays.has(context) ? '(resumes)' : splitName(label)[1],
       kind: restarted !== undefined ? 'marker' : isAborted ? 'aborted' : 'step',
       place: placeText(place),
       source: spec.placeOf(label),

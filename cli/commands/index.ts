@@ -12,6 +12,7 @@ import { parseCommand } from './parse.ts';
 import { pluscalCommand } from './pluscal.ts';
 import { replCommand } from './repl/index.ts';
 import { simulateCommand } from './simulate/index.ts';
+import { stateCommand } from './state/index.ts';
 import { traceCommand } from './trace/index.ts';
 
 /** Every verb, in the order of the help. */
@@ -22,6 +23,7 @@ export const verbs: readonly Verb[] = [
   verb(simulateCommand),
   verb(exploreCommand),
   verb(traceCommand),
+  verb(stateCommand),
   verb(pluscalCommand),
   verb(formatCommand),
   verb(parseCommand),

@@ -8,7 +8,7 @@ import type {
   Section,
   Step,
 } from '../lower/index.ts';
-import { coreNodes, definitionChildren } from '../lower/index.ts';
+import { referencesIn, definitionChildren } from '../lower/index.ts';
 
 /** Every definition of a spec, those in LETs included, by its symbol. */
 export type Definitions = ReadonlyMap<DefinitionSymbol, CoreDefinition>;
@@ -32,7 +32,7 @@ export function stepExpressions(step: Step): readonly Core[] {
     case 'assert':
       return [step.condition];
     case 'choose':
-      return [step.set];
+      return step.guard === undefined ? [step.set] : [step.set, step.guard.condition];
     case 'call':
       return step.args.flatMap((argument) => (argument.kind === 'value' ? [argument.value] : []));
     case 'either':
@@ -91,7 +91,7 @@ export function collectDefinitions(
 ): Definitions {
   const found = new Map<DefinitionSymbol, CoreDefinition>();
   const addLets = (cores: readonly CoreArgument[]): void => {
-    for (const core of coreNodes(cores))
+    for (const core of referencesIn(cores))
       if (core.kind === 'let')
         for (const definition of core.definitions) found.set(definition.symbol, definition);
   };

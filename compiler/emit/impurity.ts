@@ -1,6 +1,6 @@
 import type { Impurity } from '../../catalogue/index.ts';
 import type { CoreArgument, CoreDefinition, LoweredOperator } from '../lower/index.ts';
-import { anyCore, coreNodes, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
+import { referencesIn, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
 import type { Span } from '../source/index.ts';
 import type { Definitions } from './definitions.ts';
 import { reachableOperators } from './reachable-operators.ts';
@@ -21,7 +21,9 @@ export function impureUses(
   const used = reachableOperators(roots, operators).flatMap(({ definition }) =>
     definitionChildren(definition),
   );
-  const nodes = coreNodes([...roots, ...used]).filter((node) => standardUsedBy(node)?.impurity !== undefined);
+  const nodes = referencesIn([...roots, ...used]).filter(
+    (node) => standardUsedBy(node)?.impurity !== undefined,
+  );
   return nodes.flatMap((node) => {
     const operator = operatorUsedBy(node)?.name;
     const impurity = standardUsedBy(node)?.impurity;
@@ -35,7 +37,7 @@ export function hasEffects(
   definitions: Definitions,
   impure: ReadonlySet<CoreDefinition>,
 ): boolean {
-  return anyCore(core, (node) => {
+  return referencesIn([core]).some((node) => {
     if (standardUsedBy(node)?.impurity !== undefined) return true;
     const symbol = definitionUsedBy(node);
     const used = symbol && definitions.get(symbol);
@@ -48,7 +50,7 @@ export function impureDefinitions(definitions: Definitions, ignored?: Impurity):
   const users = new Map<CoreDefinition, CoreDefinition[]>();
   const impure = new Set<CoreDefinition>();
   for (const definition of definitions.values())
-    for (const node of coreNodes(definitionChildren(definition))) {
+    for (const node of referencesIn(definitionChildren(definition))) {
       const impurity = standardUsedBy(node)?.impurity;
       if (impurity !== undefined && impurity !== ignored) impure.add(definition);
       const symbol = definitionUsedBy(node);

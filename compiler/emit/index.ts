@@ -39,4 +39,5 @@ export { reachableOperators } from './reachable-operators.ts';
 export type { ModelAnalysis } from './model/analysis.ts';
 export { SpecTypes } from './types/derive.ts';
 export { specDigest } from './spec-digest.ts';
+export { modelLabel, withDistinctLabels } from './model/distinct-labels.ts';
 export { readyToEmit } from './on-demand.ts';

@@ -1,5 +1,5 @@
 import type { CoreArgument, DefinitionSymbol, LoweredOperator } from '../lower/index.ts';
-import { coreChildren, definitionChildren, definitionUsedBy, operatorUsedBy } from '../lower/index.ts';
+import { definitionChildren, definitionUsedBy, operatorUsedBy, referencesIn } from '../lower/index.ts';
 import type { ConstantSymbol } from '../resolve/index.ts';
 
 /** Each part of each annotated type is a query, so the cost of one must not grow with the number of definitions. */
@@ -16,15 +16,15 @@ export function reachableOperators(
   positionsOf.set(operators, positions);
   const wanted = new Set<number>();
   const pending: CoreArgument[] = [...roots];
-  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
-    const children = coreChildren(next);
-    for (let index = 0; index < children.length; index += 1) pending.push(children[index] as CoreArgument);
-    const symbol = next.kind === 'name' ? next.symbol : operatorUsedBy(next);
-    const operator = symbol?.kind === 'constant' ? replacements?.get(symbol) : definitionUsedBy(next);
+  const follow = (node: CoreArgument): void => {
+    const symbol = node.kind === 'name' ? node.symbol : operatorUsedBy(node);
+    const operator = symbol?.kind === 'constant' ? replacements?.get(symbol) : definitionUsedBy(node);
     const position = operator && positions.get(operator);
-    if (position === undefined || wanted.has(position)) continue;
+    if (position === undefined || wanted.has(position)) return;
     wanted.add(position);
     pending.push(...definitionChildren((operators[position] as LoweredOperator).definition));
-  }
+  };
+  for (let next = pending.pop(); next !== undefined; next = pending.pop())
+    referencesIn([next]).forEach(follow);
   return [...wanted].sort((a, b) => a - b).map((position) => operators[position] as LoweredOperator);
 }

@@ -23,6 +23,26 @@ interface Node<K extends string> {
   readonly onDemand?: boolean;
   /** Marks a part of such a set that is evaluated only if the test reaches it. */
   readonly isSkippable?: boolean;
+  /** Marks a comparison or a division that changes with the time, by the parameter that may be a clock. See emit/time. */
+  readonly rates?: Readonly<Record<string, Rate>>;
+  /** Marks a filter or a quantifier whose condition changes with the time. */
+  readonly loop?: TimedLoop | undefined;
+}
+
+/** The least and the most that an integer grows per millisecond, or per step of a quotient such as `clock \div 1000`. */
+export interface Rate {
+  readonly least: number;
+  readonly most: number;
+  readonly isStepped: boolean;
+}
+
+/** A loop whose results the runtime remembers for as long as they hold. */
+export interface TimedLoop {
+  readonly source: ArchetypeParameterSymbol;
+  /** The function, if the loop runs over its domain. */
+  readonly map: Core | undefined;
+  /** All that the condition uses apart from its element, with the growth of each per millisecond. */
+  readonly inputs: readonly { readonly value: Core; readonly rate: number }[];
 }
 
 /** A value computed by an earlier step. Temporaries are compared by identity, and `hint` is only a readable name. */

@@ -37,6 +37,7 @@ export {
   mapChildren,
   mapCore,
   mapDefinition,
+  referencesIn,
 } from './map-core.ts';
 export type { Replace } from './map-core.ts';
 export { mapSpec } from './map-spec.ts';

@@ -9,7 +9,7 @@ import type {
 } from '../resolve/index.ts';
 import type { Span } from '../source/index.ts';
 import type { FairnessKind } from '../syntax/algorithms.ts';
-import type { Core, CoreDefinition, DefinitionSymbol, Temporary } from './core.ts';
+import type { Core, CoreDefinition, DefinitionSymbol, Temporary, TimedLoop } from './core.ts';
 
 /** Every step carries the span of the statement it comes from. */
 interface StepNode<K extends string> {
@@ -64,6 +64,12 @@ export interface ChooseStep extends StepNode<'choose'> {
   readonly symbol: BoundNameSymbol;
   readonly set: Core;
   readonly body: readonly Step[];
+  /** A condition on the element and on a `reading` of the time, without which the body blocks. See emit/time. */
+  readonly guard?: {
+    readonly loop: TimedLoop;
+    readonly reading: OperatorParameterSymbol;
+    readonly condition: Core;
+  };
 }
 /** `with (x = e)` */
 export interface BindStep extends StepNode<'bind'> {
@@ -130,6 +136,8 @@ export type Step =
 /** The atomic step from one label to the next; every path through `body` ends in a jump, a call or a return. */
 export interface Section {
   readonly label: string;
+  /** The label in the spec's text, if a model has renamed labels of its procedure. */
+  readonly written?: string;
   readonly fairness: 'none' | 'strong' | 'unfair';
   readonly span: Span;
   readonly body: readonly Step[];

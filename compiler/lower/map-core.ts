@@ -1,9 +1,17 @@
-import type { Core, CoreArgument, CoreBound, CoreDefinition } from './core.ts';
+import type {
+  Core,
+  CoreArgument,
+  CoreBound,
+  CoreCase,
+  CoreDefinition,
+  CoreRecord,
+  CoreUpdate,
+} from './core.ts';
 
 /** Returns a replacement for an expression, or undefined to keep it and visit its children. */
 export type Replace = (core: CoreArgument) => CoreArgument | undefined;
 
-/** Copies an expression, applying `replace` from the outside in. Unchanged leaves are shared. */
+/** Applies `replace` from the outside in. Parts in which nothing is replaced are shared, not copied. */
 export function mapCore(core: Core, replace: Replace): Core {
   const result = mapArgument(core, replace);
   if (result.kind === 'lambda' || result.kind === 'operatorReference')
@@ -17,85 +25,110 @@ export function mapArgument(core: CoreArgument, replace: Replace): CoreArgument 
 }
 
 export function mapDefinition(definition: CoreDefinition, replace: Replace): CoreDefinition {
-  if (definition.kind === 'operator') return { ...definition, body: mapCore(definition.body, replace) };
-  const bounds = mapBounds(definition.bounds, replace);
-  return { ...definition, bounds, body: mapCore(definition.body, replace) };
-}
-
-function mapBounds(bounds: readonly CoreBound[], replace: Replace): readonly CoreBound[] {
-  return bounds.map((bound) => ({ ...bound, set: mapCore(bound.set, replace) }));
+  const bounded =
+    definition.kind === 'operator' ? definition : withEach(definition, 'bounds', mapBound, replace);
+  return withOne(bounded, 'body', replace);
 }
 
 /** Applies `replace` within each operand, in source order. */
 export function mapChildren(core: CoreArgument, replace: Replace): CoreArgument {
-  const one = (child: Core): Core => mapCore(child, replace);
-  const all = (children: readonly Core[]): readonly Core[] => children.map(one);
   switch (core.kind) {
+    case 'name':
     case 'integer':
     case 'decimal':
     case 'string':
     case 'boolean':
     case 'builtinSet':
-    case 'name':
     case 'temporary':
     case 'special':
     case 'atSign':
     case 'unbounded':
     case 'operatorReference':
       return core;
-    case 'nestedRead':
-      return { ...core, indices: all(core.indices) };
     case 'apply':
-      return { ...core, args: core.args.map((argument) => mapArgument(argument, replace)) };
+      return withEach(core, 'args', mapArgument, replace);
     case 'primitive':
-      return { ...core, args: all(core.args) };
+      return withEach(core, 'args', mapCore, replace);
+    case 'nestedRead':
+      return withEach(core, 'indices', mapCore, replace);
     case 'lambda':
-      return { ...core, body: one(core.body) };
+      return withOne(core, 'body', replace);
     case 'tuple':
     case 'set':
-      return { ...core, elements: all(core.elements) };
+      return withEach(core, 'elements', mapCore, replace);
     case 'product':
-      return { ...core, factors: all(core.factors) };
+      return withEach(core, 'factors', mapCore, replace);
     case 'setFilter':
     case 'choose':
-      return { ...core, set: one(core.set), predicate: one(core.predicate) };
+      return withOne(withOne(core, 'set', replace), 'predicate', replace);
     case 'setMap':
     case 'function':
     case 'quantifier':
-      return { ...core, bounds: mapBounds(core.bounds, replace), body: one(core.body) };
+      return withOne(withEach(core, 'bounds', mapBound, replace), 'body', replace);
     case 'functionApplication':
-      return { ...core, function: one(core.function), args: all(core.args) };
+      return withEach(withOne(core, 'function', replace), 'args', mapCore, replace);
     case 'functionSet':
-      return { ...core, domain: one(core.domain), range: one(core.range) };
+      return withOne(withOne(core, 'domain', replace), 'range', replace);
     case 'record':
     case 'recordSet':
-      return { ...core, fields: core.fields.map(({ name, value }) => ({ name, value: one(value) })) };
+      return withEach(core, 'fields', mapField, replace);
     case 'except':
-      return {
-        ...core,
-        base: one(core.base),
-        updates: core.updates.map(({ path, value }) => ({ path: all(path), value: one(value) })),
-      };
+      return withEach(withOne(core, 'base', replace), 'updates', mapUpdate, replace);
     case 'field':
-      return { ...core, record: one(core.record) };
+      return withOne(core, 'record', replace);
     case 'if':
-      return { ...core, condition: one(core.condition), then: one(core.then), else: one(core.else) };
+      return withOne(withOne(withOne(core, 'condition', replace), 'then', replace), 'else', replace);
     case 'case':
-      return {
-        ...core,
-        arms: core.arms.map(({ condition, value }) => ({ condition: one(condition), value: one(value) })),
-        other: core.other === undefined ? undefined : one(core.other),
-      };
+      return withOne(withEach(core, 'arms', mapArm, replace), 'other', replace);
     case 'let':
-      return {
-        ...core,
-        definitions: core.definitions.map((definition) => mapDefinition(definition, replace)),
-        body: one(core.body),
-      };
+      return withOne(withEach(core, 'definitions', mapDefinition, replace), 'body', replace);
     case 'action':
     case 'fairness':
-      return { ...core, action: one(core.action), subscript: one(core.subscript) };
+      return withOne(withOne(core, 'action', replace), 'subscript', replace);
   }
+}
+
+type Mapping<Part> = (part: Part, replace: Replace) => Part;
+
+const mapBound: Mapping<CoreBound> = (bound, replace) => withOne(bound, 'set', replace);
+const mapField: Mapping<CoreRecord['fields'][number]> = (field, replace) => withOne(field, 'value', replace);
+const mapUpdate: Mapping<CoreUpdate> = (update, replace) =>
+  withOne(withEach(update, 'path', mapCore, replace), 'value', replace);
+const mapArm: Mapping<CoreCase['arms'][number]> = (arm, replace) =>
+  withOne(withOne(arm, 'condition', replace), 'value', replace);
+
+/** Maps the expression in one field of a node. Returns the node itself if that changes nothing. */
+function withOne<Key extends string, Node extends Readonly<Record<Key, Core | undefined>>>(
+  node: Node,
+  key: Key,
+  replace: Replace,
+): Node {
+  const part = node[key];
+  const mapped = part && mapCore(part, replace);
+  return mapped === part ? node : withField(node, key, mapped);
+}
+
+/** Like `withOne`, for a field that holds a list. */
+function withEach<Key extends string, Part, Node extends Readonly<Record<Key, readonly Part[]>>>(
+  node: Node,
+  key: Key,
+  map: Mapping<Part>,
+  replace: Replace,
+): Node {
+  const parts = node[key];
+  let changed: Part[] | undefined;
+  for (let index = 0; index < parts.length; index += 1) {
+    const mapped = map(parts[index] as Part, replace);
+    if (mapped !== parts[index]) (changed ??= parts.slice())[index] = mapped;
+  }
+  return changed === undefined ? node : withField(node, key, changed);
+}
+
+/** A spread with a computed key takes several times as long. */
+function withField<Node extends object>(node: Node, key: string, value: unknown): Node {
+  const copy: Record<string, unknown> = Object.assign({}, node as object as Record<string, unknown>);
+  copy[key] = value;
+  return copy as Node;
 }
 
 /** The operands of an expression, including operator arguments, in source order. */
@@ -113,7 +146,7 @@ export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
     case 'field':
       return [core.record];
     case 'functionApplication':
-      return [core.function, ...core.args];
+      return core.args.length === 1 ? [core.function, core.args[0] as Core] : [core.function, ...core.args];
     case 'tuple':
     case 'set':
       return core.elements;
@@ -122,14 +155,13 @@ export function coreChildren(core: CoreArgument): readonly CoreArgument[] {
     case 'if':
       return [core.condition, core.then, core.else];
     default:
-      return copiedChildren(core);
+      return collectedChildren(core);
   }
 }
 
 const none: readonly CoreArgument[] = [];
 
-/** The rarer kinds can afford a copy. */
-function copiedChildren(core: CoreArgument): readonly CoreArgument[] {
+function collectedChildren(core: CoreArgument): readonly CoreArgument[] {
   const children: CoreArgument[] = [];
   mapChildren(core, (child) => {
     children.push(child);
@@ -167,5 +199,33 @@ export function coreNodes(
     found.push(core);
     coreNodes(coreChildren(core), found);
   }
+  return found;
+}
+
+const references = new WeakMap<CoreArgument, readonly CoreArgument[]>();
+
+/**
+ * The nodes among `coreNodes` that use an operator or a constant, and the LETs. Many analyses of the same definitions
+ * need only these, so they are found once for each expression.
+ */
+export function referencesIn(cores: readonly CoreArgument[]): readonly CoreArgument[] {
+  if (cores.length !== 1) return cores.flatMap((core) => referencesIn([core]));
+  const core = cores[0] as CoreArgument;
+  let found = references.get(core);
+  if (found === undefined) references.set(core, (found = addReferences(core, [])));
+  return found;
+}
+
+function addReferences(core: CoreArgument, found: CoreArgument[]): CoreArgument[] {
+  const { kind } = core;
+  if (
+    kind === 'name'
+      ? core.symbol.kind === 'constant'
+      : kind === 'apply' || kind === 'operatorReference' || kind === 'let'
+  )
+    found.push(core);
+  const children = coreChildren(core);
+  for (let index = 0; index < children.length; index += 1)
+    addReferences(children[index] as CoreArgument, found);
   return found;
 }

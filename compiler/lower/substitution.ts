@@ -54,9 +54,9 @@ export function freshCopy(core: Core): Core {
   const withOwnSymbols = (node: CoreArgument): CoreArgument => {
     switch (node.kind) {
       case 'name':
-        return { ...node, symbol: renamed(node.symbol) };
+        return copies.has(node.symbol) ? { ...node, symbol: renamed(node.symbol) } : node;
       case 'apply':
-        return { ...node, operator: renamed(node.operator) };
+        return copies.has(node.operator) ? { ...node, operator: renamed(node.operator) } : node;
       case 'operatorReference':
         return { ...node, operator: renamed(node.operator) };
       case 'lambda':

@@ -12,10 +12,11 @@ import type {
   StateVariable,
   Statement,
 } from '../syntax/index.ts';
+import { innerStatements } from '../syntax/index.ts';
 import type { ExpressionResolver } from './expressions.ts';
 import { checkMacroDefinitions } from './macros.ts';
 import { givenFor, isPlusCalProcedure, modularNames, shownName } from './modular-names.ts';
-import type { OfferedMacros, ResolveDefine } from './modules.ts';
+import type { OfferedMacros, OfferedProcedures, ResolveDefine } from './modules.ts';
 import { declare } from './naming.ts';
 import type { Findings } from './naming.ts';
 import { Scope } from './scope.ts';
@@ -34,9 +35,32 @@ export function resolveAlgorithm(
   define: ResolveDefine,
   expressions: ExpressionResolver,
   findings: Findings,
-  offered: OfferedMacros,
+  offers: Offers,
 ): { readonly algorithm: Algorithm; readonly after: Scope } {
-  return new AlgorithmResolver(algorithm, scope, expressions, findings).resolve(define, offered);
+  const whole = withCalledProcedures(algorithm, offers.offeredProcedures);
+  return new AlgorithmResolver(whole, scope, expressions, findings).resolve(define, offers);
+}
+
+/** What the extended built-in modules offer to an algorithm. */
+interface Offers {
+  readonly offeredMacros: OfferedMacros;
+  readonly offeredProcedures: OfferedProcedures;
+}
+
+/** Adds the offered procedures that a Modular PlusCal algorithm calls and does not define itself. */
+function withCalledProcedures(algorithm: Algorithm, offered: OfferedProcedures): Algorithm {
+  if (offered.size === 0 || algorithm.dialect !== 'mpcal') return algorithm;
+  const { macros, procedures, archetypes, processes } = algorithm;
+  const calledIn = (statements: readonly Statement[]): string[] =>
+    statements.flatMap((one) =>
+      one.kind === 'call' ? [one.procedure.text] : calledIn(innerStatements(one)),
+    );
+  const called = new Set(
+    [...macros, ...procedures, ...archetypes, ...processes].flatMap(({ body }) => calledIn(body)),
+  );
+  for (const { name } of procedures) called.delete(name.text);
+  const added = [...offered.keys()].filter(({ name }) => called.has(name.text));
+  return added.length === 0 ? algorithm : { ...algorithm, procedures: [...procedures, ...added] };
 }
 
 class AlgorithmResolver {
@@ -72,7 +96,7 @@ class AlgorithmResolver {
 
   resolve(
     define: ResolveDefine,
-    offered: OfferedMacros,
+    { offeredMacros, offeredProcedures }: Offers,
   ): { readonly algorithm: Algorithm; readonly after: Scope } {
     const { algorithm } = this;
     this.reportDuplicates();
@@ -87,7 +111,8 @@ class AlgorithmResolver {
     const foreignBase = this.withForeignLocals(processBase);
     for (const macro of algorithm.macros) this.findings.observer?.deferred(macro, this.withSelf(foreignBase));
     const procedureBase = (procedure: ProcedureDefinition): Scope =>
-      this.modular && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : foreignBase;
+      offeredProcedures.get(procedure) ??
+      (this.modular && !isPlusCalProcedure(procedure, algorithm) ? this.withoutGlobals : foreignBase);
     const archetypes = algorithm.archetypes.map((archetype) =>
       this.body(archetype, this.withSelf(this.withoutGlobals)),
     );
@@ -101,7 +126,7 @@ class AlgorithmResolver {
     );
     const mappingMacros = [
       ...algorithm.mappingMacros.map((macro) => this.mappingMacro(macro, this.withoutGlobals)),
-      ...this.usedMacros(offered),
+      ...this.usedMacros(offeredMacros),
     ];
     const others = this.modular ? processBase : foreignBase;
     const processes = algorithm.processes.map((process) => this.process(process, others));

@@ -84,7 +84,7 @@ export function resolveSpec(
         define,
         definitions.expressions,
         findings,
-        elaborator.offeredMacros,
+        elaborator,
       );
       resolved = result.algorithm;
       findings.report(...missingModules(resolved, scope));
@@ -149,4 +149,5 @@ export function resolveExpression(
     diagnostics: inSourceOrder(findings.diagnostics),
   };
 }
+export { isOfLibrary } from './module-loader.ts';
 export { resourceStates } from './library-resources.ts';

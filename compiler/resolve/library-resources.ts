@@ -1,8 +1,8 @@
 /**
- * The module Resources, for library.ts: a mapping macro for each resource of the runtime. docs/resources/README.md
- * explains them.
+ * The module Resources, for library.ts: a mapping macro for each resource of the runtime, and the procedure Retry.
+ * docs/resources/README.md explains them.
  *
- * The PlusCal form copies the macros, their `_Commit` operators and the public definitions into the
+ * The PlusCal form copies the macros, Retry, the `_Commit` operators and the public definitions into the
  * user's module. The user may have hidden any name of this module, so all of these use only standard operators.
  */
 import { crdtModel } from './library-crdt.ts';
@@ -40,6 +40,12 @@ const takeOldest = tla`await $variable.values # <<>>;
 
 const isStarted = `await Assert($variable.status # "starting", "A task starts when its step ends. Add a label.")`;
 
+/** The macro Task has no `if`, because the PlusCal form would copy the rest of the user's step into each branch. */
+const keepsEffects = tla`"effects" \in DOMAIN $variable`;
+/** The positions of the effects that a call with this input repeats. There is at most one. */
+const repeatedBy = (input: string): string =>
+  tla`{i \in DOMAIN $variable.effects : $variable.key # "" /\ $variable.effects[i].input[$variable.key] = ${input}[$variable.key]}`;
+
 const unreadable = 'read { await Assert(FALSE, "This resource cannot be read."); assert FALSE; }';
 const unwritable = 'write { await Assert(FALSE, "This resource cannot be written."); }';
 const plain = 'read { yield $variable; } write { yield $value; }';
@@ -69,6 +75,11 @@ Calls(requests) == [id : Int, request : requests]
 Replies(replies) == [id : Int, reply : replies]
 
 NewTask(results) == [results |-> results, status |-> "idle"]
+NewTaskWithEffects(results) == [results |-> results, status |-> "idle", effects |-> <<>>, key |-> ""]
+NewTaskWithKey(results, key) == [results |-> results, status |-> "idle", effects |-> <<>>, key |-> key]
+Effects(task) ==
+  IF "effects" \in DOMAIN task THEN task.effects
+  ELSE Assert(FALSE, "NewTask keeps no effects. Use NewTaskWithEffects(results) or NewTaskWithKey(results, key).")
 Ok(value) == [ok |-> TRUE, value |-> value]
 Failed(error) == [ok |-> FALSE, error |-> error]
 IsIdle(task) == task.status = "idle"
@@ -93,7 +104,7 @@ const mailboxes = ['unread', 'NewMailboxes(ids), and map it with [_]'] as const;
 
 /** For a macro: a field of its variable, or '' if that is a sequence, and the way to create it. */
 export const resourceStates: Readonly<Record<string, readonly [field: string, initial: string]>> = {
-  ...{ OutputChannel: ['', '<<>>'], SingleOutputChannel: ['', '<<>>'] },
+  ...{ OutputChannel: ['', '<<>>'], SingleOutputChannel: ['', '<<>>'], Statements: ['', '<<>>'] },
   ...{ TcpMailbox: mailboxes, RelaxedMailbox: mailboxes, MailboxLength: mailboxes },
   ...{ Timer: ['expired', 'NewTimer'], ElectionTimer: ['expired', 'NewTimer'] },
   Endpoint: ['calls', 'NewEndpoint(requests, most)'],
@@ -197,7 +208,8 @@ LOCAL Task_Restart(task, crash) ==
   LET stored == IF "backup" \in DOMAIN crash THEN crash.backup ELSE task
       after == IF crash.durable /\ ~IsIdle(stored) THEN [stored EXCEPT !.status = "interrupted"]
                ELSE NewTask(task.results)
-  IN  Becomes(task, after, crash)
+  IN  Becomes(task, IF "effects" \in DOMAIN task THEN [effects |-> task.effects, key |-> task.key] @@ after ELSE after,
+              crash)
 LOCAL Task_Validate(task, access) ==
   LET result == IF access.value.ok THEN Ok(access.value.value) ELSE Failed(access.value.error)
   IN  IF access.kind = "write" THEN {task} ELSE {[task EXCEPT !.results = {result}]}
@@ -207,8 +219,8 @@ LOCAL Clock_Overrun(clock) ==
   [reached |-> [clock EXCEPT !.now = clock.end], passed |-> [now |-> clock.end + 10^9, end |-> clock.end + 10^9]]
 LOCAL Clock_Restart(clock, crash) == {clock}
 LOCAL Clock_Validate(clock, access) ==
-  LET time == IF "held" \in DOMAIN clock \/ access.value < clock.now THEN clock.now ELSE access.value
-  IN  {[clock EXCEPT !.now = time, !.end = time]}
+  LET stays == "held" \in DOMAIN clock \/ (access.value < clock.now /\ "isSetBack" \notin DOMAIN access)
+  IN  {[clock EXCEPT !.now = time, !.end = time] : time \in {IF stays THEN clock.now ELSE access.value}}
 
 LOCAL Timer_Commit(timer) == [expired |-> timer.expired]
 LOCAL Timer_Restart(timer, crash) == Becomes(timer, NewTimer, crash)
@@ -231,6 +243,7 @@ LOCAL SingleOutputChannel_Unsent(outputs, output) == outputs
 
 LOCAL Persistent_Restart(value, crash) == {value}
 LOCAL PersistentLog_Restart(log, crash) == {log}
+LOCAL Statements_Restart(values, crash) == {values}
 LOCAL FileSystem_Restart(file, crash) == {file}
 LOCAL Replicated_Restart(value, crash) == {value}
 
@@ -297,14 +310,33 @@ ${crdtModel.operators}
       await $variable.status # "idle";
       with (result \in IF $variable.status = "running" THEN $variable.results
                        ELSE {[ok |-> FALSE, error |-> "interrupted"]}) {
-        $variable := [results |-> $variable.results, status |-> "idle"];
+        await ${keepsEffects} /\ result.ok =>
+          \A own \in ${repeatedBy('$variable.input')} :
+            $variable.effects[own].certain => $variable.effects[own].value = result.value;
+        $variable :=
+          IF ${keepsEffects}
+          THEN LET own == IF $variable.key = "" THEN Len($variable.effects)
+                          ELSE CHOOSE one \in ${repeatedBy('$variable.input')} : TRUE
+               IN  [results |-> $variable.results, status |-> "idle", key |-> $variable.key,
+                    effects |-> IF ~result.ok THEN $variable.effects
+                                ELSE [$variable.effects EXCEPT ![own] =
+                                        [input |-> $variable.input, certain |-> TRUE, value |-> result.value]]]
+          ELSE [results |-> $variable.results, status |-> "idle"];
         yield result;
       }
     }
     write {
       ${isStarted};
       await $variable.status = "idle";
-      yield [results |-> $variable.results, status |-> "starting", input |-> $value];
+      await ${keepsEffects} /\ $variable.key # "" =>
+        /\ Assert($variable.key \in DOMAIN $value, "The input of this task lacks the field that NewTaskWithKey names.")
+        /\ Assert(\A own \in ${repeatedBy('$value')} : $variable.effects[own].input = $value,
+                  "Two calls of this task have the same key, but different inputs.");
+      yield IF ${keepsEffects}
+            THEN [results |-> $variable.results, status |-> "starting", input |-> $value, key |-> $variable.key,
+                  effects |-> IF ${repeatedBy('$value')} # {} THEN $variable.effects
+                              ELSE Append($variable.effects, [input |-> $value, certain |-> FALSE])]
+            ELSE [results |-> $variable.results, status |-> "starting", input |-> $value];
     }
   }
 
@@ -364,6 +396,7 @@ ${crdtModel.operators}
 
   mapping macro Replicated { ${plain} }
   mapping macro Persistent { ${plain} }
+  mapping macro Statements { ${unreadable} write { yield Append($variable, $value); } }
   mapping macro PersistentLog {
     read { yield $variable.entries; }
     write {
@@ -385,5 +418,17 @@ ${crdtModel.operators}
 
   ${nestedModel.macros}
   ${crdtModel.macros}
+
+  \* Programs store the names of its labels and variables, so these must never change.
+  procedure Retry(ref work, ref clock, input, attempts, pause, ref result) variables deadline = 0; {
+    retryStart: work := input;
+    retryResult:
+      with (outcome = work) {
+        result := outcome;
+        if (outcome.ok \/ attempts = 1) { return; }
+        else { attempts := IF attempts > 1 THEN attempts - 1 ELSE 0; deadline := clock + pause; }
+      };
+    retryPause: await clock >= deadline; deadline := 0; work := input; goto retryResult;
+  }
 } *)
 `;

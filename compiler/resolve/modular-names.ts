@@ -22,16 +22,19 @@ interface Local extends Declared {
  * A name for which `isDefined` holds is never taken. Among clashing locals, the first process's keeps its name, as in
  * PGo. The others become `x_`, then `x_` plus as many letters of the archetype's name as needed. As in pcal.trans,
  * procedure parameters win over procedure variables, and those over process variables. Archetypes without instances
- * contribute no variables.
+ * contribute no variables. The procedures of built-in modules come last, so they take no name from the spec.
  */
 export function modularNames(
   algorithm: Algorithm,
   isDefined: (name: string) => boolean,
 ): ReadonlyMap<Declaration, string> {
+  const own = algorithm.procedures.filter(({ span }) => span.source === algorithm.span.source);
+  const builtIn = algorithm.procedures.filter((procedure) => !own.includes(procedure));
   const locals = [
-    ...algorithm.procedures.flatMap(({ name, params }) => localsOf(name.text, params)),
-    ...algorithm.procedures.flatMap(({ name, variables }) => localsOf(name.text, variables)),
+    ...own.flatMap(({ name, params }) => localsOf(name.text, params)),
+    ...own.flatMap(({ name, variables }) => localsOf(name.text, variables)),
     ...processLocals(algorithm),
+    ...builtIn.flatMap(({ name, params, variables }) => localsOf(name.text, [...params, ...variables])),
   ];
   const names = disambiguate(
     locals.toReversed(),

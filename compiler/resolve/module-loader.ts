@@ -1,7 +1,14 @@
 import { closest, errorAt, grouped, hasErrors, nameHint } from '../diagnostics/index.ts';
 import { isSamePlace, Source, spanText } from '../source/index.ts';
 import { parseFurtherModule, parseModule, parseModuleOnce, parseTranslated } from '../syntax/index.ts';
-import type { MappingMacroDefinition, Module, Name, ParsedModule, Unit } from '../syntax/index.ts';
+import type {
+  MappingMacroDefinition,
+  ProcedureDefinition,
+  Module,
+  Name,
+  ParsedModule,
+  Unit,
+} from '../syntax/index.ts';
 import type { Findings } from './naming.ts';
 import type { Scope } from './scope.ts';
 import { libraryModules } from './library.ts';
@@ -18,6 +25,8 @@ export interface BuiltInPart {
   readonly operators: readonly string[];
   /** The mapping macros that it offers to the spec's algorithm. */
   readonly mappingMacros: readonly MappingMacroDefinition[];
+  /** The procedures that it offers. */
+  readonly procedures: readonly ProcedureDefinition[];
 }
 
 /** Modules load recursively, so the length of a dependency chain is limited. */
@@ -36,6 +45,11 @@ function parsedLibrary(name: string, definitions: string): ParsedModule {
     parseModule(new Source(`${name}.tla`, `---- MODULE ${name} ----${definitions}====\n`));
   parsedLibraries.set(name, parsed);
   return parsed;
+}
+
+/** True for text of a built-in module, and false for a user's module of the same name. */
+export function isOfLibrary(source: Source): boolean {
+  return [...parsedLibraries.values()].some(({ value }) => value.span.source === source);
 }
 
 /** Parses each module once, and detects circular dependencies. */
@@ -185,7 +199,7 @@ export class ModuleLoader {
       return unit.kind !== 'operatorDefinition' || isKept(unit) ? [unit] : [];
     });
     const rest = { ...module, units };
-    this.parts.set(rest, { isBuiltIn: false, operators, mappingMacros: [] });
+    this.parts.set(rest, { isBuiltIn: false, operators, mappingMacros: [], procedures: [] });
     return rest;
   }
 
@@ -211,12 +225,12 @@ export class ModuleLoader {
       pluscalTranslation: undefined,
     };
     this.builtIns.set(text, module);
+    const algorithms = units.flatMap((unit) => (unit.kind === 'algorithmUnit' ? [unit.algorithm] : []));
     this.parts.set(module, {
       isBuiltIn: true,
       operators: Object.keys(standard?.operators ?? {}),
-      mappingMacros: units.flatMap((unit) =>
-        unit.kind === 'algorithmUnit' ? unit.algorithm.mappingMacros : [],
-      ),
+      mappingMacros: algorithms.flatMap(({ mappingMacros }) => mappingMacros),
+      procedures: algorithms.flatMap(({ procedures }) => procedures),
     });
     return module;
   }

@@ -24,6 +24,7 @@ import type {
   InstanceDefinition,
   InstanceUnit,
   MappingMacroDefinition,
+  ProcedureDefinition,
   Module,
   Name,
   OperatorDefinition,
@@ -37,7 +38,7 @@ import { isDefinitionOf } from './definitions.ts';
 import type { DefinitionResolver } from './definitions.ts';
 import type { DefinitionContext } from './definitions.ts';
 import { copyUnit, instanceParameters } from './instances.ts';
-import { ModuleLoader } from './module-loader.ts';
+import { isOfLibrary, ModuleLoader } from './module-loader.ts';
 import type { FindModule } from './module-loader.ts';
 import { definitionOf, Theorems } from './named-statements.ts';
 import type { Statement } from './named-statements.ts';
@@ -60,6 +61,9 @@ export type ResolveDefine = (definitions: readonly Definition[], scope: Scope) =
 
 /** The mapping macros of the extended built-in modules, by name. Each comes with the scope of its module. */
 export type OfferedMacros = Map<string, { readonly macro: MappingMacroDefinition; readonly scope: Scope }>;
+
+/** Their procedures, each with the scope of its module. */
+export type OfferedProcedures = Map<ProcedureDefinition, Scope>;
 
 /** The names that a module provides when it is extended or instantiated. */
 type Exports = Map<string, Slot>;
@@ -114,6 +118,7 @@ export class ModuleElaborator {
   readonly assumptions: Expression[] = [];
   readonly outline = new OutlineBuilder();
   readonly offeredMacros: OfferedMacros = new Map();
+  readonly offeredProcedures: OfferedProcedures = new Map();
   readonly definitions: DefinitionResolver;
   private readonly findings: Findings;
   private readonly resolveAlgorithm: ResolveAlgorithm;
@@ -247,8 +252,10 @@ export class ModuleElaborator {
       });
       if (!isLibrary) return;
       markOrigin(elaboration, 'library');
-      if (instance === undefined)
+      if (instance === undefined) {
         for (const macro of part.mappingMacros) this.offeredMacros.set(macro.name.text, { macro, scope });
+        for (const procedure of part.procedures) this.offeredProcedures.set(procedure, scope);
+      }
       for (const symbol of this.operators.slice(before)) this.outline.libraries.set(symbol, module.name.text);
     });
     this.current = around;
@@ -609,7 +616,10 @@ function replaces(slot: Slot, existing: Slot): boolean {
   const parameters = ({ entry }: Slot): string | false => isSymbol(entry) && parameterAritiesOf(entry).join();
   const isDefinition = ['operator', 'function'].includes(slot.entry.kind);
   const isTwin = isDefinition && existing.entry !== slot.entry && parameters(existing) === parameters(slot);
-  return slot.origin === undefined && !isTwin;
+  // Resources gains names in new versions, and TLC does not know it.
+  const source = existing.entry.span?.source;
+  const isOfResources = source?.name === 'Resources.tla' && isOfLibrary(source);
+  return slot.origin === undefined && (!isTwin || isOfResources);
 }
 
 /** The root scope of every module. It has `defaultInitValue`, which pcal.trans declares for uninitialised variables. */

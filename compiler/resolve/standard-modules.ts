@@ -112,7 +112,7 @@ export function modulesThatDefine(operator: string): readonly string[] {
 /** The module of library.ts that has a definition with this beginning, such as `mapping macro Clock` or `NewClock`. */
 export function libraryModuleWith(head: string): string | undefined {
   if (!/^[\w ]+$/.test(head)) return undefined;
-  const pattern = new RegExp(`^${head}(\\(.*\\))? ==|^ +${head} \\{`, 'm');
+  const pattern = new RegExp(`^${head}(\\(.*\\))? ==|^ +${head}( \\{|\\()`, 'm');
   return Object.keys(libraryModules).find((name) => pattern.test(libraryModules[name] ?? ''));
 }
 

@@ -1,17 +1,21 @@
 /** The names of an algorithm that are in no scope: labels, macros, procedures, archetypes and mapping macros. */
-import { byName, labelsIn, nodesIn } from '../../compiler/internals.ts';
+import { byName, labelsIn, nodesIn, spanText } from '../../compiler/internals.ts';
 import type { Algorithm, InstanceDeclaration, Name, Statement, TreeNode } from '../../compiler/internals.ts';
 import { keyOf } from '../positions.ts';
 import type { NameTable } from './name-table.ts';
 
 /** The bodies that have labels of their own. */
 export function bodiesOf({
+  span,
   procedures,
   archetypes,
   processes,
   body = [],
 }: Algorithm): readonly (readonly Statement[])[] {
-  return [...[...procedures, ...archetypes, ...processes].map((part) => part.body), body];
+  const written = [...procedures, ...archetypes, ...processes].filter(
+    (part) => part.span.source === span.source,
+  );
+  return [...written.map((part) => part.body), body];
 }
 
 /** `algorithm` is resolved, so a `goto` in a macro is in the bodies that call it. `written` has the nodes as parsed. */
@@ -24,16 +28,18 @@ export function addAlgorithmNames(
     const named = byName(parts);
     return ({ text, span }) => {
       const name = named.get(text)?.name;
-      if (name !== undefined) table.use(span, table.declaredAt(name.span) ?? builtInMacro(name));
+      if (name !== undefined) table.use(span, table.declaredAt(name.span) ?? builtIn(name));
     };
   };
-  const builtInMacro = ({ text, span }: Name): ReturnType<NameTable['declaredAt']> => {
-    const extent = algorithm.mappingMacros.find(({ name }) => name.span === span)?.span;
-    const head = `mapping macro ${text}`;
+  const builtIn = ({ text, span }: Name): ReturnType<NameTable['declaredAt']> => {
+    const part = [...algorithm.mappingMacros, ...algorithm.procedures].find(({ name }) => name.span === span);
+    if (part === undefined) return undefined;
+    const kind = part.kind === 'procedure' ? 'procedure' : 'mapping macro';
+    const params =
+      part.kind === 'procedure' ? `(${part.params.map((one) => spanText(one.span)).join(', ')})` : '';
     const origin = `of module ${span.source.name.replace('.tla', '')}`;
-    return (
-      extent && table.declare({ kind: 'mapping macro', name: text, span, extent, head, origin, children: [] })
-    );
+    const head = `${kind} ${text}${params}`;
+    return table.declare({ kind, name: text, span, extent: part.span, head, origin, children: [] });
   };
   for (const body of bodiesOf(algorithm)) {
     const useLabel = user(labelsIn(body).map((name) => ({ name })));

@@ -100,22 +100,22 @@ const record$2 = (id: Value, reply: Value): Value => makeRecord(shape$2, [id, re
 
 const label$ADevice_serve = 0;
 
-/** NewAddWinsSet, Resources.tla:57 */
+/** NewAddWinsSet, Resources.tla:62 */
 function newAddWinsSet(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** DurableCrdt, Resources.tla:59 */
+/** DurableCrdt, Resources.tla:64 */
 function durableCrdt(_iface: ArchetypeInterface, crdt: Value): Value {
-  return except(crdt, 'durable', true, $Resources_59_22);
+  return except(crdt, 'durable', true, $Resources_64_22);
 }
 
-/** AddElement, Resources.tla:60 */
+/** AddElement, Resources.tla:65 */
 function addElement(_iface: ArchetypeInterface, element: Value): Value {
   return record$1(/* cmd: */ 1, /* elem: */ element);
 }
 
-/** RemoveElement, Resources.tla:61 */
+/** RemoveElement, Resources.tla:66 */
 function removeElement(_iface: ArchetypeInterface, element: Value): Value {
   return record$1(/* cmd: */ 2, /* elem: */ element);
 }
@@ -238,5 +238,5 @@ const $48_47 = site('cart.tla', 48, 47, '{one \\in calls : one.request.op = op}'
 const $48_64 = site('cart.tla', 48, 64, 'one.request');
 const $48_64b = site('cart.tla', 48, 64, 'one.request.op');
 const $48_64c = site('cart.tla', 48, 64, 'one.request.op = op');
-const $Resources_59_22 = site('Resources.tla', 59, 22, '[crdt EXCEPT !.durable = TRUE]');
+const $Resources_64_22 = site('Resources.tla', 64, 22, '[crdt EXCEPT !.durable = TRUE]');
 //# sourceMappingURL=cart.ts.map

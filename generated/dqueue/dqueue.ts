@@ -231,9 +231,9 @@ function AConsumer_consumerLoop(iface: ArchetypeInterface, frame: AConsumerFrame
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AProducer.producerLoop', fairness: 'none', body: AProducer_producerLoop, place: 'dqueue.tla:62' },
+  { name: 'AProducer.producerLoop', fairness: 'none', body: AProducer_producerLoop, place: 'dqueue.tla:62', timed: ['stream'] },
   { name: 'AProducer.produce', fairness: 'none', body: AProducer_produce, place: 'dqueue.tla:66' },
-  { name: 'AConsumer.consumerLoop', fairness: 'none', body: AConsumer_consumerLoop, place: 'dqueue.tla:76' },
+  { name: 'AConsumer.consumerLoop', fairness: 'none', body: AConsumer_consumerLoop, place: 'dqueue.tla:76', timed: ['net'] },
 ];
 
 export const procTable: MPCalProcTable = [];

@@ -5,8 +5,9 @@ import {
   BLOCKED, Frame, Str, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
   elementAt, elementCount, emptySet, emptyTuple, equals, exceptPath, fail, fieldOf, fromValue,
   greaterOrEqual, head, inDomain, lazy, makeFunction, makeRecord, makeRecordSet, makeSet, memberOf,
-  mergeFunctions, newBoundContext, notEquals, plainOperators, recordMaker, recordShape, schema,
-  selectSeq, setFilter, singletonFunction, site, tail, union, unionWith, withConstants,
+  mergeFunctions, narrowChoice, newBoundContext, notEquals, plainOperators, recordMaker, recordShape,
+  schema, selectSeq, setFilter, singletonFunction, site, tail, timedComparison, union, unionWith,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -219,6 +220,8 @@ const shape$8 = recordShape(['id', 'payload']);
 const record$8 = (id: Value, payload: Value): Value => makeRecord(shape$8, [id, payload]);
 const shape$9 = recordShape(['id', 'until']);
 const record$9 = (id: Value, until: Value): Value => makeRecord(shape$9, [id, until]);
+const loop$1 = { source: 'clock', rates: [] };
+const rates$1 = { clock: [1, 1] } as const;
 const shape$10 = recordShape(['from', 'type']);
 const record$10 = (type_: Value, from_: Value): Value => makeRecord(shape$10, [from_, type_]);
 const shape$11 = recordShape(['id', 'result', 'type']);
@@ -260,16 +263,16 @@ function newEndpoint(_iface: ArchetypeInterface, requests: Value, most: Value): 
   return record$2(/* requests: */ requests, /* left: */ most, /* next: */ 1, /* calls: */ emptyTuple);
 }
 
-/** Results, Resources.tla:29 */
+/** Results, Resources.tla:34 */
 function results(_iface: ArchetypeInterface, values: Value): Value {
   return union(
-    makeRecordSet(['ok', 'value'], [literal$1, values], $Resources_29_20),
-    makeRecordSet(['ok', 'error'], [literal$2, Str], $Resources_29_55),
-    $Resources_29_20b
+    makeRecordSet(['ok', 'value'], [literal$1, values], $Resources_34_20),
+    makeRecordSet(['ok', 'error'], [literal$2, Str], $Resources_34_55),
+    $Resources_34_20b
   );
 }
 
-/** NewClock, Resources.tla:31 */
+/** NewClock, Resources.tla:36 */
 function newClock(_iface: ArchetypeInterface, last: Value): Value {
   return record$3(/* now: */ 0, /* end: */ last);
 }
@@ -476,11 +479,26 @@ function ABroker_serve(iface: ArchetypeInterface, frame: ABrokerFrame): number {
       const lease_set = leases;
       const lease_count = elementCount(lease_set, $82_25);
       if (lease_count === 0) return BLOCKED;
+      narrowChoice(
+        iface,
+        loop$1,
+        lease_set,
+        () => [],
+        (lease, now) => timedComparison(
+          iface,
+          rates$1,
+          greaterOrEqual,
+          now,
+          fieldOf(lease, 'until', $83_26),
+          $83_17
+        )
+      );
       const lease = elementAt(lease_set, iface.choose(1, lease_count), $82_25);
       // jobqueue.tla:83
       const clock = iface.read(frame.clock);
       if (clock === undefined) return BLOCKED;
-      if (!greaterOrEqual(clock, fieldOf(lease, 'until', $83_26), $83_17)) return BLOCKED;
+      if (!timedComparison(iface, rates$1, greaterOrEqual, clock, fieldOf(lease, 'until', $83_26), $83_17))
+        return BLOCKED;
       // jobqueue.tla:84
       jobs = exceptPath(jobs, [fieldOf(lease, 'id', $84_16), 'status'], waiting(iface), $84_11);
       // jobqueue.tla:85
@@ -564,7 +582,7 @@ function AWorker_report(iface: ArchetypeInterface, frame: AWorkerFrame): number 
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'ABroker.serve', fairness: 'none', body: ABroker_serve, place: 'jobqueue.tla:50' },
+  { name: 'ABroker.serve', fairness: 'none', body: ABroker_serve, place: 'jobqueue.tla:50', timed: ['clock'] },
   { name: 'AWorker.claim', fairness: 'none', body: AWorker_claim, place: 'jobqueue.tla:95' },
   { name: 'AWorker.receive', fairness: 'none', body: AWorker_receive, place: 'jobqueue.tla:98' },
   { name: 'AWorker.report', fairness: 'none', body: AWorker_report, place: 'jobqueue.tla:107' },
@@ -620,9 +638,9 @@ const $38_6 = site('jobqueue.tla', 38, 6, 'id \\in DOMAIN jobs');
 const $38_13 = site('jobqueue.tla', 38, 13, 'DOMAIN jobs');
 const $38_30 = site('jobqueue.tla', 38, 30, 'jobs[id]');
 const $38_30b = site('jobqueue.tla', 38, 30, 'jobs[id].status');
-const $Resources_29_20 = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values]');
-const $Resources_29_20b = site('Resources.tla', 29, 20, '[ok : {TRUE}, value : values] \\cup [ok : {FALSE}, error : STRING]');
-const $Resources_29_55 = site('Resources.tla', 29, 55, '[ok : {FALSE}, error : STRING]');
+const $Resources_34_20 = site('Resources.tla', 34, 20, '[ok : {TRUE}, value : values]');
+const $Resources_34_20b = site('Resources.tla', 34, 20, '[ok : {TRUE}, value : values] \\cup [ok : {FALSE}, error : STRING]');
+const $Resources_34_55 = site('Resources.tla', 34, 55, '[ok : {FALSE}, error : STRING]');
 const $54_29 = site('jobqueue.tla', 54, 29, 'c.request');
 const $54_29b = site('jobqueue.tla', 54, 29, 'c.request.id');
 const $55_15 = site('jobqueue.tla', 55, 15, 'c.request');

@@ -1,5 +1,6 @@
 import type { Schema } from '../schema/index.ts';
 import type { Value } from '../tla/index.ts';
+import type { Forecast } from './forecast.ts';
 import type { Resource } from './resource.ts';
 
 /** A section body returns one of these, or the jump table index of the next label. */
@@ -31,6 +32,8 @@ export interface ArchetypeInterface {
   readonly memo: (Value | undefined)[];
   /** Generated code says `recall() ?? keep(e)`, so that the set of a `with` is not built again for each element. */
   readonly choices: { recall(): Value | undefined; keep(value: Value): Value };
+  /** Hears of the comparisons that depend on the time, while a section with `timed` is evaluated. */
+  readonly forecast?: Forecast | undefined;
 
   read(resource: Resource): Value | undefined;
   readAt(resource: Resource, index: Value): Value | undefined;
@@ -68,6 +71,8 @@ export interface MPCalCriticalSection {
   readonly fairness: LabelFairness;
   /** `locksvc.tla:41`. Modules compiled by earlier versions lack it. */
   readonly place?: string;
+  /** The fields of the parameters that the section need not poll if they are clocks. */
+  readonly timed?: readonly string[];
   /**
    * Returns the jump table index of the next label, BLOCKED or DONE. `frame` belongs to the section's archetype or
    * procedure.
@@ -98,6 +103,8 @@ export interface MPCalModule {
   readonly constantOperatorNames: readonly string[];
   /** Constants and constant operators that no archetype uses. A program need not define them. */
   readonly optionalConstantNames?: readonly string[];
+  /** Used for the constant operators that a program does not define. */
+  readonly defaultOperators?: Readonly<Record<string, (...args: Value[]) => Value>>;
   /** The number of slots in `memo`. */
   readonly memoSize: number;
 }

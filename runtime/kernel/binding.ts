@@ -64,7 +64,10 @@ export function bindParameters(archetype: MPCalArchetype, settings: ContextSetti
     fields[archetype.fieldNames?.[name] ?? name] = value;
   };
   bindAll(archetype, 'reference parameter', archetype.requiredRefParams, settings.refParams, bind, problems);
-  bindAll(archetype, 'value parameter', archetype.requiredValParams, settings.valueParams, bind, problems);
+  const home = settings.durableState;
+  const required =
+    home?.instance !== undefined && home.variable.value !== false ? [] : archetype.requiredValParams;
+  bindAll(archetype, 'value parameter', required, settings.valueParams, bind, problems);
   if (problems.length > 0) throw new ContextConfigError(`${archetype.name}: ${problems.join('; ')}`);
   for (const [name, value] of settings.valueParams)
     bind(name, boundValue(archetype, `the parameter ${name}`, value));
@@ -80,9 +83,13 @@ export function bindConstants(
   settings: ContextSettings,
 ): { readonly constants: readonly Value[]; readonly constantOperators: readonly ConstantOperator[] } {
   const { module, optionalConstantNames = module.optionalConstantNames } = archetype;
+  const operators: ReadonlyMap<string, PlainOperator> =
+    module.defaultOperators === undefined
+      ? settings.constantOperators
+      : new Map([...Object.entries(module.defaultOperators), ...settings.constantOperators]);
   const missing = [
     ...module.constantNames.filter((name) => !settings.constants.has(name)),
-    ...module.constantOperatorNames.filter((name) => !settings.constantOperators.has(name)),
+    ...module.constantOperatorNames.filter((name) => !operators.has(name)),
   ].filter((name) => optionalConstantNames?.includes(name) !== true);
   if (missing.length > 0) throw missingConstants(archetype, missing);
   return {
@@ -94,8 +101,8 @@ export function bindConstants(
     ),
     constantOperators: module.constantOperatorNames.map(
       (name) =>
-        (settings.constantOperators.has(name)
-          ? bindOperator(archetype, name, settings.constantOperators.get(name))
+        (operators.has(name)
+          ? bindOperator(archetype, name, operators.get(name))
           : undefined) as ConstantOperator,
     ),
   };
@@ -106,7 +113,7 @@ export function missingConstants(
   missing: readonly string[],
 ): ContextConfigError {
   return new ContextConfigError(
-    `${name}: no value for constant ${missing.join(', ')} of ${module.name}: use defineConstantValue or defineConstantOperator`,
+    `${name}: no value for constant ${missing.join(', ')} of ${module.name}: give it in the option constants, or with defineConstantValue or defineConstantOperator`,
   );
 }
 

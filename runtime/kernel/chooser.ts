@@ -7,6 +7,11 @@ export interface Chooser {
   /** Returns a choice from 0 to `ceiling - 1`. `ceiling` is at least 1. `isFair` marks an `either` with `@fair`. */
   choose(site: number, ceiling: number, isFair?: boolean): number;
   /**
+   * Counts the next alternatives of the latest choice as blocked, starting with the chosen one. Returns the new choice,
+   * which is the last untried alternative if there are too few.
+   */
+  skip?(count: number): number;
+  /**
    * Called after a blocked attempt. Moves to an untried combination, or returns false if this evaluation has tried them
    * all.
    */
@@ -89,6 +94,13 @@ export class FairChooser implements Chooser {
     const turn = digit.turns[digit.chosen] as Turn;
     this.starts = turn.starts;
     return turn.branch;
+  }
+
+  skip(count: number): number {
+    const digit = this.digits[this.depth - 1] as Digit;
+    const steps = Math.min(count, digit.ceiling - digit.tried);
+    digit.tried += steps;
+    return (digit.chosen = (digit.chosen + steps) % digit.ceiling);
   }
 
   private turnsAt(site: number, ceiling: number): Turn[] {

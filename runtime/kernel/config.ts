@@ -1,5 +1,6 @@
 import type { Plain, Value } from '../tla/index.ts';
 import type { TracingOptions } from '../tracing/index.ts';
+import type { MPCalArchetype } from './archetype.ts';
 import type { Chooser } from './chooser.ts';
 import type { MPCalContext } from './context.ts';
 import type { DurableStore } from './durable-store.ts';
@@ -35,6 +36,8 @@ export interface ContextSettings {
   tracing: TracingOptions | undefined;
   /** Set if the context runs inside a resource. */
   observer?: StepObserver | undefined;
+  /** The archetype that is being configured, if it is known. */
+  readonly archetype?: MPCalArchetype | undefined;
 }
 
 /** One piece of a context's configuration. */
@@ -103,8 +106,12 @@ export function withTracing(options: TracingOptions): MPCalContextConfig {
   };
 }
 
-export function settingsOf(configs: readonly MPCalContextConfig[]): ContextSettings {
+export function settingsOf(
+  configs: readonly MPCalContextConfig[],
+  archetype?: MPCalArchetype,
+): ContextSettings {
   const settings: ContextSettings = {
+    archetype,
     constants: new Map(),
     constantOperators: new Map(),
     refParams: new Map(),

@@ -14,6 +14,7 @@ import { Committer } from './committer.ts';
 import type { ConstantOperator, ContextSettings } from './config.ts';
 import { StateKeeper } from './durable-state/keeper.ts';
 import { ArchetypeError, ContextConfigError, DeadlockError, RefusedValueWarning } from './errors.ts';
+import { Forecast } from './forecast.ts';
 import { inspectionOf } from './inspection.ts';
 import type { Inspection } from './inspection.ts';
 import { KeptValues } from './kept-values.ts';
@@ -47,6 +48,8 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   readonly constantOperators: readonly ConstantOperator[];
   readonly memo: (Value | undefined)[];
   readonly choices = new KeptValues();
+  /** Kernel only: set while a section that may wait for a deadline is evaluated. */
+  forecast: Forecast | undefined = undefined;
   protected readonly scheduler: Scheduler;
   /** Stores the label and the frames of a durable archetype. */
   protected readonly keeper: StateKeeper | undefined;
@@ -163,6 +166,11 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     return this.sections[this.label]?.place;
   }
 
+  /** Kernel only. */
+  get durableArchetype(): string | undefined {
+    return this.keeper && this.archetype.name;
+  }
+
   /** Says where the context stands and what it waits for. It changes nothing. */
   inspect(): Inspection {
     const { phase, frame, label, refParams } = this;
@@ -201,10 +209,12 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     }
     try {
       this.archetype.preAmble(this, this.frame as never);
+      this.keeper?.requireStorable(this.frame);
     } catch (error) {
       this.end(new ArchetypeError(`${this.archetype.name} (initial values)`, this.self, error));
       return;
     }
+    if (this.keeper?.instance !== undefined) this.keeper.save(this.frame, this.label, this);
     this.makeReady();
   }
 
@@ -240,11 +250,13 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       this.breakOff(error);
     }
     this.choices.forget();
+    this.forecast = undefined;
   }
 
   private evaluate(): void {
     const section = this.sections[this.label] as MPCalCriticalSection;
     this.chooser.beginEvaluation(this.label);
+    if (section.timed !== undefined) this.forecast = new Forecast(section.timed, this.frame);
     const parkMark = this.nextMark;
     for (;;) {
       const next = this.attempt(section);
@@ -273,7 +285,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
     this.chooser.beginAttempt();
     this.choices.beginAttempt();
     try {
-      return section.body(this, this.frame as never);
+      const next = section.body(this, this.frame as never);
+      if (next !== BLOCKED) this.keeper?.requireStorable(this.nextFrame ?? this.frame);
+      return next;
     } catch (error) {
       if (error === blockedSignal) return BLOCKED;
       if (error instanceof TlaValueError) return this.refuse(section, error);
@@ -285,6 +299,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   /** Blocks an attempt that was given a wrong value, because another choice or a later read may work. Warns once. */
   protected refuse(section: MPCalCriticalSection, error: TlaValueError): typeof BLOCKED {
     this.refusal = new ArchetypeError(section.name, this.self, error);
+    this.forecast = undefined;
     const warning = new RefusedValueWarning(section.name, this.self, error);
     if (warning.message !== this.lastWarning) this.scheduler.environment.warn?.(warning);
     this.lastWarning = warning.message;
@@ -312,6 +327,7 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
       if (this.phase !== 'parked') return;
       resource.park(this);
     }
+    if (this.phase === 'parked') this.keeper?.instance?.onParked(this.parkedOn);
   }
 
   private beginWait(): void {
@@ -371,13 +387,14 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   read(resource: Resource): Value | undefined {
-    const value = resource.read(this);
+    const value = this.forecast === undefined ? resource.read(this) : this.forecast.read(this, resource);
     if (value === undefined) return undefined;
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [], value);
   }
 
   readAt(resource: Resource, index: Value): Value | undefined {
-    const value = resource.readAt(this, index);
+    const value =
+      this.forecast === undefined ? resource.readAt(this, index) : this.forecast.read(this, resource, index);
     if (value === undefined) return undefined;
     return isValue(value) ? this.choices.note(value) : this.refuseRead(resource, [index], value);
   }
@@ -421,7 +438,9 @@ export class MPCalContext extends Committer implements ArchetypeInterface, Waite
   }
 
   choose(site: number, ceiling: number, isFair?: boolean): number {
-    return this.choices.note(this.chooser.choose(site, ceiling, isFair));
+    const chosen = this.chooser.choose(site, ceiling, isFair);
+    const blocked = this.forecast?.blockedFrom(chosen, this) ?? 0;
+    return this.choices.note(blocked === 0 ? chosen : (this.chooser.skip?.(blocked) ?? chosen));
   }
 
   /** @param _owner The archetype or procedure of `frame`, if it is not the one that is running. */

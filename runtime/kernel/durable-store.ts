@@ -22,6 +22,8 @@ const collectingMilliseconds = 4;
 
 let lastSerial = 0;
 
+const noChange: DurableParticipant = { collect() {} };
+
 interface PendingEffect {
   /** The batch that must be synced first. */
   readonly batch: number;
@@ -31,6 +33,11 @@ interface PendingEffect {
 
 class CollectedBatch implements WriteBatch {
   readonly operations: StorageOperation[] = [];
+  attached: object[] | undefined = undefined;
+
+  attach(change: object): void {
+    (this.attached ??= []).push(change);
+  }
 
   put(key: string, value: Uint8Array): void {
     this.operations.push({ kind: 'put', key, value });
@@ -118,6 +125,7 @@ export class DurableStore {
       lost?.(this.failure);
       return;
     }
+    if (this.storage.isLeased?.() === false && !this.isClosed) this.markDirty(noChange);
     const batch = this.dirty.size > 0 ? this.openBatch : this.openBatch - 1;
     if (batch <= this.syncedBatch && this.firstEffect === this.effects.length) this.tell(effect);
     else this.effects.push({ batch, effect, lost });
@@ -194,7 +202,7 @@ export class DurableStore {
           return;
         }
       }
-      written = this.storage.write(batch.operations);
+      written = this.storage.write(batch.operations, batch.attached);
     } catch (cause) {
       this.lose(cause);
       return;

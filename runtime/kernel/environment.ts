@@ -52,10 +52,28 @@ export interface SimulationHooks extends RecordingTarget {
   openStorage(
     directory: string,
   ): Promise<Storage & { readonly incarnation: string; readonly origin: 'empty' }>;
+  /** Throws if another machine uses the database, since each has a disk of its own. */
+  claimDatabase(key: string): void;
   /** The milliseconds that the context waits before its next section; mostly 0. */
   delayBefore(context: MPCalContext): number;
+  /** A section waits this long for the time, unless the result is cancelled. */
+  expectWait(milliseconds: number): Timer | undefined;
+  /** Calls `listener` after each jump of the time of day. */
+  onClockJump(listener: () => void): void;
   /** A context has failed. */
   died(error: unknown): void;
+  /** Each gives the outcome of a call that a fault hits, before its function or after it. */
+  readonly tasks: {
+    beforeCall<Output>(call: SimulatedCall<Output>): Promise<Output> | undefined;
+    afterCall(call: SimulatedCall<unknown>): Promise<never> | undefined;
+  };
+}
+
+/** A call of a task, as the simulation sees it. */
+export interface SimulatedCall<Output> {
+  readonly signal: AbortSignal;
+  readonly hasTimeLimit: boolean;
+  perform(signal: AbortSignal): Output | PromiseLike<Output>;
 }
 
 /** One change in an atomic batch. Keys order by code unit. */
@@ -69,9 +87,18 @@ export interface Storage {
   entries(prefix: string): Promise<readonly (readonly [key: string, value: Uint8Array])[]>;
   /** The keys of `entries`. If a storage has this, a large value is read in parts, which takes less memory. */
   keys?(prefix: string): Promise<readonly string[]>;
-  /** Resolves once the whole batch is durable. After a rejection, the state of the disk is unknown. */
-  write(batch: readonly StorageOperation[]): Promise<void>;
+  /** The first `limit` entries whose key begins with `prefix` and is greater than `after`. Instances need this. */
+  page?(prefix: string, after: string, limit: number): ReturnType<Storage['entries']>;
+  /** The value of one key. Instances need this. */
+  get?(key: string): Promise<Uint8Array | undefined>;
+  /**
+   * Resolves once the whole batch is durable. After a rejection, the state of the disk is unknown.
+   * @param attached Changes that only this storage understands, from resources that it has created.
+   */
+  write(batch: readonly StorageOperation[], attached?: readonly object[]): Promise<void>;
   close(): Promise<void>;
+  /** False if another process may have taken over the data. Output then waits for a write, even an empty one. */
+  isLeased?(): boolean;
   /** Calls `listener` if the storage detects a failure between writes. */
   onFailure?(listener: (error: Error) => void): () => void;
 }

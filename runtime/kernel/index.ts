@@ -35,6 +35,7 @@ export { newMPCalContext } from './new-context.ts';
 export { newMPCalContextWithoutArchetype } from './without-archetype.ts';
 export type { MPCalContext } from './context.ts';
 export type { DurableStateOptions } from './durable-state/migration.ts';
+export { storedStateOf } from './durable-state/stored-state.ts';
 export type { StoredCall, StoredState } from './durable-state/stored-state.ts';
 export type { InspectedFrame, Inspection } from './inspection.ts';
 export type { Indexed, Readable, Writable } from './directions.ts';

@@ -13,7 +13,7 @@ import type {
 import { FairChooser } from './chooser.ts';
 import { Decider } from './decider.ts';
 import { resourceBehind } from './named-resource.ts';
-import type { Attempt, Resource } from './resource.ts';
+import type { Attempt, Resource, Waiter } from './resource.ts';
 
 /** The label and the variables of an archetype or a procedure. */
 export interface InspectedFrame {
@@ -31,6 +31,10 @@ export interface Inspection extends InspectedFrame {
   readonly status: 'new' | 'running' | 'waiting' | 'ended';
   /** The accesses whose change could let a waiting section go on, such as `net[2]` and `clock`. */
   readonly waitsFor: readonly string[];
+  /** The Unix time until which a waiting section sleeps, if it waits for a clock. */
+  readonly deadline?: number;
+  /** Set if a waiting section runs again at each tick of a clock, because its deadline is unknown. */
+  readonly polls?: true;
   /** The time since the section first blocked, or 0 if it has not. */
   readonly waitingMilliseconds: number;
   /** The procedures and the archetype to which it will return, the innermost first. */
@@ -50,7 +54,7 @@ interface Standing {
 }
 
 export function inspectionOf(
-  context: ArchetypeInterface & Attempt & { readonly archetype: MPCalArchetype },
+  context: ArchetypeInterface & Attempt & Waiter & { readonly archetype: MPCalArchetype },
   { phase, frame, label, refParams, blockedMilliseconds }: Standing,
 ): Inspection {
   const { archetype, self } = context;
@@ -65,9 +69,9 @@ export function inspectionOf(
     self: fromValue(self),
     status: isBlocked || deciders.length > 0 ? 'waiting' : otherwise,
     ...inspectFrame(top, sections),
-    waitsFor: isBlocked
-      ? awaitedBy(context, sections[label] as MPCalCriticalSection, top)
-      : deciders.map(([name]) => name),
+    ...(isBlocked
+      ? awaitedBy(context, sections[label] as MPCalCriticalSection, top, phase)
+      : { waitsFor: deciders.map(([name]) => name) }),
     waitingMilliseconds: Math.round(blockedMilliseconds) || 0,
     callers: callers.map((caller) => inspectFrame(caller, sections)),
   };
@@ -94,13 +98,23 @@ const blockedRead = Symbol('blocked');
  * Runs a blocked section again, and undoes each attempt. A parked context knows only the innermost resources, such as
  * one mailbox. Noting their names at every access would slow down all sections.
  */
-function awaitedBy(context: ArchetypeInterface, section: MPCalCriticalSection, top: Activation): string[] {
+function awaitedBy(
+  context: ArchetypeInterface & Waiter,
+  section: MPCalCriticalSection,
+  top: Activation,
+  phase: Phase,
+): Pick<Inspection, 'waitsFor' | 'deadline' | 'polls'> {
   const probe = new Probe(context, top);
   probe.chooser.beginEvaluation(0);
   let attempts = 0;
   do probe.attempt(section);
   while (++attempts < mostAttempts && probe.chooser.advance());
-  return [...probe.accesses];
+  const waitsFor = [...probe.accesses];
+  // A clock knows only the sections that are parked on it.
+  if (phase !== 'parked' && section.timed !== undefined) return { waitsFor };
+  const deadline = Math.min(...Array.from(probe.clocks, (clock) => clock.deadlineOf?.(context) ?? NaN));
+  if (Number.isNaN(deadline)) return { waitsFor, polls: true };
+  return deadline < Infinity ? { waitsFor, deadline } : { waitsFor };
 }
 
 class Probe implements ArchetypeInterface, Attempt {
@@ -112,6 +126,7 @@ class Probe implements ArchetypeInterface, Attempt {
   readonly chooser = new FairChooser(() => 0);
   /** All reads, and the writes that blocked. */
   readonly accesses = new Set<string>();
+  readonly clocks = new Set<Resource>();
   readonly localRef: ArchetypeInterface['localRef'];
   private readonly top: Activation;
   private readonly touched = new Set<Resource>();
@@ -132,7 +147,10 @@ class Probe implements ArchetypeInterface, Attempt {
     } catch {
       // A nested read has blocked, or the section fails. The context reports a failure when it meets it.
     }
-    for (const resource of this.touched) if (resource.owner === undefined) resource.abort();
+    for (const resource of this.touched) {
+      if (resource.owner === undefined) resource.abort();
+      if (resource.deadlineOf !== undefined) this.clocks.add(resource);
+    }
     this.touched.clear();
   }
 

@@ -1,14 +1,19 @@
-import type { Plain } from '../tla/index.ts';
-import { tracingOfEnvironment } from '../tracing/index.ts';
+import { fieldOf } from '../tla/index.ts';
+import type { Plain, Value } from '../tla/index.ts';
+import { Recorder, tracingOfEnvironment } from '../tracing/index.ts';
+import type { TracingOptions } from '../tracing/index.ts';
 import type { MPCalArchetype } from './archetype.ts';
 import { boundValue } from './binding.ts';
 import { settingsOf } from './config.ts';
 import type { ContextSettings, MPCalContextConfig } from './config.ts';
 import { MPCalContext } from './context.ts';
+import { ContextConfigError } from './errors.ts';
+import { stampOf } from './durable-state/stored-state.ts';
 import { nodeEnvironment } from './node-environment.ts';
 import { observed } from './observed-context.ts';
 import type { ContextClass } from './observed-context.ts';
 import { RecordedContext } from './recorded-context.ts';
+import type { Scheduler } from './scheduler.ts';
 
 type Nesting = Pick<ContextSettings, 'scheduler' | 'observer'>;
 
@@ -36,13 +41,56 @@ export function newMPCalContext(
   ...configs: readonly MPCalContextConfig[]
 ): MPCalContext {
   const id = boundValue(archetype, 'self', self);
-  const settings = settingsOf(configs);
+  const settings = settingsOf(configs, archetype);
   settings.scheduler ??= nesting?.scheduler;
   settings.observer = nesting?.observer;
-  const { simulation } = settings.scheduler?.environment ?? nodeEnvironment();
-  // A simulation records every context, and keeps the logs itself.
-  const tracing = simulation === undefined ? (settings.tracing ?? tracingOfEnvironment()) : { directory: '' };
+  const tracing = tracingOf(settings);
   const Base: ContextClass = tracing === undefined ? MPCalContext : RecordedContext;
   const Context = nesting === undefined ? Base : observed(Base);
   return new Context(id, archetype, settings, tracing ?? { directory: '' });
+}
+
+/** Unwinds a factory as soon as it has named its archetype. */
+const found = Symbol('found');
+
+/** The archetype of a generated factory. No context is created. */
+export function archetypeOf(
+  factory: (bindings: never, config: MPCalContextConfig) => unknown,
+): MPCalArchetype {
+  let archetype: MPCalArchetype | undefined;
+  try {
+    if (typeof factory === 'function')
+      factory({ self: 0, params: {} } as never, (settings) => {
+        archetype = settings.archetype;
+        throw found;
+      });
+  } catch (error) {
+    if (error !== found) throw error;
+  }
+  if (archetype !== undefined) return archetype;
+  throw new ContextConfigError('instances need a generated factory, such as newAOrder');
+}
+
+/** Tells a recording that an instance is about to be deleted. Its id could otherwise start again only by a loss. */
+export function recordDeletion(
+  archetype: string,
+  stored: { readonly value: Value },
+  scheduler: Scheduler,
+): void {
+  const tracing = tracingOf({ scheduler, tracing: undefined });
+  if (tracing === undefined) return;
+  const self = fieldOf(stored.value, 'self');
+  const stay = { after: stampOf(stored.value), shared: [], deleted: true } as const;
+  const recorder = new Recorder({ archetype, self, constants: new Map(), stay }, tracing, scheduler);
+  recorder.start();
+  recorder.end(undefined);
+}
+
+function tracingOf({
+  scheduler,
+  tracing,
+}: Pick<ContextSettings, 'scheduler' | 'tracing'>): TracingOptions | undefined {
+  const { simulation } = scheduler?.environment ?? nodeEnvironment();
+  // A simulation records every context, and keeps the logs itself.
+  return simulation === undefined ? (tracing ?? tracingOfEnvironment()) : { directory: '' };
 }

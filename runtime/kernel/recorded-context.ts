@@ -1,7 +1,7 @@
 import type { TlaValueError, Value } from '../tla/index.ts';
 import { toTlaString } from '../tla/index.ts';
 import { Disruption, Recorder, tracingFault } from '../tracing/index.ts';
-import type { Clock, Listener, TracingOptions, VariableText, Witness } from '../tracing/index.ts';
+import type { Clock, Listener, TracingOptions, Witness } from '../tracing/index.ts';
 import { referencesIn, valuesIn } from './activations.ts';
 import { BLOCKED, DONE } from './archetype.ts';
 import type { Frame, MPCalArchetype, MPCalCriticalSection } from './archetype.ts';
@@ -10,15 +10,24 @@ import type { ContextSettings } from './config.ts';
 import { MPCalContext } from './context.ts';
 import { FairChooser } from './chooser.ts';
 import type { Decider } from './decider.ts';
+import type { StateHome } from './durable-state/keeper.ts';
+import { stampOf } from './durable-state/stored-state.ts';
+import { hasElements } from './durable-state/tasks.ts';
 import { ContextConfigError } from './errors.ts';
 import type { ArchetypeError } from './errors.ts';
 import { NamedResource } from './named-resource.ts';
+import { partsOf } from './owned-resources.ts';
 import type { Resource } from './resource.ts';
+
+/** The resources that any recording context has been given. */
+const bound = new WeakSet<Resource>();
+/** The resources whose stored values are in a log. */
+const found = new WeakSet<Resource>();
 
 /** A context that records its attempts. Recording lives in a subclass so that ordinary contexts do not pay for it. */
 export class RecordedContext extends MPCalContext implements Listener, Witness {
   private readonly recorder: Recorder;
-  private readonly isDurable: boolean;
+  private readonly home: StateHome | undefined;
   private readonly names = new WeakMap<Resource, NamedResource>();
   private readonly disruption: Disruption | undefined;
   /** The clock of the committing section, for its messages. */
@@ -28,6 +37,8 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
   /** A resource has blocked the current attempt. */
   private wasRefused = false;
   private wasDelayed = false;
+  /** A resource that the current access has touched, and whose stored value is in no log yet. */
+  private opened: readonly [resource: Resource, value: Value] | undefined = undefined;
 
   constructor(self: Value, archetype: MPCalArchetype, settings: ContextSettings, options: TracingOptions) {
     const fault = tracingFault(options);
@@ -40,11 +51,15 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     const chooser = settings.chooser ?? (disruption && new FairChooser(() => disruption.random()));
     super(self, archetype, { ...settings, chooser });
     this.disruption = disruption;
-    this.isDurable = settings.durableState !== undefined;
+    const home = settings.durableState;
+    this.home = home;
     const parametersWith = (test: (resource: Resource) => boolean): string[] =>
       [...settings.refParams].flatMap(([name, resource]) =>
         test(resource) ? `${archetype.name}.${name}` : [],
       );
+    const recovered = parametersWith((resource) =>
+      [...durableResources(resource)].some(({ wasOnDisk }) => wasOnDisk === true),
+    );
     this.recorder = new Recorder(
       {
         archetype: archetype.name,
@@ -57,28 +72,37 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
         ),
         params: this.valuesOf(archetype.requiredValParams.map(shortName)),
         spec: archetype.module,
-        isDurable: this.isDurable,
-        isFresh: settings.durableState?.variable.value === false,
+        isDurable: home !== undefined,
+        isFresh: home?.variable.value === false,
         isNested: settings.observer !== undefined,
-        isResumed: [...settings.refParams.values(), settings.durableState?.variable ?? []]
-          .flat()
-          .flatMap((resource) => [...durableResources(resource)])
-          .some((resource) => resource.wasOnDisk === true),
+        isResumed: recovered.length > 0 || (home !== undefined && home.variable.value !== false),
+        recovered,
         stored: parametersWith((resource) => durableResources(resource).next().done !== true),
         volatile: parametersWith((resource) => resource.isVolatile),
+        stay: home?.instance && {
+          after: stampOf(home.variable.value),
+          shared: parametersWith((resource) => partsOf(resource).some((part) => bound.has(part))),
+        },
       },
       options,
       this.scheduler,
     );
     const fields = referencesIn(this.frame);
-    for (const [name, resource] of settings.refParams)
+    for (const [name, resource] of settings.refParams) {
       fields[archetype.fieldNames?.[name] ?? name] = new NamedResource(resource, `${archetype.name}.${name}`);
+      for (const part of partsOf(resource)) bound.add(part);
+    }
   }
 
   override run(): Promise<void> {
+    const { home, keeper, recorder } = this;
+    const isResumed = home !== undefined && home.variable.value !== false;
+    if (keeper?.instance !== undefined) keeper.stamp = recorder.stamp;
     const ended = super.run();
-    if (this.currentLabel !== undefined)
-      this.recorder.start(this.valuesOf(this.isDurable ? this.archetype.locals : []));
+    if (this.currentLabel === undefined) return ended;
+    recorder.start(this.valuesOf(home === undefined ? [] : this.archetype.locals));
+    // A migrated state has replaced the stored one by now.
+    if (isResumed) recorder.resumes(home.variable.value, keeper?.isMigrated === true);
     return ended;
   }
 
@@ -136,6 +160,15 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     super.commitTouched(next);
   }
 
+  protected override saveState(next: number): void {
+    const { home, keeper, recorder } = this;
+    if (keeper?.instance === undefined) return super.saveState(next);
+    const before = home?.variable.value;
+    keeper.stamp = recorder.stamp;
+    super.saveState(next);
+    if (home?.variable.value === before) recorder.unchanged();
+  }
+
   protected override end(error: unknown): void {
     // The reads of a failed attempt often show why it failed.
     if (this.running !== undefined) this.recorder.abort();
@@ -143,7 +176,9 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     // An orderly end says that nothing was lost, so it waits for the disk.
     if (error === undefined) this.pending.release(() => this.recorder.end(undefined), fail);
     else fail(error);
-    if (error !== undefined) this.scheduler.environment.simulation?.died(error);
+    // A failed instance is parked, and its process goes on.
+    if (error !== undefined && this.home?.instance === undefined)
+      this.scheduler.environment.simulation?.died(error);
     super.end(error);
   }
 
@@ -168,51 +203,55 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
 
   override touch(resource: Resource): void {
     this.recorder.touch(resource);
+    if (resource.wasOnDisk === true && !found.has(resource)) {
+      const value = resource.storedValue?.();
+      this.opened = value === undefined ? undefined : [resource, value];
+    }
     super.touch(resource);
   }
 
   // --- called by sections ---
 
   override read(resource: Resource): Value | undefined {
-    const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, [], super.read(behind));
+    const named = resource as NamedResource;
+    return this.noted(named, [], super.read(named.resource));
   }
 
   override readAt(resource: Resource, index: Value): Value | undefined {
-    const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, [index], super.readAt(behind, index));
+    const named = resource as NamedResource;
+    return this.noted(named, [index], super.readAt(named.resource, index));
   }
 
   override readPath(resource: Resource, indices: readonly Value[]): Value | undefined {
-    const { resource: behind, name } = resource as NamedResource;
-    return this.noted(name, indices, super.readPath(behind, indices));
+    const named = resource as NamedResource;
+    return this.noted(named, indices, super.readPath(named.resource, indices));
   }
 
   override readNested(resource: Resource, indices: readonly Value[]): Value {
-    const { resource: behind, name } = resource as NamedResource;
+    const named = resource as NamedResource;
     // A blocked nested read throws.
     this.wasRefused = true;
-    const value = super.readNested(behind, indices);
+    const value = super.readNested(named.resource, indices);
     this.wasRefused = false;
-    this.recorder.read(name, indices, value);
+    this.noted(named, indices, value);
     return value;
   }
 
   override write(resource: Resource, value: Value): boolean {
-    const { resource: behind, name } = resource as NamedResource;
-    return this.wrote(name, [], value, behind.write(this, value));
+    const named = resource as NamedResource;
+    return this.wrote(named, [], value, named.resource.write(this, value));
   }
 
   override writeAt(resource: Resource, index: Value, value: Value): boolean {
-    const { resource: behind, name } = resource as NamedResource;
-    this.keeper?.tasks.noteWrite(behind, [index]);
-    return this.wrote(name, [index], value, behind.writeAt(this, index, value));
+    const named = resource as NamedResource;
+    this.keeper?.tasks.noteWrite(named.resource, [index]);
+    return this.wrote(named, [index], value, named.resource.writeAt(this, index, value));
   }
 
   override writePath(resource: Resource, indices: readonly Value[], value: Value): boolean {
-    const { resource: behind, name } = resource as NamedResource;
-    this.keeper?.tasks.noteWrite(behind, indices);
-    return this.wrote(name, indices, value, behind.writePath(this, indices, value));
+    const named = resource as NamedResource;
+    this.keeper?.tasks.noteWrite(named.resource, indices);
+    return this.wrote(named, indices, value, named.resource.writePath(this, indices, value));
   }
 
   override choose(site: number, ceiling: number, isFair?: boolean): number {
@@ -235,14 +274,31 @@ export class RecordedContext extends MPCalContext implements Listener, Witness {
     return named;
   }
 
-  private noted(name: VariableText, indices: readonly Value[], value: Value | undefined): Value | undefined {
+  /** Logs the stored value of the resource that an access has reached, under the indices that lead to it. */
+  private noteOpened({ resource: whole, name }: NamedResource, indices: readonly Value[]): void {
+    const [resource, value] = this.opened as readonly [Resource, Value];
+    this.opened = undefined;
+    let [part, depth] = [whole as Resource | undefined, 0];
+    for (; part !== undefined && part !== resource && depth < indices.length; depth += 1)
+      part = hasElements(part) ? part.index(indices[depth] as Value, this) : undefined;
+    found.add(resource);
+    if (part === resource) this.recorder.found(name, indices.slice(0, depth), value);
+  }
+
+  private noted(
+    named: NamedResource,
+    indices: readonly Value[],
+    value: Value | undefined,
+  ): Value | undefined {
+    if (this.opened !== undefined) this.noteOpened(named, indices);
     if (value === undefined) this.wasRefused = true;
-    else this.recorder.read(name, indices, value);
+    else this.recorder.read(named.name, indices, value);
     return value;
   }
 
-  private wrote(name: VariableText, indices: readonly Value[], value: Value, isWritten: boolean): boolean {
-    if (isWritten) this.recorder.write(name, indices, value);
+  private wrote(named: NamedResource, indices: readonly Value[], value: Value, isWritten: boolean): boolean {
+    if (this.opened !== undefined) this.noteOpened(named, indices);
+    if (isWritten) this.recorder.write(named.name, indices, value);
     else this.wasRefused = true;
     return isWritten;
   }

@@ -1,11 +1,14 @@
 import type { Value } from '../tla/index.ts';
 import type { DurableStore } from './durable-store.ts';
 import type { Storage } from './environment.ts';
+import type { Forecast } from './forecast.ts';
 
 /** A blocked section, parked on resources. */
 export interface Waiter {
   /** Makes the waiter ready to run and unparks it from every resource. */
   wake(): void;
+  /** Kernel only. */
+  readonly forecast?: Forecast | undefined;
 }
 
 /**
@@ -21,6 +24,8 @@ export interface Attempt {
   readonly currentPlace?: string | undefined;
   /** The databases that the context's effects wait for so far. */
   readonly dependsOnStores?: readonly DurableStore[] | undefined;
+  /** Kernel only. */
+  readonly forecast?: Forecast | undefined;
   /** Registers `resource` as touched: it takes part in this attempt's commit or abort, and a blocked section parks on it. */
   touch(resource: Resource): void;
   /** Calls `listener` once, when the section has committed or the context has ended, whichever resources it used. */
@@ -37,6 +42,8 @@ export interface CommitScope {
    * resource cannot commit, `lost` is called instead.
    */
   release(effect: () => void, lost?: (cause: Error) => void): void;
+  /** Kernel only: the name of the archetype, if its label and variables survive a restart. */
+  readonly durableArchetype?: string | undefined;
   /** Makes the context's `run()` wait for the outlet, and fail if it fails. */
   follow?(outlet: Outlet): void;
   /** The databases that the section's changes wait for. See `Resource.dependsOnStores`. */
@@ -81,10 +88,30 @@ export interface DurableParticipant {
 export interface WriteBatch {
   put(key: string, value: Uint8Array): void;
   delete(key: string): void;
+  /** Passes a change to the storage as it is. Only for a storage that knows it. */
+  attach?(change: object): void;
 }
 
 /** The result of `preCommit`. False vetoes the commit, so the section is aborted and retried. */
 export type Verdict = boolean | Promise<boolean>;
+
+let created: Resource[] | undefined;
+
+/** Calls a synchronous function, and lists the resources that it has constructed. */
+export function createdBy<Result>(create: () => Result): { result: Result; created: readonly Resource[] } {
+  const outer = created;
+  try {
+    const resources = (created = []);
+    return { result: create(), created: resources };
+  } finally {
+    created = outer;
+  }
+}
+
+/** True during `createdBy`, whose caller will close what is constructed. */
+export function isCreating(): boolean {
+  return created !== undefined;
+}
 
 /**
  * The base class of everything that an archetype's reference parameters can be bound to. docs/resources/your-own.md has
@@ -114,6 +141,13 @@ export abstract class Resource {
   declare readonly readsFromHost?: boolean;
   /** Set it if a durable resource was opened with stored state. Validation then says that the run began earlier. */
   declare readonly wasOnDisk?: boolean;
+  /** Set it if the resource keeps nothing between sections and never wakes one. An instance that has it may then leave memory. */
+  declare readonly isStateless?: boolean;
+  /**
+   * The committed state of a resource that `wasOnDisk`, as the spec's variable has it. A recording logs it at the first
+   * access, so that validation can start there.
+   */
+  storedValue?(): Value;
   /** See `Carrier.isLingering`. */
   declare readonly isLingering?: boolean;
   /** Kernel only: the last evaluation that listed this resource to park on. */
@@ -121,6 +155,10 @@ export abstract class Resource {
   /** Most resources have at most one waiter, so this avoids allocating a set. */
   private firstWaiter: Waiter | undefined = undefined;
   private waiters: Set<Waiter> | undefined = undefined;
+
+  constructor() {
+    created?.push(this);
+  }
 
   /**
    * True if `preCommit` may veto. The kernel then saves the variables of each attempt that touches the resource. A
@@ -273,6 +311,9 @@ export abstract class Resource {
     if (this.firstWaiter === waiter) this.firstWaiter = undefined;
     else this.waiters?.delete(waiter);
   }
+
+  /** Kernel only: a clock has this. */
+  deadlineOf?(waiter: Waiter): number | undefined;
 
   /** True while some section is parked here. */
   protected get hasParked(): boolean {

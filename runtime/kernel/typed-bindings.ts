@@ -72,7 +72,7 @@ function entriesOf(record: object | undefined): readonly (readonly [string, unkn
   return Object.entries(record ?? {}).filter(([, value]) => value !== undefined);
 }
 
-function constantConfigs(constants: object | undefined): readonly MPCalContextConfig[] {
+export function constantConfigs(constants: object | undefined): readonly MPCalContextConfig[] {
   return entriesOf(constants).map(([name, input]) =>
     typeof input === 'function'
       ? defineConstantOperator(name, input as PlainOperator)
@@ -109,7 +109,7 @@ export function newBoundContext(
   );
   const all = [...constantConfigs(bindings.constants), ...params, ...configs];
   if (schemas === undefined) return newMPCalContext(bindings.self, archetype, ...all);
-  const settings = settingsOf(all);
+  const settings = settingsOf(all, archetype);
   const scope = new ConstantScope(owner, module, settings, schemas);
   const checked = (name: string, place: string, input: Plain): Plain => {
     const schema = scope.schemas.get(`${owner}.${name}`);

@@ -1,4 +1,8 @@
 /** A node: the network, the storage and the clock of one process, and the archetypes that run on them. */
+export type { CloseOptions } from './grace.ts';
+export type { InstanceQuery, Instances, InstancesOptions } from './instances/instances.ts';
+export type { Instance } from './instances/rows.ts';
+export type { InstanceStatus } from './instances/table.ts';
 export { runtimeMetrics } from './metrics.ts';
 export type { MetricSources } from './metrics.ts';
 export { openMetricsPort } from './metrics-port.ts';

@@ -2,6 +2,7 @@ import { activityOf } from '../kernel/activity.ts';
 import type { Durations, LabelActivity } from '../kernel/activity.ts';
 import type { DurableStore, Scheduler } from '../kernel/index.ts';
 import type { Hub, NetworkCounters } from '../net/index.ts';
+import type { Census } from './instances/census.ts';
 
 /** The parts of a process that count their work. */
 export interface MetricSources {
@@ -10,6 +11,12 @@ export interface MetricSources {
   readonly store?: DurableStore | undefined;
   /** The program's own. */
   readonly histograms?: readonly Histogram[] | undefined;
+}
+
+interface Counted {
+  readonly name: string;
+  readonly census: Census;
+  readonly contexts: readonly unknown[];
 }
 
 /** Rendered in seconds, so the name should end in `_seconds`. */
@@ -35,14 +42,18 @@ interface Metric {
  * Renders the commits and waits of each label, the syncs and the network's counters in Prometheus' text format. The
  * counts are kept anyway, so a process that never calls this pays nothing for it.
  */
-export async function runtimeMetrics({
-  scheduler,
-  hub,
-  store,
-  histograms = [],
-}: MetricSources): Promise<string> {
+export function runtimeMetrics(sources: MetricSources): Promise<string> {
+  return nodeMetrics(sources, []);
+}
+
+/** The same, with the counts of a node's instances. */
+export async function nodeMetrics(
+  { scheduler, hub, store, histograms = [] }: MetricSources,
+  instances: readonly Counted[],
+): Promise<string> {
   const help = 'Time to write and sync a batch of durable changes.';
   const metrics = [
+    ...(instances.length === 0 ? [] : await instanceMetrics(instances)),
     ...labelMetrics(activityOf(scheduler)),
     ...(store === undefined
       ? []
@@ -74,6 +85,41 @@ function labelMetrics(activities: ReadonlyMap<string, LabelActivity>): Metric[] 
       ({ waitedMilliseconds }) => waitedMilliseconds / 1000,
     ),
     metric('mpcal_waiting', 'Archetypes that wait at the label now.', ({ waiting }) => waiting),
+  ];
+}
+
+async function instanceMetrics(instances: readonly Counted[]): Promise<Metric[]> {
+  const taken = await Promise.all(
+    instances.map(async (one) => ({
+      name: one.name,
+      ...(await one.census.take()),
+      inMemory: one.contexts.length,
+    })),
+  );
+  const gauge = (name: string, help: string, values: Metric['values']): Metric => ({
+    name,
+    help,
+    type: 'gauge',
+    values,
+  });
+  return [
+    gauge(
+      'mpcal_instances',
+      'Stored instances, whichever process has them.',
+      taken.flatMap(({ name, counts = {} }) =>
+        Object.entries<number>(counts).map(([status, value]) => ({ labels: { name, status }, value })),
+      ),
+    ),
+    gauge(
+      'mpcal_instances_age_seconds',
+      'Age of those counts. It grows while the storage does not answer.',
+      taken.map(({ name, ageMilliseconds }) => ({ labels: { name }, value: ageMilliseconds / 1000 })),
+    ),
+    gauge(
+      'mpcal_instances_in_memory',
+      'Instances in the memory of this process.',
+      taken.map(({ name, inMemory }) => ({ labels: { name }, value: inMemory })),
+    ),
   ];
 }
 

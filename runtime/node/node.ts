@@ -11,21 +11,27 @@ import type {
 import type { Carrier, Scheduler } from '../kernel/index.ts';
 import { FailureSignal } from '../kernel/failure-signal.ts';
 import { OwnedResources, partsOf } from '../kernel/owned-resources.ts';
+import { isCreating } from '../kernel/resource.ts';
 import type { Hub, Transport } from '../net/index.ts';
 import { unknownFault } from '../option-faults.ts';
 import { openStateHome, withStateHome } from '../resources/durable/durable-state.ts';
 import { PersistentVariable } from '../resources/durable/persistent-variable.ts';
-import { closedError, requireNumber } from '../resources/errors.ts';
+import { closedError, hasCode, requireNumber } from '../resources/errors.ts';
 import * as resources from '../resources/index.ts';
 import { requireOwnDisk } from '../resources/replicated/disk.ts';
 import type { Schema } from '../schema/index.ts';
 import { toValue } from '../tla/index.ts';
 import type { Plain } from '../tla/index.ts';
 import type { CloseLimit } from './close-limit.ts';
+import { drain, graceOf } from './grace.ts';
+import type { CloseOptions } from './grace.ts';
 import { HostEnds } from './host-ends.ts';
+import { Instances } from './instances/instances.ts';
+import type { IdOf, InputOf, InstancesOptions, RefParamsOf } from './instances/instances.ts';
+import { textOf } from './instances/rows.ts';
 import { openMetricsPort } from './metrics-port.ts';
 import type { MetricsPort } from './metrics-port.ts';
-import { runtimeMetrics } from './metrics.ts';
+import { nodeMetrics } from './metrics.ts';
 import type { AddressBook } from './peers.ts';
 
 export interface DurableOptions extends DurableStateOptions {
@@ -77,6 +83,8 @@ export class SystemNode<Self = Plain> {
   private readonly parts: Parts;
   private readonly owned: OwnedResources;
   private readonly contexts = new Set<MPCalContext>();
+  /** By name. Undefined while they open. */
+  private readonly allInstances = new Map<string, Instances | undefined>();
   private readonly hostEnds = new HostEnds();
   private readonly metricsPorts: Promise<MetricsPort>[] = [];
   private readonly nestedResources: Pick<resources.NestedArchetype, 'inspect' | 'close'>[] = [];
@@ -86,6 +94,8 @@ export class SystemNode<Self = Plain> {
   private readonly abandoned = new FailureSignal();
   private startCount = 0;
   private closing: Promise<void> | undefined = undefined;
+  /** A `close` that began with a grace period. `closing` is set when that is over. */
+  private graceful: Promise<void> | undefined = undefined;
   /** The failure of a section that was stopped while others were deciding on it. */
   private doubt: Error | undefined = undefined;
   private failure: { readonly error: unknown } | undefined = undefined;
@@ -139,7 +149,7 @@ export class SystemNode<Self = Plain> {
     options?: resources.EndpointOptions,
   ): resources.Endpoint<Request, Reply> {
     const endpoint = resources.newEndpoint(requests, replies, { environment: this.environment, ...options });
-    this.hostEnds.add(endpoint);
+    if (!isCreating()) this.hostEnds.add(endpoint);
     return this.own(endpoint);
   }
 
@@ -158,7 +168,7 @@ export class SystemNode<Self = Plain> {
   ): resources.NestedArchetype<Read, Written> {
     this.requireOpen();
     const nested = resources.newNestedArchetype(factory, { ...options, scheduler: this.parts.scheduler });
-    this.nestedResources.push(nested);
+    if (!isCreating()) this.nestedResources.push(nested);
     return this.own(nested);
   }
 
@@ -189,8 +199,10 @@ export class SystemNode<Self = Plain> {
       requireNumber('the time to sleep', milliseconds, 0, false);
       const abort = (): void => {
         timer.cancel();
+        wait?.cancel();
         reject(signal?.reason);
       };
+      const wait = this.environment.simulation?.expectWait(milliseconds);
       const timer = this.environment.clock.setTimer(milliseconds, () => {
         signal?.removeEventListener('abort', abort);
         resolve();
@@ -246,7 +258,7 @@ export class SystemNode<Self = Plain> {
     let context: MPCalContext | undefined;
     try {
       if (options !== undefined) home = await this.stateHome(options);
-      if (this.closing === undefined) {
+      if ((this.closing ?? this.graceful) === undefined) {
         const all = home === undefined ? configs : [withStateHome(home), ...configs];
         context = this.newContext(factory, { self: this.self, ...bindings } as Bindings, all);
         await this.runContext(context);
@@ -264,18 +276,53 @@ export class SystemNode<Self = Plain> {
       this.hostEnds.close(this.failure.error);
     }
     // The failure comes first, since it explains whatever was lost on closing.
-    await this.closing?.catch(() => undefined);
+    await (this.closing ?? this.graceful)?.catch(() => undefined);
     if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  /**
+   * Runs any number of durable instances of an archetype, each with its id as `self`. The stored ones resume by
+   * themselves. One that fails is parked, and the node goes on.
+   * @param name The name under which they are stored, such as `order`.
+   */
+  async instances<Bindings, Params extends RefParamsOf<Bindings>>(
+    name: string,
+    factory: (bindings: Bindings, ...configs: MPCalContextConfig[]) => MPCalContext,
+    options: NoInfer<Omit<Bindings, 'self' | 'params'>> & InstancesOptions<IdOf<NoInfer<Bindings>>, Params>,
+  ): Promise<Instances<IdOf<Bindings>, InputOf<Bindings>, Params>> {
+    const key = textOf(name, 'the name of instances');
+    const store = this.storeFor('an instance');
+    if (this.allInstances.has(key))
+      throw new ContextConfigError(`the instances ${key} are open already; give each kind its own name`);
+    const { scheduler, clock } = this;
+    const home = { store, scheduler, clock, keep: (resource: Resource) => this.owned.add(resource) };
+    this.allInstances.set(key, undefined);
+    const open = async (): Promise<Instances> => {
+      const opened = await Instances.open(key, factory, { ...options } as never, home);
+      this.allInstances.set(key, opened);
+      if (this.graceful !== undefined) opened.hold();
+      if (this.closing !== undefined) await opened.close();
+      return opened;
+    };
+    try {
+      return (await this.opened(open())) as never;
+    } catch (error) {
+      this.allInstances.delete(key);
+      throw error;
+    }
   }
 
   /** Says where each running archetype stands, and what it waits for. */
   inspect(): Inspection[] {
-    return [...this.contexts, ...this.nestedResources].flatMap((running) => running.inspect());
+    return [...this.allContexts(), ...this.nestedResources].flatMap((running) => running.inspect());
   }
 
-  /** The commits and waits of each label, the syncs and the network's counters, in Prometheus' text format. */
+  /** The commits and waits of each label, the syncs, the instances and the network's counters, in Prometheus' text format. */
   metrics(): Promise<string> {
-    return runtimeMetrics(this.parts);
+    return nodeMetrics(
+      this.parts,
+      [...this.allInstances.values()].filter((one) => one !== undefined),
+    );
   }
 
   /**
@@ -293,10 +340,20 @@ export class SystemNode<Self = Plain> {
   /**
    * Stops the archetypes between two sections. Then it closes the resources, the storage and the network, so that
    * everything committed reaches the disk and the peers. It always ends, and rejects if something was lost or is in
-   * doubt. Safe to call more than once.
+   * doubt. Safe to call more than once. A call without `graceMilliseconds` ends the grace period of an earlier one.
    */
-  close(): Promise<void> {
-    return (this.closing ??= this.shutDown());
+  close(options?: CloseOptions): Promise<void> {
+    const grace = graceOf(options, this.environment);
+    if (grace instanceof Error) return Promise.reject(grace);
+    if (grace === 0 || this.closing !== undefined) return (this.closing ??= this.shutDown());
+    for (const instances of this.allInstances.values()) instances?.hold();
+    return (this.graceful ??= drain(this.allContexts(), this.environment.clock, grace).then(() =>
+      this.close(),
+    ));
+  }
+
+  private allContexts(): MPCalContext[] {
+    return [...this.contexts, ...[...this.allInstances.values()].flatMap((one) => one?.contexts ?? [])];
   }
 
   private async shutDown(): Promise<void> {
@@ -309,7 +366,10 @@ export class SystemNode<Self = Plain> {
     };
     const ports = this.metricsPorts.map(async (port) => (await port).close());
     const openings = limit.within(Promise.allSettled([...this.opening, ...ports]), 'a resource to open');
-    await settle([...contexts.map((context) => this.stop(context)), openings]);
+    const instances = [...this.allInstances].flatMap(([name, one]) =>
+      one === undefined ? [] : [limit.within(one.close(), `the instances ${name}`)],
+    );
+    await settle([...contexts.map((context) => this.stop(context)), ...instances, openings]);
     await settle(
       contexts.map((context) => limit.within(context.close(), `the resources of ${context.archetype.name}`)),
     );
@@ -395,7 +455,7 @@ export class SystemNode<Self = Plain> {
     const { store } = this.parts;
     this.requireOpen();
     if (store === undefined)
-      throw new ContextConfigError(`${what} needs storage: give openNode the option directory`);
+      throw new ContextConfigError(`${what} needs storage: give openNode the option directory or storage`);
     return store;
   }
 
@@ -414,6 +474,7 @@ export class SystemNode<Self = Plain> {
   }
 
   private own<Kind extends Resource>(resource: Kind): Kind {
+    if (isCreating()) return resource;
     if (this.closing === undefined) this.owned.add(resource);
     else void resource.close();
     return resource;
@@ -422,8 +483,4 @@ export class SystemNode<Self = Plain> {
 
 function isLingering(part: Carrier): boolean {
   return (part instanceof Resource ? partsOf(part) : [part]).some((one) => one.isLingering === true);
-}
-
-function hasCode(error: unknown, code: resources.ResourceErrorCode): boolean {
-  return error instanceof resources.ResourceError && error.code === code;
 }

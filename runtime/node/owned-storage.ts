@@ -57,6 +57,8 @@ function writingFirst(operation: StorageOperation, storage: IdentifiedStorage): 
     close: storage.close.bind(storage),
     write,
     ...(storage.keys && { keys: storage.keys.bind(storage) }),
+    ...(storage.page && { page: storage.page.bind(storage) }),
+    ...(storage.get && { get: storage.get.bind(storage) }),
     ...(storage.onFailure && { onFailure: storage.onFailure.bind(storage) }),
   };
 }

@@ -1630,7 +1630,7 @@ function AReplica_serve(iface: ArchetypeInterface, frame: AReplicaFrame): number
 }
 
 export const jumpTable: MPCalJumpTable = [
-  { name: 'AReplica.serve', fairness: 'none', body: AReplica_serve, place: 'replication.tla:335' },
+  { name: 'AReplica.serve', fairness: 'none', body: AReplica_serve, place: 'replication.tla:335', timed: ['isBusy'] },
 ];
 
 export const procTable: MPCalProcTable = [];

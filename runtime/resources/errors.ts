@@ -22,6 +22,8 @@ export type ResourceErrorCode =
   | 'RESOURCE_IN_DOUBT'
   /** A closing node has stopped waiting for a commit, a sync or a resource. */
   | 'CLOSE_TIMED_OUT'
+  /** The reason of a task's signal, when its call has reached the time limit. */
+  | 'TASK_TIMED_OUT'
   /** A warning: a section waits for a majority of the replicas. */
   | 'MAJORITY_MISSING'
   /** A warning: a replica has closed while others may need it. */
@@ -30,6 +32,16 @@ export type ResourceErrorCode =
   | 'REPLICA_FOREIGN'
   /** A warning: a replica has opened a copy of its directory. */
   | 'REPLICA_COPIED'
+  /** A warning: the system's time was set back so far that a clock has followed it. */
+  | 'CLOCK_SET_BACK'
+  /** A warning: a durable archetype has a timer, which starts again with the process. */
+  | 'TIMER_NOT_DURABLE'
+  /** No instance has the id. */
+  | 'INSTANCE_UNKNOWN'
+  /** The instance has finished, has failed or was stopped. */
+  | 'INSTANCE_ENDED'
+  /** The instance has left its process during a request, which may have taken effect. */
+  | 'INSTANCE_IN_DOUBT'
   /** An invalid option. */
   | 'RESOURCE_BAD_OPTION'
   /** A file could not be read or written, or lies outside the directory the resource may use. */
@@ -56,6 +68,10 @@ export class ResourceError extends Error {
     this.name = 'ResourceError';
     this.code = code;
   }
+}
+
+export function hasCode(error: unknown, code: ResourceErrorCode): boolean {
+  return error instanceof ResourceError && error.code === code;
 }
 
 export function closedError(what: string): ResourceError {

@@ -9,6 +9,7 @@ export * from './fused.ts';
 export * from './integers.ts';
 export * from './lazy.ts';
 export { defaultInitValue } from './model-value.ts';
+export * from './removals.ts';
 export * from './site.ts';
 
 export { makeFunction, makeFunctionMany, makeRecursiveFunction } from './functions/function-literals.ts';

@@ -2,7 +2,7 @@ import { toTlaString } from '../tla/index.ts';
 import type { Value } from '../tla/index.ts';
 import type { Clock } from './clock.ts';
 import { fullDigestOf } from './digest.ts';
-import { lifeOf, nodeOf } from './lives.ts';
+import { bootOf, lifeOf, lifeOfStay, nodeOf } from './lives.ts';
 import type { TracingOptions } from './options.ts';
 import { fileTarget } from './target.ts';
 import type { RecordingTarget, TraceSink } from './target.ts';
@@ -14,6 +14,9 @@ import { mostCharacters } from './variable-text.ts';
 
 /** The header of every file. Increase the version when the line format or `digestOf` changes. */
 export const traceFormat = { format: 'mpcal-trace', version: 1 } as const;
+
+/** Validation cannot compute stored data, so the log has them in full up to this length. */
+const mostStoredCharacters = 1 << 24;
 
 /** The commit scope of a recording context. A resource attaches this clock to the messages that the section sends. */
 export interface Witness {
@@ -37,7 +40,7 @@ interface Touched {
 /** The last use of a resource by any recording context. */
 interface Use {
   clock: Clock | undefined;
-  life: string;
+  group: string;
   isWritten: boolean;
   /** The resource has a clock for each message, so its users do not depend on each other. */
   readonly carriesClocks: boolean;
@@ -80,6 +83,19 @@ export interface RecordedProcess {
   readonly isFresh?: boolean;
   /** It runs inside a resource. */
   readonly isNested?: boolean;
+  /** Those of `stored` that were opened with data. */
+  readonly recovered?: readonly string[];
+  /** Set for a stay of one of a node's instances. */
+  readonly stay?:
+    | {
+        /** The `stamp` in the state from which it resumes. */
+        readonly after: string | undefined;
+        /** The parameters whose resources an earlier context has had. */
+        readonly shared: readonly string[];
+        /** It is no real stay, but only says that the instance is being deleted. */
+        readonly deleted?: true;
+      }
+    | undefined;
 }
 
 function textsOf(values: ReadonlyMap<string, Value>): Record<string, string> {
@@ -91,6 +107,8 @@ export class Recorder {
   private readonly target: RecordingTarget;
   private readonly files: TraceSink;
   private readonly life: string;
+  /** The contexts of one group are ordered by all resources that they share. */
+  private readonly group: string;
   private readonly context: string;
   private readonly linePrefix: string;
   private readonly clockPrefix: string;
@@ -110,6 +128,8 @@ export class Recorder {
   private seen: string | undefined = undefined;
   /** The replicated variable that the attempt has used. */
   private replicated: VariableText | undefined = undefined;
+  /** The lines of `found` from the initial values, which are computed before the log starts. */
+  private early: string[] | undefined = [];
   private readonly aborts = new RecentAborts();
 
   constructor(
@@ -125,6 +145,8 @@ export class Recorder {
       isResumed,
       isFresh,
       isNested,
+      recovered = [],
+      stay,
     }: RecordedProcess,
     options: TracingOptions,
     host: TraceHost,
@@ -132,7 +154,8 @@ export class Recorder {
     const selfText = toTlaString(self);
     const process = `${archetype}(${selfText})`;
     this.target = host.environment.simulation ?? fileTarget(options, host);
-    this.life = lifeOf(host, process, this.target);
+    this.life = stay === undefined ? lifeOf(host, process, this.target) : lifeOfStay(host, this.target);
+    this.group = stay === undefined ? this.life : bootOf(this.life);
     this.context = `${process}@${this.life}`;
     this.linePrefix = flattened(`{"archetype":"${archetype}","self":${JSON.stringify(selfText)},"label":"`);
     this.clockPrefix = flattened(`,"clock":{${JSON.stringify(this.context)}:`);
@@ -142,9 +165,10 @@ export class Recorder {
       node: nodeOf(host, process),
       ...(spec?.digest !== undefined && { spec: spec.name, digest: spec.digest }),
       ...(isDurable === true && { durable: true }),
-      ...(isResumed === true && { resumed: true }),
+      ...(isResumed === true && { resumed: true, recovered }),
       ...(isFresh === true && { fresh: true }),
       ...(isNested === true && { nested: true }),
+      ...(stay !== undefined && { instance: true, ...stay }),
       ...(stored.length > 0 && { stored }),
       ...(volatile.length > 0 && { volatile }),
       origin: this.target.originMilliseconds,
@@ -159,6 +183,8 @@ export class Recorder {
   /** Creates the file, so that a context without events still leaves a log. A durable archetype passes its variables. */
   start(locals: ReadonlyMap<string, Value> = new Map()): void {
     this.files.open();
+    for (const line of this.early ?? []) this.files.add(line);
+    this.early = undefined;
     if (locals.size === 0 || !this.files.isRecording()) return;
     // No event shows which steps the last crash has lost.
     const texts = [...locals].map(([name, value]) => [
@@ -166,6 +192,32 @@ export class Recorder {
       fitsIn(value, mostCharacters) ? toTlaString(value) : fullDigestOf(value),
     ]);
     this.files.add(`${JSON.stringify({ locals: Object.fromEntries(texts) as object })}\n`);
+  }
+
+  /** Names the latest event in the state that it stores, so that the next stay can say which event it follows. */
+  get stamp(): string {
+    return `${this.life}:${this.count}`;
+  }
+
+  /** Logs the stored state from which a durable archetype resumes. */
+  resumes(state: Value, isMigrated: boolean): void {
+    if (!this.files.isRecording()) return;
+    const resumes = fitsIn(state, mostStoredCharacters) ? toTlaString(state) : null;
+    this.files.add(`${JSON.stringify({ resumes, ...(isMigrated && { migrated: true }) })}\n`);
+  }
+
+  /** Logs the value with which a durable resource was opened. */
+  found({ name }: VariableText, indices: readonly Value[], value: Value): void {
+    if (!fitsIn(value, mostStoredCharacters)) return;
+    const found = [name, indices.map((index) => toTlaString(index)), toTlaString(value)];
+    const line = `${JSON.stringify({ found })}\n`;
+    if (this.early !== undefined) this.early.push(line);
+    else if (this.files.isRecording()) this.files.add(line);
+  }
+
+  /** Logs that the latest event has left the stored state of an instance as it was. */
+  unchanged(): void {
+    if (this.files.isRecording()) this.files.add(`{"unchanged":${this.count}}\n`);
   }
 
   beginAttempt(label: string): void {
@@ -185,7 +237,7 @@ export class Recorder {
       const { carriesClocks = false, readsFromHost = false, hasReplicas: isReplicated = false } = resource;
       use = {
         clock: undefined,
-        life: '',
+        group: '',
         isWritten: isReplicated,
         carriesClocks,
         readsFromHost,
@@ -267,11 +319,11 @@ export class Recorder {
       if (
         use.clock !== undefined &&
         use.clock.context !== this.context &&
-        (use.isWritten || use.life === this.life)
+        (use.isWritten || use.group === this.group)
       )
         this.causes.push(use.clock);
       use.clock = clock;
-      use.life = this.life;
+      use.group = this.group;
     }
     if (this.files.isRecording()) this.files.add(this.line(ending));
     return clock;

@@ -144,3 +144,19 @@ describe('POSTCONDITION', () => {
     expect(violations(schema, report)).toEqual([]);
   });
 });
+
+describe('a file that cannot be used', () => {
+  it.each([
+    [['check', 'Missing.tla'], 'cannot read Missing.tla'],
+    [['simulate', 'Missing.tla'], 'cannot read Missing.tla'],
+    [['check', 'Counter.tla', '-c', 'Missing.cfg'], 'cannot read Missing.cfg'],
+    [['check', 'Counter.tla', '--resume', 'Counter.cfg'], 'is not a saved search'],
+    [['check', 'Counter.tla', '--replay', 'missing.json'], 'missing.json'],
+  ])('gives one object for %j', async (args, message) => {
+    const { code, out, error } = await runIn(folderWith(spec()), ...args, '--json');
+    const object: unknown = JSON.parse(out);
+    expect(object).toMatchObject({ error: expect.stringContaining(message) });
+    expect(violations(schema, object)).toEqual([]);
+    expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining(message) });
+  });
+});

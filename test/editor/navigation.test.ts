@@ -118,6 +118,14 @@ describe('hover', () => {
     );
   });
 
+  it('shows the parameters of a built-in procedure', () => {
+    const text =
+      'EXTENDS Resources\n(* --mpcal M { archetype A(ref w, ref c) { a: call ▮Retry(ref w, ref c, 1, 1, 1, ref w) } } *)';
+    expect(hover(new Project({ 'M.tla': module('M', text) }))).toMatch(
+      /procedure Retry\(ref work, ref clock, input, attempts, pause, ref result\)[^]*of module Resources/,
+    );
+  });
+
   it('keeps the text of a spec from becoming markup', () => {
     const text = hover(new Project({ 'M.tla': module('M', '\\* ![a](b) <img>\n▮A == "```"') }));
     expect(text).toBe('````tlaplus\nA == "```"\n````\n\nOperator of module M\n\n!\\[a\\](b) \\<img\\>');

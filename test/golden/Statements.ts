@@ -5,7 +5,7 @@ import {
   BLOCKED, DONE, Frame, add, append, applyFunction, asBoolean, defaultInitValue, differenceWith,
   elementAt, elementCount, emptyTuple, equals, except, exceptPath, fail, failAssertion, fieldOf,
   greaterOrEqual, greaterThan, head, lazy, lessThan, makeFunction, makeTuple, newBoundContext,
-  notEquals, recordMaker, site, subtract, tail, withConstants,
+  notEquals, recordMaker, site, subtract, tail, timedComparison, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -133,6 +133,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
 
 const literal$1 = recordMaker(['won'])([true]);
 const literal$2 = recordMaker(['count', 'log'])([0, emptyTuple]);
+const rates$1 = { state: [1, 1] } as const;
 
 const label$Assignments_element = 1;
 const label$Assignments_swap = 2;
@@ -402,7 +403,7 @@ function Checks_check(iface: ArchetypeInterface, frame: ChecksFrame): number {
   // Statements.tla:68
   const state = iface.read(frame.state);
   if (state === undefined) return BLOCKED;
-  if (!(greaterOrEqual(state, old, $68_20) && greaterOrEqual(old, 0, $68_36)))
+  if (!(timedComparison(iface, rates$1, greaterOrEqual, state, old, $68_20) && greaterOrEqual(old, 0, $68_36)))
     failAssertion('assertion failed: state >= old /\\ old >= 0', [state, old], $68_20b);
   // Statements.tla:69
   const state_2 = iface.read(frame.state);
@@ -421,7 +422,7 @@ function Checks_wait(iface: ArchetypeInterface, frame: ChecksFrame): number {
   // Statements.tla:71
   const state = iface.read(frame.state);
   if (state === undefined) return BLOCKED;
-  if (!greaterThan(state, old, $71_19)) return BLOCKED;
+  if (!timedComparison(iface, rates$1, greaterThan, state, old, $71_19)) return BLOCKED;
   // Statements.tla:72
   return label$Checks_check;
 }
@@ -467,8 +468,8 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'Loops.loop', fairness: 'none', body: Loops_loop, place: 'Statements.tla:49' },
   { name: 'Loops.get', fairness: 'none', body: Loops_get, place: 'Statements.tla:51' },
   { name: 'Loops.after', fairness: 'none', body: Loops_after, place: 'Statements.tla:53' },
-  { name: 'Checks.check', fairness: 'strong', body: Checks_check, place: 'Statements.tla:68' },
-  { name: 'Checks.wait', fairness: 'unfair', body: Checks_wait, place: 'Statements.tla:71' },
+  { name: 'Checks.check', fairness: 'strong', body: Checks_check, place: 'Statements.tla:68', timed: ['state'] },
+  { name: 'Checks.wait', fairness: 'unfair', body: Checks_wait, place: 'Statements.tla:71', timed: ['state'] },
   { name: 'Guards.guarded', fairness: 'none', body: Guards_guarded, place: 'Statements.tla:79' },
 ];
 

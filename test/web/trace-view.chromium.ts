@@ -106,6 +106,18 @@ describe('the trace page', { timeout: 120_000 }, () => {
     await shows('.row .number').toBe('1|2|70');
   });
 
+  it('names the process of each step in a lane that several share', async () => {
+    const lanes = Array.from({ length: 10 }, (_, at) => `P${at}`);
+    const boxes = lanes.map(
+      (_, lane) => ({ lane, label: 'go', kind: 'step', place: 'log', details: [] }) as const,
+    );
+    const nodes = lanes.map((_, lane) => lane % 2);
+    await page.setContent(
+      diagramPage({ title: '', verdict: '', notes: [], lanes, nodes, boxes, arrows: [], focus: undefined }),
+    );
+    await shows('.row').toMatch(/^1P0 go\|2P1 go\|3P2 go/);
+  });
+
   it('gives plain TLA+ lanes by an argument, and an arrow for each chosen message', async () => {
     const spec = join(temporaryFolder(), 'Vote.tla');
     writeFileSync(

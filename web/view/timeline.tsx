@@ -232,11 +232,12 @@ function StepText({
   // The choices of a process that receives are mostly the sender and the message.
   const chosen = args?.filter(([name]) => name === '' || received.length === 0 || process === '');
   const hue = `hue${(rows.columnOf[lane] ?? 0) % 6}`;
+  const isInSharedLane = filters.isGrouped && survey.hasNodes;
   const before = new Map(diagram.boxes[number - 1]?.expressions);
   return (
     <span class={`text ${kind}`} title={process}>
       {box.time !== undefined && <span class="time faint">{timeText(box.time)} </span>}
-      {!hasWideLanes && <span class={hue}>{process} </span>}
+      {(!hasWideLanes || isInSharedLane) && <span class={hue}>{process} </span>}
       <b class={problem !== undefined ? 'failed' : hasWideLanes && kind === 'step' ? hue : ''}>{label}</b>
       {kind !== 'marker' && argumentsText(chosen)}
       {kind === 'aborted' && ' (aborted)'}

@@ -10,6 +10,8 @@ export interface History {
   readonly events: LoggedEvent[];
   /** One of its headers. PGo writes none. */
   start: LoggedStart | undefined;
+  /** The headers of all its files. */
+  readonly starts: LoggedStart[];
   stop: LoggedStop | undefined;
   /** The number of the last event whose messages or outputs are known to have left, or 0. */
   released: number;
@@ -38,6 +40,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
           time,
           events: [],
           start: undefined,
+          starts: [],
           stop: undefined,
           released: 0,
           gap: undefined,
@@ -50,6 +53,7 @@ export function historiesOf(logs: readonly Log[]): readonly History[] {
     for (const start of starts) {
       const history = historyOf(start);
       history.start ??= start;
+      history.starts.push(start);
       history.released = Math.max(history.released, start.released ?? 0);
     }
     for (const event of events) historyOf(event).events.push(event);

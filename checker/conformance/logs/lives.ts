@@ -17,6 +17,7 @@ interface Life {
 /**
  * Groups histories by life, oldest first. The restart of a node affects all its processes, also those that have finished
  * or start later. If the logs name no node, or its scheduler goes on, a restart affects the members of the new life.
+ * The entry of a stay takes the place of such a restart.
  */
 export function* livesOf(
   histories: readonly History[],
@@ -53,6 +54,8 @@ export function* livesOf(
       rebooted.add(boot);
       const all = [...homes].flatMap(([process, home]) => (home === node ? [process] : []));
       yield { members, restart: { first: again ?? first, processes: all, isRerun } };
-    } else yield { members, restart: again && { first: again, processes, isRerun } };
+    } else if (again === undefined || (again.start?.entry !== undefined && again.start.stay !== undefined))
+      yield { members, restart: undefined };
+    else yield { members, restart: { first: again, processes, isRerun } };
   }
 }

@@ -1,3 +1,4 @@
+import type { StoredState } from '../../../runtime/kernel/index.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { sameValue, toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf, fullDigestOf } from '../../../runtime/tracing/index.ts';
@@ -124,9 +125,37 @@ export interface LoggedStart {
   readonly stored?: readonly string[];
   /** The parameters whose resources are only in memory. */
   readonly volatile?: readonly string[];
+  /** Those of `stored` that were opened with data. Older programs do not list them. */
+  readonly recovered?: readonly string[] | undefined;
+  /** Set for a stay of one of a node's instances in memory. */
+  readonly stay?: LoggedStay | undefined;
+  /** Set by `withEntries`. */
+  readonly entry?: Entry | undefined;
   /** The number of the last event whose messages or outputs have left, according to this file. */
   released?: number;
+  /** The state from which a durable archetype resumed. Older programs do not log it. */
+  resumed?: { readonly state: StoredState<Value>; readonly isMigrated: boolean };
+  /** The values with which durable resources were opened, as reads. */
+  readonly found?: LoggedAccess[];
+  /** The numbers of the commits in this file that stored nothing. Only stays log them. */
+  readonly unchanged?: number[];
 }
+
+export interface LoggedStay {
+  /** The event that stored the state from which it resumed. Undefined if that program did not record. */
+  readonly after: { readonly life: string; readonly count: number } | undefined;
+  /** The parameters whose resources are older than the stay. */
+  readonly shared: readonly string[];
+}
+
+/** The way in which a context gets its first state, unless it simply starts or follows a restart of its node. */
+export type Entry =
+  /** An instance starts, with the value parameters of its header. */
+  | { readonly kind: 'started' }
+  /** An instance goes on where its previous stay ended. */
+  | { readonly kind: 'continued' }
+  /** No logged event leads to the state, so it is taken from the log. */
+  | { readonly kind: 'assumed' | 'migrated'; readonly state: StoredState<Value> };
 
 /** The last line of a context that did not crash. */
 export interface LoggedStop {
@@ -171,6 +200,10 @@ export interface Log {
   readonly steps: LoggedStep[];
   readonly starts: LoggedStart[];
   readonly stops: LoggedStop[];
+  /** The headers that only say that an instance was deleted. */
+  deletions?: readonly LoggedStart[];
+  /** A simulated fault has set a clock back, so an earlier reading is no fault of the program. */
+  readonly isSetBack?: boolean;
   /** The last line, if it was cut off. */
   torn: LogPlace | undefined;
   /** The first line that was not read. */

@@ -140,10 +140,15 @@ export class LineParser {
     const { log, interner, recorded } = this;
     if (fields['format'] === traceFormat.format) {
       this.recorded = new RecordedLines(fields, place, interner);
-      log.starts.push(this.recorded.start);
+      if (fields['deleted'] === true) log.deletions = [...(log.deletions ?? []), this.recorded.start];
+      else log.starts.push(this.recorded.start);
     } else if (recorded !== undefined) {
+      if (log.deletions?.at(-1) === recorded.start) return;
       if ('stopped' in fields) log.stops.push(recorded.stop(fields, place));
       else if ('locals' in fields) recorded.begin(fields, place);
+      else if ('resumes' in fields) recorded.resume(fields, place);
+      else if ('found' in fields) recorded.find(fields, place);
+      else if ('unchanged' in fields) recorded.keep(fields, place);
       else if ('released' in fields) recorded.release(fields, place);
       else log.events.push(recorded.event(fields, place));
     } else if ('csElements' in fields || 'archetypeName' in fields) {

@@ -19,6 +19,8 @@ export interface TimelineEvent {
   readonly restarted: readonly number[] | undefined;
   /** The restart only runs some processes again, while their scheduler goes on. */
   readonly isRerun: boolean;
+  /** Set if the restart is the `entry` of this history. It then affects only its process. */
+  readonly entered?: History | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ export function timelineOf(
   processOf: (history: History) => number,
 ): readonly TimelineEvent[] {
   const lanes = Array.from({ length: processCount }, (): TimelineEvent[] => []);
-  const add = (logged: LoggedEvent, process: number, restart?: Restart): TimelineEvent => {
+  const add = (logged: LoggedEvent, process: number, restart?: Restart, entered?: History): TimelineEvent => {
     const lane = lanes[process] as TimelineEvent[];
     const event = {
       logged,
@@ -41,6 +43,7 @@ export function timelineOf(
       needs: new Int32Array(processCount),
       restarted: restart?.processes,
       isRerun: restart?.isRerun === true,
+      entered,
     };
     lane.push(event);
     return event;
@@ -56,10 +59,14 @@ export function timelineOf(
     }
     for (const history of members) {
       const process = processOf(history);
+      const alone = { first: history, processes: [process], isRerun: true };
+      const entry =
+        history.start?.entry === undefined ? [] : [add(restartOf(history), process, alone, history)];
       const events = history.events.map((logged) => add(logged, process));
       const before = latest.get(process);
-      if (before?.restarted !== undefined) events[0]?.causes.push(before);
-      if (events.length > 0) latest.set(process, events.at(-1) as TimelineEvent);
+      const [first, last] = [entry[0] ?? events[0], events.at(-1) ?? entry[0]];
+      if (before?.restarted !== undefined) first?.causes.push(before);
+      if (last !== undefined) latest.set(process, last);
       numbered.set(
         history.context,
         new Map(events.map((event, index) => [ownCount(event.logged) ?? index + 1, event])),

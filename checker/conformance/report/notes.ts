@@ -4,8 +4,7 @@ import type { SlotValues } from '../../model/internals.ts';
 import type { BoundLogs } from '../search/bind-logs.ts';
 import { isConsumed } from '../search/bind-logs.ts';
 import type { LoggedSpec } from '../logged-spec.ts';
-import type { History } from '../logs/histories.ts';
-import type { Log } from '../logs/log.ts';
+import type { Log, LoggedStart } from '../logs/log.ts';
 import { Digest, accessName, placeText, splitName } from '../logs/log.ts';
 import type { StepRunner } from '../search/step-runner.ts';
 import { nameIn } from '../run-time-ids.ts';
@@ -13,39 +12,46 @@ import { shortened } from './reasons.ts';
 import { counted } from './report.ts';
 
 const mostMailboxes = 5;
+const mostFailures = 3;
 
 /** Lists the parts of the files that are missing or were not read. */
 export function fileNotes(logs: readonly Log[]): readonly string[] {
-  return logs.flatMap(
-    ({ file, events, steps, starts, stops, torn, unread, isLimited, skipped, laterSteps }) => {
+  const failed = logs.flatMap(({ stops }) => stops.filter(({ reason }) => reason === 'failure'));
+  const [shown, more] = [failed.slice(0, mostFailures), failed.length - mostFailures];
+  const ofFiles = logs.flatMap(
+    ({ file, events, steps, starts, stops, deletions, torn, unread, isLimited, skipped, laterSteps }) => {
       const notes: string[] = [];
       if (torn !== undefined) notes.push(`${placeText(torn)} was cut off and does not count.`);
       if (unread !== undefined)
         notes.push(
           `${file} was not read from line ${unread.line} on, ${isLimited === true ? 'to stay within' : 'to save memory. Raise'} --max-megabytes.`,
         );
-      else if (events.length + steps.length + starts.length === 0 && laterSteps === undefined)
+      else if (events.length + steps.length + starts.length === 0 && (laterSteps ?? deletions) === undefined)
         notes.push(`${file} has no events.`);
       if (skipped !== undefined)
         notes.push(
           `Skipped ${counted(skipped.count, 'line')} without a step, first ${placeText(skipped.first)}.`,
         );
-      for (const { context, place, reason, message } of stops) {
+      for (const stop of stops) {
+        const { context, place, reason, message } = stop;
         if (reason === 'limit')
           notes.push(`The recording of ${context.name} reached its size limit at ${placeText(place)}.`);
-        if (reason === 'failure')
+        if (shown.includes(stop))
           notes.push(`${context.name} failed at ${placeText(place)}: ${message.split('\n')[0]}`);
       }
       return notes;
     },
   );
+  return more > 0 ? [...ofFiles, `The logs have ${counted(more, 'more failure')}.`] : ofFiles;
 }
 
 /** Lists the events, values and processes that validation did not fully check. */
-export function scopeNotes(
-  { unjudged, absent, timeline, idleInputs, lives }: BoundLogs,
-  rules: RestartRules | undefined,
-): readonly string[] {
+export function scopeNotes(groups: readonly BoundLogs[], rules: RestartRules | undefined): readonly string[] {
+  const timeline = groups.flatMap((group) => group.timeline);
+  const inAll = (names: (group: BoundLogs) => readonly string[]): readonly string[] =>
+    groups.map(names).reduce((common, own) => common.filter((name) => own.includes(name)));
+  const [absent, idleInputs] = [inAll((group) => group.absent), inAll((group) => group.idleInputs)];
+  const unjudged = groups.flatMap((group) => group.unjudged);
   const notes = unjudged.map(
     ({ first, count, missing }) =>
       `Not judged: ${counted(count, 'event')} from ${placeText(first.place)} on, because an earlier event of ${missing.name} is in no log.`,
@@ -58,9 +64,13 @@ export function scopeNotes(
     notes.push(`No event reads these inputs, so naming them had no effect: ${idleInputs.join(', ')}.`);
   const digests = accesses.filter(({ value }) => value instanceof Digest).length;
   if (digests > 0) notes.push(`Compared by digest: ${counted(digests, 'long value')}.`);
-  const restarts = timeline.filter(({ restarted }) => restarted !== undefined).length;
+  const restarts = new Set(
+    timeline
+      .filter(({ restarted, entered }) => restarted !== undefined && entered === undefined)
+      .map(({ logged: { context }, isRerun }) => (isRerun ? context.life : context.boot)),
+  ).size;
   if (restarts > 0) notes.push(`The run has ${counted(restarts, 'restart')}.`);
-  const held = heldOutputs(timeline, lives);
+  const held = groups.reduce((sum, group) => sum + heldOutputs(group), 0);
   if (held > 0)
     notes.push(
       `The outputs or answers of ${counted(held, 'step')} may never have left their node. Unless a crash lost such a step, ` +
@@ -72,7 +82,7 @@ export function scopeNotes(
 }
 
 /** The number of steps with outputs that were still waiting for the disk when their logs ended. */
-function heldOutputs(timeline: BoundLogs['timeline'], lives: BoundLogs['lives']): number {
+function heldOutputs({ timeline, lives }: BoundLogs): number {
   const held = new Set(
     [...lives.values()]
       .flat()
@@ -163,7 +173,7 @@ export function parameterNotes(
 ): readonly string[] {
   const notes = new Set<string>();
   for (const [process, histories] of lives)
-    for (const [name, recorded] of histories.flatMap(({ start }) => [...(start?.params ?? [])])) {
+    for (const [name, recorded] of histories.flatMap(({ start }) => hostParameters(start))) {
       const value = initial[variables[process]?.get(name)?.slot ?? -1];
       if (value === undefined || toTlaString(value) === recorded) continue;
       const { body, instance } = layout.declarations[population.places[process]?.declaration ?? -1] ?? {};
@@ -181,20 +191,11 @@ export function parameterNotes(
   return [...notes];
 }
 
-/** The spec starts from its initial state, so it cannot explain a process whose first log starts from stored data. */
-export function resumptionNotes({ lives, histories }: BoundLogs): readonly string[] {
-  // A process that first runs after a restart finds what its node has stored during the run.
-  const isLate = ({ node, context, start }: History): boolean =>
-    node !== undefined &&
-    (start?.isDurable !== true || start.isFresh === true) &&
-    histories.find((history) => history.node === node)?.context.boot !== context.boot;
-  const first = [...lives.values()].find(
-    ([oldest]) => oldest?.start?.isResumed === true && !isLate(oldest),
-  )?.[0];
-  if (first === undefined) return [];
-  return [
-    `${first.context.name} started from data that was stored before these logs begin. Record a run that starts with empty data directories, and keep the logs of all its restarts.`,
-  ];
+/** The value parameters that the spec's instance decides, and not `start` or a stored state. */
+function hostParameters(start: LoggedStart | undefined): readonly (readonly [name: string, text: string])[] {
+  if (start === undefined || start.stay !== undefined) return [];
+  const stored = start.entry !== undefined && 'state' in start.entry ? start.entry.state.variables : {};
+  return [...(start.params ?? [])].filter(([name]) => !Object.hasOwn(stored, splitName(name)[1]));
 }
 
 export function limitNote(attempts: number): string {

@@ -29,6 +29,7 @@ export function assumedSteps(
         causes: [],
         needs: last.needs.with(process, own.length),
         restarted: undefined,
+        entered: undefined,
         step: undefined,
         next: undefined,
         locals: [],

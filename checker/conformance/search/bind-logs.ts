@@ -1,3 +1,4 @@
+import { modelLabel } from '../../../compiler/internals.ts';
 import type { Value } from '../../../runtime/tla/index.ts';
 import { toTlaString } from '../../../runtime/tla/index.ts';
 import { digestOf } from '../../../runtime/tracing/index.ts';
@@ -73,6 +74,7 @@ class Binder {
   private readonly replicated = new Set<number>();
   /** The last event of each log that does not end in good order. */
   private readonly lastEvents = new Set<LoggedEvent | undefined>();
+  private isSetBack = false;
 
   constructor(spec: LoggedSpec, runner: StepRunner, assumptions: Assumptions) {
     this.spec = spec;
@@ -87,6 +89,7 @@ class Binder {
   }
 
   bind(logs: readonly Log[]): BoundLogs {
+    this.isSetBack = logs.some(({ isSetBack }) => isSetBack === true);
     const histories = historiesOf(logs);
     const present = new Set(histories.map((history) => this.processOf(history)));
     const { judged, unjudged } = withoutUnjudged(histories);
@@ -145,7 +148,7 @@ class Binder {
     return consumers;
   }
 
-  private processOf({ context, place }: History): number {
+  private processOf({ context, place, start }: History): number {
     const { archetype, name } = context;
     const found = this.spec.processOf(context);
     if (found >= 0) return found;
@@ -158,9 +161,13 @@ class Binder {
     const selves = this.spec.processes
       .filter((process) => process.archetype === archetype)
       .map((process) => toTlaString(process.self));
+    const remedy =
+      start?.stay === undefined
+        ? 'Set the constants of the run with -c or --const, or take the ids from the logs with --ids CONSTANT.'
+        : 'Declare the instances once, as in "process (Order \\in Orders)" with a constant or definition Orders. Validation then sets that to the logged ids.';
     throw new LogProblem(
       place,
-      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. Set the constants of the run with -c or --const, or take the ids from the logs with --ids CONSTANT.`,
+      `The log is from ${name}, but the configuration gives ${archetype} the ids {${selves.join(', ')}}. ${remedy}`,
     );
   }
 
@@ -217,10 +224,11 @@ class Binder {
   }
 
   private bound(
-    { logged, process, position, causes, needs, restarted, isRerun }: TimelineEvent,
+    { logged, process, position, causes, needs, restarted, isRerun, entered }: TimelineEvent,
     draft: Draft,
   ): BoundEvent {
     const [owner, label] = splitName(logged.label);
+    const { layout } = this.spec;
     const touched = new Map<number, boolean>();
     const proposed =
       logged.proposes === undefined ? undefined : this.targetOf(logged.proposes, process, logged.place).slot;
@@ -250,7 +258,7 @@ class Binder {
           isInput,
           known,
           isMessage,
-          replica,
+          facts: this.isSetBack && macro?.name === 'Clock' ? { isSetBack: true } : replica,
           isModelled,
           isOutput: isOutput && kind === 'write',
           mayStayUnsent: kind === 'write' && macro?.unsent !== undefined,
@@ -258,7 +266,7 @@ class Binder {
       },
     );
     const { sections } = this.runner;
-    const step = sections.stepAt(process, label);
+    const step = sections.stepAt(process, modelLabel(layout, owner, label));
     return {
       logged,
       process,
@@ -267,9 +275,10 @@ class Binder {
       needs,
       restarted,
       isRerun,
+      entered,
       step: sections.steps[step ?? -1]?.owner === owner ? step : undefined,
-      label,
-      next: logged.next === undefined ? undefined : splitName(logged.next)[1],
+      label: modelLabel(layout, owner, label),
+      next: logged.next === undefined ? undefined : modelLabel(layout, ...splitName(logged.next)),
       locals: (logged.locals ?? []).flatMap((access) => {
         const slot = this.runner.variables[process]?.get(access.variable)?.slot;
         return slot === undefined ? [] : [{ ...access, slot }];

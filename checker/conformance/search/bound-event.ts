@@ -21,7 +21,8 @@ export interface SharedAccess {
   readonly mayStayUnsent?: boolean;
   /** See `LoggedAccess.isMessage`. */
   readonly isMessage: boolean | undefined;
-  readonly replica?: LoggedAccess['replica'];
+  /** Further fields for the operator `M_Validate`. */
+  readonly facts?: Readonly<Record<string, Value>> | undefined;
   readonly known: KnownDifference | undefined;
 }
 

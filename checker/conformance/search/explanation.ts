@@ -35,7 +35,9 @@ export function explanationOf(
   const bound = bindLogs(logs, spec, runner, options);
   const restarts = new Restarts(spec, bound, runner, options.restarts);
   runner.restarts = restarts;
-  const initial = runner.initialStates().map((state) => restarts.withRecovery(state));
+  const initial = runner
+    .initialStates(restarts.entries.deferred)
+    .map((state) => restarts.withRecovery(restarts.entries.withStoredData(state)));
   if (initial.length === 0)
     throw new LogProblem(spec.name, 'The spec has no initial state. Check its constants.');
   const judged = bound.timeline.filter(isAttempt).length;

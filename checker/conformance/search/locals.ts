@@ -5,7 +5,7 @@ import type { BoundEvent, PrivateAccess } from './bound-event.ts';
 import type { Mismatch } from './mismatch.ts';
 
 /** `whole[i][j]`; undefined if there is no such element. */
-function elementOf(whole: Value, indices: readonly Value[]): Value | undefined {
+export function elementOf(whole: Value, indices: readonly Value[]): Value | undefined {
   let value: Value | undefined = whole;
   for (const index of indices)
     value = value !== undefined && isFunctionLike(value) ? value.get(index) : undefined;

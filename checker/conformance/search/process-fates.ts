@@ -56,15 +56,17 @@ export function processFates(
         ),
       );
       const shown = own.slice(past.length, mayRollBack ? past.length + Number(startsNow) : undefined);
-      const end = shown.findIndex(({ start }) => start?.isDurable !== true);
+      const end = shown.findIndex(
+        ({ start }) => start?.isDurable !== true || (start.entry?.kind ?? 'continued') !== 'continued',
+      );
       resumed.set(process, {
         next: eventsOf(end < 0 ? shown : shown.slice(0, end))[0],
         mustUndo:
-          shown[0]?.start?.isFresh === true
+          shown[0]?.start?.isFresh === true && shown[0].start.entry === undefined
             ? eventsOf(sinceFresh).filter(({ logged }) => !logged.isAborted)
             : undefined,
       });
-    } else if (startsNow) starting.push(process);
+    } else if (startsNow && coming.start?.entry === undefined) starting.push(process);
     else if (past.length > 0) dropped.push(process);
   }
   return { resumed, starting, dropped, histories, isRepeated };

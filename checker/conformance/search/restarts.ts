@@ -9,6 +9,7 @@ import type { LoggedSpec } from '../logged-spec.ts';
 import { LogProblem } from '../logs/log.ts';
 import type { BoundLogs } from './bind-logs.ts';
 import type { BoundEvent, Change } from './bound-event.ts';
+import { Entries } from './entries.ts';
 import { resumedMismatch } from './locals.ts';
 import { MessageFates } from './message-fates.ts';
 import type { ProcessFates } from './process-fates.ts';
@@ -31,16 +32,21 @@ interface Plan extends ProcessFates {
 }
 
 /** A possible state after a restart. */
-interface Outcome {
+export interface Outcome {
   readonly state: SlotValues;
   /** See `Change.lost`. */
   readonly lost: number;
   /** The processes that have yet to get their initial values. */
   readonly starting: readonly number[];
+  /** The slots of the value parameters that they have from the host, and not from the spec. */
+  readonly given?: ReadonlySet<number>;
+  /** An event that shows the initial values which they chose. */
+  readonly next?: BoundEvent | undefined;
 }
 
 /** Computes the state after a restart. A disk may lose its latest writes, but none that anyone has seen. */
 export class Restarts {
+  readonly entries: Entries;
   private readonly spec: LoggedSpec;
   private readonly bound: BoundLogs;
   private readonly runner: StepRunner;
@@ -64,8 +70,9 @@ export class Restarts {
     const users: Set<number>[] = [];
     for (const { process, touched } of timeline)
       for (const { part } of touched) (users[part] ??= new Set()).add(process);
+    this.entries = new Entries(spec, bound, runner, { users, listed: this.listed, fates: this.fates });
     for (const [index, restart] of timeline.entries()) {
-      if (restart.restarted === undefined) continue;
+      if (restart.restarted === undefined || restart.entered !== undefined) continue;
       const node = new Set(restart.restarted);
       const plan = this.planOf(restart, users, rules);
       const writes = timeline
@@ -147,6 +154,7 @@ export class Restarts {
 
   /** The possible states after a restart, those that lose the fewest steps first. */
   statesAfter(restart: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
+    if (restart.entered !== undefined) return this.entries.statesAfter(restart, present, initial);
     const { durable, volatile, crashes, resumed, starting, dropped, losable } = this.plans.get(
       restart,
     ) as Plan;
@@ -190,7 +198,7 @@ export class Restarts {
 
   /** For each context, the first step that an outcome of a restart has undone although nobody had seen it. */
   firstLost(restart: BoundEvent, { lost = 0 }: Change): readonly BoundEvent[] {
-    const undone = (this.plans.get(restart) as Plan).unseen.slice(0, lost);
+    const undone = this.plans.get(restart)?.unseen.slice(0, lost) ?? [];
     return [...new Map(undone.map((step) => [step.logged.context, step])).values()];
   }
 

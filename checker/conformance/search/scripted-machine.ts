@@ -1,6 +1,6 @@
 import type { ModelDeclaration, ModelLayout, ModelSection } from '../../../compiler/internals.ts';
 import type { Site, Value } from '../../../runtime/tla/index.ts';
-import { TlaTuple } from '../../../runtime/tla/index.ts';
+import { TlaTuple, elementAt, elementCount } from '../../../runtime/tla/index.ts';
 import type {
   MachineSpec,
   ProcessPlace,
@@ -53,6 +53,8 @@ export class ScriptedMachine extends Machine {
   wait: { readonly number: number; readonly values: readonly unknown[] } | undefined;
   /** The read or write that blocked the current run. */
   refusal: number | undefined;
+  /** Every choice takes its first alternative. */
+  isDecided = false;
 
   constructor(spec: MachineSpec, script: Script) {
     super(spec, () => {
@@ -78,7 +80,13 @@ export class ScriptedMachine extends Machine {
   }
 
   override choose(_site: number, ceiling: number): number {
-    return this.script.choose(ceiling, this.choices);
+    return this.isDecided ? 0 : this.script.choose(ceiling, this.choices);
+  }
+
+  override chooseInitial(set: Value, site: Site): Value {
+    return this.isDecided && elementCount(set, site) > 0
+      ? elementAt(set, 0, site)
+      : super.chooseInitial(set, site);
   }
 
   override noteWait(number: number, values: readonly unknown[]): void {
@@ -107,6 +115,8 @@ export class ScriptedMachine extends Machine {
 
 /** Runs single sections of processes on a scripted machine. */
 export class ScriptedSections extends SectionRunner {
+  /** The processes whose initial values only stand in for later ones. They make no choices, and change no resource. */
+  deferred: ReadonlySet<number> = new Set();
   private readonly scripted: ScriptedMachine;
   /** The archetype of each process declaration. */
   private readonly bodies: readonly ModelDeclaration['body'][];
@@ -142,6 +152,22 @@ export class ScriptedSections extends SectionRunner {
   /** Runs the section of a prepared step; false if it is blocked. */
   section(process: RunnerProcess, own: RunnerStep): boolean {
     return this.runBody(process, own);
+  }
+
+  protected override start(process: RunnerProcess): void {
+    const { scripted } = this;
+    const number = this.deferred.size === 0 ? -1 : this.pcSlots.indexOf(process.pcSlot);
+    if (!this.deferred.has(number)) return super.start(process);
+    const resources = [...(this.variables[number]?.values() ?? [])]
+      .filter(({ kind }) => kind === 'shared')
+      .map(({ slot }) => [slot, scripted.next[slot] as Value] as const);
+    scripted.isDecided = true;
+    try {
+      super.start(process);
+    } finally {
+      scripted.isDecided = false;
+    }
+    for (const [slot, value] of resources) scripted.next[slot] = value;
   }
 
   private wrapped(process: RunnerProcess, number: number): readonly (Reference | undefined)[] {

@@ -59,10 +59,13 @@ export class StepRunner {
     });
   }
 
-  initialStates(): readonly (readonly Value[])[] {
+  /** The `deferred` processes get their variables later, so each takes only its first choices here. */
+  initialStates(deferred: ReadonlySet<number> = new Set()): readonly (readonly Value[])[] {
     const states: (readonly Value[])[] = [];
     this.script.begin(undefined);
+    this.sections.deferred = deferred;
     this.sections.initialStates((state) => states.push(state.slice()));
+    this.sections.deferred = new Set();
     return states;
   }
 
@@ -172,23 +175,31 @@ export class StepRunner {
 
   private restartOutcomes(event: BoundEvent, restarts: Restarts): readonly Change[] {
     const { machine, sections, state } = this;
-    const outcomes: Change[] = [];
+    const [outcomes, unfit]: [Change[], Change[]] = [[], []];
     this.script.begin(undefined);
-    for (const { state: shared, lost, starting } of restarts.statesAfter(event, state, this.initial)) {
+    for (const { state: shared, lost, starting, given, next: shown } of restarts.statesAfter(
+      event,
+      state,
+      this.initial,
+    )) {
       machine.choices.reset();
       do {
         const next = shared.slice();
         machine.state = next;
-        machine.next = next;
+        machine.next = given === undefined ? next : keeping(next, given);
         this.attempt(() => {
           for (const process of starting) sections.restart(process);
           const slots = [...next.keys()].filter((slot) => next[slot] !== state[slot]);
-          add(outcomes, { slots, values: slots.map((slot) => machine.computed(next[slot] as Value)), lost });
+          const values = slots.map((slot) => machine.computed(next[slot] as Value));
+          if (shown === undefined || resumedMismatch(shown, next) === undefined)
+            add(outcomes, { slots, values, lost });
+          else unfit.push({ slots, values, lost });
           return true;
         });
       } while (machine.choices.advance());
     }
-    return outcomes;
+    // If none fits, the next event shows the difference.
+    return outcomes.length > 0 ? outcomes : unfit.slice(0, 1);
   }
 
   /** Runs code of the spec. A failed assertion or evaluation counts as false. */
@@ -220,6 +231,13 @@ export class StepRunner {
     for (const value of values) force(value);
     return { slots, values, known: this.script.known };
   }
+}
+
+/** A view of a state that ignores writes to some slots. */
+function keeping(state: Value[], slots: ReadonlySet<number>): Value[] {
+  return new Proxy(state, {
+    set: (target, slot, value) => slots.has(Number(slot)) || Reflect.set(target, slot, value),
+  });
 }
 
 function add(outcomes: Change[], change: Change): void {

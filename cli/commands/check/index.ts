@@ -35,6 +35,7 @@ interface CheckArguments extends ModelArguments, TlcArguments {
 export const checkCommand: Command<CheckArguments> = {
   usage: 'check <spec>',
   summary: 'Check a spec by exploring every state',
+  alwaysPrintsJson: true,
   options: (yargs: Argv): Argv<CheckArguments> =>
     withExamples(
       withSwitchOff(

@@ -96,7 +96,7 @@ async function checkTexts(
   request: PooledRequest,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const prepared = run.prepare(texts);
+  const prepared = run.prepare(texts, request.pool !== undefined);
   if (prepared === undefined) return exitCode.inputProblem;
   const { replay: file } = request;
   if (file !== undefined)

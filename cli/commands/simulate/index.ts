@@ -20,6 +20,7 @@ interface SimulateArguments extends ModelArguments {
 export const simulateCommand: Command<SimulateArguments> = {
   usage: 'simulate <spec>',
   summary: 'Look for violations of a spec by random walks',
+  alwaysPrintsJson: true,
   options: (yargs: Argv): Argv<SimulateArguments> =>
     withExamples(
       withModelOptions(yargs)

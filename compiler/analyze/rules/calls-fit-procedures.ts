@@ -1,5 +1,6 @@
 import { errorAt, fewSearches, nameHint, relatedAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
+import { libraryModuleWith } from '../../resolve/index.ts';
 import type { CallArgument, Parameter } from '../../syntax/index.ts';
 import { headOf } from '../analysis.ts';
 import type { Analysis, Rule } from '../analysis.ts';
@@ -20,9 +21,15 @@ export const callsFitProcedures: Rule = (analysis) => {
           argumentProblem(argument, param, what, analysis),
         );
       const near = closest(call.procedure.text, () => procedures.keys());
+      const library = libraryModuleWith(`procedure ${call.procedure.text}`);
+      const orLibrary =
+        library === undefined ? '' : ` In Modular PlusCal, you can also add ${library} to EXTENDS.`;
       return [
         errorAt('MP703', call.procedure.span, `There is no procedure ${call.procedure.text}.`, {
-          ...nameHint(near, `Define it: procedure ${call.procedure.text}(...) { ... }, before it is called.`),
+          ...nameHint(
+            near,
+            `Define it: procedure ${call.procedure.text}(...) { ... }, before it is called.${orLibrary}`,
+          ),
         }),
       ];
     }),

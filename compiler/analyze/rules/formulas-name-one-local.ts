@@ -48,14 +48,14 @@ export const formulasNameOneLocal: Rule = (analysis) => {
   return [...found.values()];
 };
 
-/** The locals that become process variables, by declared name. */
-function localsOf({ bodies, spec }: Analysis): ReadonlyMap<string, readonly Local[]> {
+/** The locals that become process variables, by declared name, apart from those of built-in procedures. */
+function localsOf({ algorithm, bodies, spec }: Analysis): ReadonlyMap<string, readonly Local[]> {
   const found = new Map<string, Local[]>();
   for (const { name: owner, params, variables } of bodies)
     for (const { name } of [...params, ...variables]) {
       const symbol = spec.bindings.declarations.get(name);
       if (symbol?.kind !== 'variable' && symbol?.kind !== 'archetypeParameter') continue;
-      if (symbol.shown === undefined) continue;
+      if (symbol.shown === undefined || name.span.source !== algorithm.span.source) continue;
       const same = found.get(name.text) ?? [];
       same.push({ owner, shown: symbol.shown });
       found.set(name.text, same);

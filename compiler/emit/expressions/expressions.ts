@@ -16,7 +16,9 @@ import { isLiteral, literalOf } from './literals.ts';
 import type { ModuleContext, RuntimeValue } from '../program/module-context.ts';
 import { quote } from '../text/names.ts';
 import { shortText } from '../program/site-table.ts';
+import { timedOperation } from '../time/timed-code.ts';
 import { recordMakerFor } from './record-makers.ts';
+import { removal } from './removals.ts';
 
 /** Primitive operators that are a call of the runtime with the operands' values and the site. */
 const primitiveFunctions: Readonly<Record<string, RuntimeValue>> = {
@@ -120,7 +122,11 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
       const set = this.closure([], { ...core, isSkippable: false }, block);
       return atom(this.call('setOnDemand', [set, this.module.site(core.span)]));
     }
-    const special = literalOf(core, this.module) ?? fusedEnvironment(core, this, block);
+    const special =
+      literalOf(core, this.module) ??
+      fusedEnvironment(core, this, block) ??
+      timedOperation(core, this, block) ??
+      removal(core, this, block);
     if (special !== undefined) return special;
     const { module } = this;
     switch (core.kind) {
@@ -463,14 +469,13 @@ export class ExpressionEmitter implements ExpressionEmitting, FusingEmitter {
     return this.patternClosure([filter.pattern], filter.predicate, block);
   }
 
-  mapped(
-    map: Extract<Core, { kind: 'setMap' }>,
-    block: Block,
-  ): { readonly set: Doc; readonly closure: Doc } | undefined {
-    if (map.bounds.length !== 1 || map.bounds[0]?.patterns.length !== 1) return undefined;
-    const [range] = this.ranges(map.bounds, block);
-    if (range === undefined) return undefined;
-    return { set: range.set, closure: this.patternClosure([range.pattern], map.body, block) };
+  mapped(map: Extract<Core, { kind: 'setMap' }>, block: Block): { readonly set: Doc; readonly closure: Doc } {
+    const ranges = this.ranges(map.bounds, block);
+    const [patterns, sets] = [ranges.map(({ pattern }) => pattern), ranges.map(({ set }) => set)];
+    if (sets.length === 1)
+      return { set: sets[0] as Doc, closure: this.patternClosure(patterns, map.body, block) };
+    const set = this.call('cartesianProduct', [list('[', sets, ']'), this.module.site(map.span)]);
+    return { set, closure: this.keyClosure(patterns, map.body, block) };
   }
 
   closure(params: readonly ClosureParameter[], body: Core, block: Block, result?: Doc): Doc {

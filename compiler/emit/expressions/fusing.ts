@@ -16,8 +16,8 @@ type SetMap = Extract<Core, { kind: 'setMap' }>;
 export interface FusingEmitter extends ExpressionEmitting {
   /** The predicate of a set filter, as a function of an element. */
   predicate(filter: Filter, block: Block): Doc;
-  /** The element function of `{e : x \in S}`; undefined for several bounds. */
-  mapped(map: SetMap, block: Block): { readonly set: Doc; readonly closure: Doc } | undefined;
+  /** The set and the element function of `{e : x \in S}`. Several bounds become their product. */
+  mapped(map: SetMap, block: Block): { readonly set: Doc; readonly closure: Doc };
 }
 
 /**
@@ -64,14 +64,8 @@ function equalPrefixes(core: Primitive, emitter: FusingEmitter, block: Block): E
   return atom(callOf(`${block.use('iface')}.prefixes.areEqual`, [...values, ...sites]), 'boolean');
 }
 
-function unionOfMap(
-  map: SetMap,
-  whole: Primitive,
-  emitter: FusingEmitter,
-  block: Block,
-): Emitted | undefined {
+function unionOfMap(map: SetMap, whole: Primitive, emitter: FusingEmitter, block: Block): Emitted {
   const parts = emitter.mapped(map, block);
-  if (parts === undefined) return undefined;
   const { module } = emitter;
   const sites = [
     module.site(map.span),
@@ -120,7 +114,7 @@ function mergeWithPair(core: CoreApply, emitter: FusingEmitter, block: Block): E
 
 function countWhere(core: CoreApply, emitter: FusingEmitter, block: Block): Emitted | undefined {
   const [filter] = core.args;
-  if (filter?.kind !== 'setFilter') return undefined;
+  if (filter?.kind !== 'setFilter' || filter.loop !== undefined) return undefined;
   const { module } = emitter;
   const set = emitter.value(filter.set, block);
   return atom(

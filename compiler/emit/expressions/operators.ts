@@ -44,9 +44,11 @@ export class OperatorEmitter {
     return [docComment(symbol.name, symbol.definition.span, comment), text];
   }
 
-  /** Emits the lazy variants that the code so far calls. Emitting one may ask for another. */
-  emitLazyVariants(): readonly Doc[] {
-    return Array.from(this.module.lazyOperators, (symbol) => this.emitLazy(symbol));
+  /** Emits the lazy variants that the code so far calls, except the first `skipped`. Emitting one may ask for another. */
+  emitLazyVariants(skipped = 0): readonly Doc[] {
+    return Array.from(this.module.lazyOperators, (symbol, position) =>
+      position < skipped ? '' : this.emitLazy(symbol),
+    ).slice(skipped);
   }
 
   /** Emits the variant that takes thunks for the parameters it may not need. */

@@ -2,7 +2,7 @@ import { builtInModules } from '../../../catalogue/index.ts';
 import type { StandardOperator } from '../../../catalogue/index.ts';
 import type { StandardOperatorSymbol } from '../../resolve/index.ts';
 import type { CoreArgument } from '../../lower/index.ts';
-import { coreNodes, operatorUsedBy } from '../../lower/index.ts';
+import { referencesIn, operatorUsedBy } from '../../lower/index.ts';
 
 const byModule: ReadonlyMap<string, ReadonlyMap<string, StandardOperator>> = new Map(
   Object.entries(builtInModules).map(([module, { operators }]) => [
@@ -20,7 +20,7 @@ export function standardOperator(symbol: StandardOperatorSymbol): StandardOperat
 /** The runtime functions that implement the standard operators in these expressions. */
 export function standardFunctionsIn(cores: readonly CoreArgument[]): ReadonlySet<string> {
   return new Set(
-    coreNodes(cores)
+    referencesIn(cores)
       .map((core) => standardUsedBy(core)?.function)
       .filter((name) => name !== undefined),
   );

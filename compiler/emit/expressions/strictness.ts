@@ -1,6 +1,6 @@
 import type { OperatorDefinitionSymbol, OperatorParameterSymbol } from '../../resolve/index.ts';
 import type { Core, CoreArgument, CoreOperatorDefinition } from '../../lower/index.ts';
-import { coreChildren, coreNodes } from '../../lower/index.ts';
+import { coreChildren, referencesIn } from '../../lower/index.ts';
 import type { Definitions } from '../definitions.ts';
 
 type Symbols = ReadonlySet<object>;
@@ -26,7 +26,7 @@ export class Strictness {
   /** `cores` must include every application that passes an operator as an argument. */
   constructor(definitions: Definitions, cores: readonly CoreArgument[]) {
     this.definitions = definitions;
-    for (const core of coreNodes(cores)) this.collectGiven(core);
+    for (const core of referencesIn(cores)) this.collectGiven(core);
     const operators = [...definitions.values()].filter((definition) => definition.kind === 'operator');
     for (const { symbol, params } of operators)
       this.strict.set(
@@ -112,8 +112,9 @@ export class Strictness {
   }
 
   private all(cores: readonly CoreArgument[]): Symbols {
-    const found = new Set<object>();
-    for (const core of cores) for (const symbol of this.evaluatedBy(core)) found.add(symbol);
+    let found = nothing;
+    for (let index = 0; index < cores.length; index += 1)
+      found = union(found, this.evaluatedBy(cores[index] as CoreArgument));
     return found;
   }
 
@@ -172,7 +173,7 @@ export class Strictness {
     if (operator.kind !== 'operator' && operator.kind !== 'function') return this.all(args);
     const strictArgs =
       operator.kind === 'operator' ? args.filter((_, position) => this.isStrict(operator, position)) : [];
-    return union(new Set([operator]), this.all(strictArgs), this.fromBody(operator));
+    return union(union(new Set([operator]), this.all(strictArgs)), this.fromBody(operator));
   }
 
   /** The names besides its parameters that a definition always evaluates. This matters for LET definitions. */
@@ -190,8 +191,9 @@ export class Strictness {
   }
 }
 
-function union(...sets: readonly Symbols[]): Symbols {
-  const result = new Set<object>();
-  for (const set of sets) for (const symbol of set) result.add(symbol);
+function union(a: Symbols, b: Symbols): Symbols {
+  if (a.size === 0 || b.size === 0) return a.size === 0 ? b : a;
+  const result = new Set(a);
+  b.forEach((symbol) => result.add(symbol));
   return result;
 }

@@ -2,7 +2,7 @@ import type { Declared } from '../../resolve/index.ts';
 import { disambiguate } from '../../resolve/index.ts';
 
 /** The kinds of locals, lowest priority first. In a name clash the earlier kind is renamed, as in pcal.trans. */
-const kinds = ['process variable', 'procedure variable', 'parameter'] as const;
+const kinds = ['process variable', 'procedure variable', 'parameter', 'label'] as const;
 
 export interface LocalName extends Declared {
   readonly kind: (typeof kinds)[number];

@@ -1,7 +1,7 @@
 import { errorAt } from '../../diagnostics/index.ts';
 import type { Diagnostic } from '../../diagnostics/index.ts';
 import type { CoreArgument, LoweredOperator } from '../../lower/index.ts';
-import { coreChildren, coreNodes, definitionChildren, ownLevel } from '../../lower/index.ts';
+import { coreChildren, coreNodes, definitionChildren, findInCore, ownLevel } from '../../lower/index.ts';
 import { levelOf } from '../../resolve/index.ts';
 import { missingFromRuntime } from '../program/availability.ts';
 import { stepsWithin } from '../definitions.ts';
@@ -16,7 +16,9 @@ export function modelObstacles(
   operators: readonly LoweredOperator[],
 ): readonly Diagnostic[] {
   const children = operators.flatMap(({ definition }) => definitionChildren(definition));
-  return [...roots, ...children].flatMap(obstaclesIn);
+  return [...roots, ...children]
+    .filter((core) => findInCore(core, obstacle) !== undefined)
+    .flatMap(obstaclesIn);
 }
 
 function obstaclesIn(core: CoreArgument): readonly Diagnostic[] {

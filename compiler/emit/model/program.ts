@@ -2,6 +2,7 @@ import type { Diagnostic, PhaseResult } from '../../diagnostics/index.ts';
 import type { ConstantSymbol } from '../../resolve/index.ts';
 import type { Source, Span } from '../../source/index.ts';
 import type { Core, CoreArgument, LoweredOperator } from '../../lower/index.ts';
+import { coreChildren, definitionChildren } from '../../lower/index.ts';
 import { collectDefinitions } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import type { Doc } from '../../layout/index.ts';
@@ -47,6 +48,8 @@ export interface ModelProgramRequest {
   readonly notesChoices?: boolean;
   /** True if sections also report blocked reads and writes to `iface.noteRefusal`. */
   readonly notesRefusals?: boolean;
+  /** Selects the expressions and transitions that are emitted only on demand. See `ModelProgram.supplement`. */
+  readonly defers?: (core: Core) => boolean;
 }
 
 /** An expression whose free names take their values from `iface.bound`, in this order. */
@@ -68,6 +71,8 @@ export interface ModelImpurities {
   readonly once: readonly ImpureUse[];
 }
 
+type EntryList = 'expressions' | 'transitions';
+
 /** The JavaScript of a model. */
 export interface ModelProgram {
   /**
@@ -80,6 +85,12 @@ export interface ModelProgram {
    * section returns the number of the next label, BLOCKED, DONE, or the result of the machine's `call` or `return`.
    */
   readonly source: string;
+  /**
+   * Emits an entry that `source` has left undefined, with the definitions that no earlier source has. The result lists
+   * all supplements up to that one. Each returns its entry. They run in order after `source`, and all take the same
+   * object, at first empty, as a second parameter `$shared`.
+   */
+  supplement(list: EntryList, index: number): readonly string[];
   readonly constants: readonly ConstantSymbol[];
   /** The choices that sections report, by number. */
   readonly choices: readonly NotedChoice[];
@@ -98,8 +109,7 @@ export function emitModelProgram(request: ModelProgramRequest): PhaseResult<Mode
   const roots = [
     ...request.expressions.map(({ core }) => core),
     ...transitionRoots(request.transitions),
-    ...(request.withBodies ? bodyRoots(request.layout) : []),
-    ...(request.types === undefined ? [] : typeRoots(request.types)),
+    ...algorithmRoots(request),
   ];
   const operators = reachableOperators(roots, request.operators);
   const diagnostics: readonly Diagnostic[] = [
@@ -110,6 +120,23 @@ export function emitModelProgram(request: ModelProgramRequest): PhaseResult<Mode
   ];
   if (diagnostics.length > 0) return { value: undefined, diagnostics };
   return { value: new ProgramEmitter(request, roots, operators).emit(), diagnostics: [] };
+}
+
+function algorithmRoots({ withBodies, layout, types }: ModelProgramRequest): readonly CoreArgument[] {
+  return [...(withBodies ? bodyRoots(layout) : []), ...(types === undefined ? [] : typeRoots(types))];
+}
+
+/** Deeper code may overflow the stack when it is emitted or loaded. That must be reported before a search starts. */
+const deepestDeferred = 400;
+
+/** Estimates how deeply the code nests. A conjunct of an action encloses all later ones, and an arm or a bound does too. */
+function nestingOf(core: CoreArgument): number {
+  const children = coreChildren(core);
+  const isConjunction = core.kind === 'primitive' && core.operator === '/\\';
+  let inner = 0;
+  for (const child of children)
+    inner = isConjunction ? inner + nestingOf(child) : Math.max(inner, nestingOf(child));
+  return inner + children.length;
 }
 
 class ProgramEmitter {
@@ -123,6 +150,11 @@ class ProgramEmitter {
   private readonly waits: NotedWait[] = [];
   private readonly guards: Span[] = [];
   private readonly refusals: Span[] = [];
+  /** The definitions that some source has, and the number of lazy variants among them. */
+  private readonly emitted = new Set<LoweredOperator>();
+  private lazyCount = 0;
+  /** By list and index, in the order of emission. */
+  private readonly supplements = new Map<string, string>();
 
   constructor(
     request: ModelProgramRequest,
@@ -147,21 +179,28 @@ class ProgramEmitter {
 
   emit(): ModelProgram {
     const { module } = this;
-    const expressions = this.request.expressions.map(({ core, bound }) =>
-      expressionFunction(this.emitter, core, bound),
-    );
-    const recording = this.request.notesChoices === true ? this.recording() : undefined;
-    const transitions = (this.request.transitions ?? []).map((transition) =>
-      this.state.transition(transition, recording),
-    );
+    const { defers, transitions: actions = [] } = this.request;
+    const roots = [...algorithmRoots(this.request)];
+    const entry = (list: EntryList, index: number, core: Core): Doc =>
+      defers?.(core) === true && nestingOf(core) <= deepestDeferred
+        ? 'undefined'
+        : this.entry(list, index, roots);
+    const expressions = this.request.expressions.map(({ core }, index) => entry('expressions', index, core));
+    const transitions = actions.map(({ core }, index) => entry('transitions', index, core));
     const algorithm = this.request.withBodies
       ? new AlgorithmEmitter(this.request.layout, this.emitter, this.state, this.notes())
       : undefined;
     const algorithmProperties = algorithm?.emit() ?? [];
     const { types, layout } = this.request;
     const typeSets = types === undefined ? [] : [emitTypeSets(types, layout, this.emitter)];
-    const operators = this.operators.map((operator) => this.operatorEmitter.emit(operator, false));
-    operators.push(...this.operatorEmitter.emitLazyVariants());
+    // The constant definitions get their places in `iface.memo` now.
+    const constants = this.operators.filter(
+      ({ params, dependsOn }) => params.length === 0 && dependsOn === undefined,
+    );
+    roots.push(...constants.flatMap(({ definition }) => definitionChildren(definition)));
+    const needed = new Set([...constants, ...reachableOperators(roots, this.operators)]);
+    const operators = this.operators.filter((operator) => needed.has(operator));
+    const definitions = this.definitions(operators);
     const analysis = this.analysis();
     const result: Doc = [
       'return ',
@@ -178,16 +217,9 @@ class ProgramEmitter {
       ]),
       ';',
     ];
-    const parts = [
-      ...preamble(module),
-      ...(algorithm?.labels() ?? []),
-      ...this.accessors(),
-      ...operators,
-      ...typeSets,
-      result,
-    ];
     return {
-      source: renderText(join(parts, hardLine)),
+      source: this.sourceOf(operators, [...(algorithm?.labels() ?? []), ...definitions, ...typeSets], result),
+      supplement: (list, index) => this.supplement(list, index),
       constants: module.constants,
       choices: this.choices,
       waits: this.waits,
@@ -196,6 +228,66 @@ class ProgramEmitter {
       impurities: this.impurities(),
       analysis,
     };
+  }
+
+  /** Adds the expressions that the entry evaluates to `roots`. */
+  private entry(list: EntryList, index: number, roots: CoreArgument[]): Doc {
+    if (list === 'expressions') {
+      const { core, bound } = this.request.expressions[index] as ModelExpression;
+      roots.push(core);
+      return expressionFunction(this.emitter, core, bound);
+    }
+    const transition = this.request.transitions?.[index] as Transition;
+    roots.push(...transitionRoots([transition]));
+    return this.state.transition(
+      transition,
+      this.request.notesChoices === true ? this.recording() : undefined,
+    );
+  }
+
+  private definitions(operators: readonly LoweredOperator[]): readonly Doc[] {
+    return [
+      ...this.accessors(),
+      ...operators.map((operator) => this.operatorEmitter.emit(operator, false)),
+      ...this.operatorEmitter.emitLazyVariants(this.lazyCount),
+    ];
+  }
+
+  private supplement(list: EntryList, index: number): readonly string[] {
+    const key = `${list} ${index}`;
+    if (!this.supplements.has(key)) {
+      // Each source declares the sites and values that it uses.
+      this.module.sites.clear();
+      this.module.hoisted.clear();
+      const roots: CoreArgument[] = [];
+      const entry = this.entry(list, index, roots);
+      const operators = reachableOperators(roots, this.operators).filter((each) => !this.emitted.has(each));
+      const imports = `const { ${this.functionNames(this.emitted, this.lazyCount)} } = $shared;`;
+      const definitions = [imports, ...this.definitions(operators)];
+      this.supplements.set(key, this.sourceOf(operators, definitions, ['return ', entry, ';']));
+    }
+    return [...this.supplements.values()].slice(0, [...this.supplements.keys()].indexOf(key) + 1);
+  }
+
+  /** Completes a source that defines `operators`. They count as emitted only if that succeeds. */
+  private sourceOf(operators: readonly LoweredOperator[], definitions: readonly Doc[], result: Doc): string {
+    const { size } = this.module.lazyOperators;
+    const exports =
+      this.request.defers === undefined
+        ? []
+        : [`Object.assign($shared, { ${this.functionNames(operators, size)} });`];
+    const source = renderText(join([...preamble(this.module), ...definitions, ...exports, result], hardLine));
+    for (const operator of operators) this.emitted.add(operator);
+    this.lazyCount = size;
+    return source;
+  }
+
+  private functionNames(operators: Iterable<LoweredOperator>, lazyCount: number): string {
+    const { module } = this;
+    return [
+      ...Array.from(operators, ({ symbol }) => module.operator(symbol).name),
+      ...[...module.lazyOperators].slice(0, lazyCount).map((symbol) => module.operator(symbol).lazyName),
+    ].join(', ');
   }
 
   private analysis(): ModelAnalysis {

@@ -116,9 +116,11 @@ export class StateEmitter implements StateEmitting {
   private enabling(emit: () => Doc): Doc {
     const outside = this.isEnabling;
     this.isEnabling = true;
-    const doc = emit();
-    this.isEnabling = outside;
-    return doc;
+    try {
+      return emit();
+    } finally {
+      this.isEnabling = outside;
+    }
   }
 
   // --- variables ---

@@ -21,6 +21,7 @@ const runtimeValues = [
   'intersection', 'lazy', 'makeFunction', 'makeFunctionMany', 'makeRecord', 'makeRecordSet', 'makeRecursiveFunction', 'makeSet',
   'makeTuple', 'memberOf', 'mergeWithPair', 'notEquals', 'notMemberOf', 'powerSet', 'recordMaker', 'recordShape', 'setFilter', 'setMap',
   'setMapMany', 'setOnDemand', 'site', 'Str', 'subsetOf', 'tupleComponents', 'union', 'unionOfMap', 'unionWith',
+  'filterWithout', 'makeRestriction', 'narrowChoice', 'timedComparison', 'timedDivision', 'timedExists', 'timedFilter', 'timedForAll',
   'fromValue', 'plainOperators', 'schema', 'withConstants',
 ] as const; // prettier-ignore
 const runtimeTypes = [

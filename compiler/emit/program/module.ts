@@ -5,12 +5,13 @@ import type {
   LoweredOperator,
   LoweredSpec,
   LoweredVariable,
+  Section,
 } from '../../lower/index.ts';
 import { anyCore, definitionChildren } from '../../lower/index.ts';
 import type { ConstantSymbol, VariableSymbol } from '../../resolve/index.ts';
 import { unavailableOperators } from './availability.ts';
 import { Block } from '../expressions/block.ts';
-import { archetypeExpressions, collectDefinitions } from '../definitions.ts';
+import { archetypeExpressions, collectDefinitions, expressionsIn } from '../definitions.ts';
 import { ExpressionEmitter } from '../expressions/expressions.ts';
 import { FactoryEmitter, factoryNames } from './factories.ts';
 import { ModelFunctionEmitter, initialValuesOf } from './model-function.ts';
@@ -26,6 +27,8 @@ import { placeComment, placeOf } from './section-helpers.ts';
 import { emitSection } from './sections.ts';
 import type { ProcedureNames } from './section-context.ts';
 import { fileNameOf } from './site-table.ts';
+import { timedSections } from '../time/timed-sections.ts';
+import type { TimedSection } from '../time/timed-sections.ts';
 import type { SpecTypes } from '../types/derive.ts';
 import { ExportedTypes } from '../types/exported-types.ts';
 import { expressionsOf } from '../types/spec-type.ts';
@@ -64,6 +67,7 @@ class ModuleEmitter {
   private readonly bodies: readonly BodyNames[];
   private readonly namesOfProcedures: ReadonlyMap<string, BodyNames>;
   private readonly initialValues: ReadonlyMap<VariableSymbol, Core>;
+  private readonly timed: ReadonlyMap<Section, TimedSection>;
   private readonly modelName: string;
   private readonly exported: ExportedTypes;
 
@@ -91,10 +95,10 @@ class ModuleEmitter {
     const used = own.length === available.length ? [] : reachableOperators(roots, available);
     this.helpers = new Set(used.filter(({ symbol }) => isOfResources(symbol, spec)));
     this.operators = [...this.helpers, ...own];
-    const definitions = collectDefinitions(
-      this.operators.map((operator) => operator.definition),
-      expressions,
-    );
+    const topLevel = this.operators.map((operator) => operator.definition);
+    this.timed = timedSections([...this.archetypes, ...this.procedures], topLevel);
+    expressions.push(...[...this.timed.values()].flatMap(({ section }) => expressionsIn(section.body)));
+    const definitions = collectDefinitions(topLevel, expressions);
     this.module = new ModuleContext(main, definitions, expressions, spec.constants, true);
     this.emitter = new ExpressionEmitter(this.module);
     this.operatorEmitter = new OperatorEmitter(this.emitter);
@@ -329,7 +333,7 @@ class ModuleEmitter {
     const { body } = names;
     const sections = body.sections.map((section, position) =>
       emitSection(
-        section,
+        this.timed.get(section)?.section ?? section,
         names.sectionNames[position] ?? '',
         {
           body,
@@ -448,7 +452,7 @@ class ModuleEmitter {
     const sections = this.bodies.flatMap(({ body, sectionNames }) =>
       body.sections.map(
         (section, position): Doc =>
-          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${quote(placeOf(section.span))} }`,
+          `{ name: ${quote(`${body.name}.${section.label}`)}, fairness: ${quote(section.fairness)}, body: ${sectionNames[position] ?? ''}, place: ${quote(placeOf(section.span))}${this.timedFields(section)} }`,
       ),
     );
     const procedures = this.bodies
@@ -458,6 +462,11 @@ class ModuleEmitter {
       [`export const jumpTable: ${module.useType('MPCalJumpTable')} = `, lines('[', sections, ']'), ';'],
       [`export const procTable: ${module.useType('MPCalProcTable')} = `, lines('[', procedures, ']'), ';'],
     ];
+  }
+
+  private timedFields(section: Section): string {
+    const fields = this.timed.get(section)?.sources.map(({ name }) => quote(fieldNameFor(name)));
+    return fields === undefined ? '' : `, timed: [${fields.join(', ')}]`;
   }
 
   private procedureValue(names: BodyNames): Doc {

@@ -33,6 +33,7 @@ import type { Doc } from '../../layout/index.ts';
 import { blockOf, callOf, list, mark } from '../../layout/index.ts';
 import type { ModuleContext } from './module-context.ts';
 import { fieldNameFor, quote } from '../text/names.ts';
+import { narrowing } from '../time/timed-code.ts';
 import { emitCall } from './section-calls.ts';
 import type { Caller } from './section-calls.ts';
 import type { BodyContext, MappingBody, NotedWait, StateSymbol } from './section-context.ts';
@@ -467,6 +468,7 @@ class SectionEmitter implements Caller {
     const count = inner.declare(`${step.symbol.name}_count`);
     inner.add([`const ${count} = `, callOf(module.use('elementCount'), [set, site]), ';']);
     inner.add([`if (${count} === 0) `, this.waiting('with', step.set, inner)]);
+    if (step.guard !== undefined) inner.add(narrowing(step, step.guard, set, this.emitter, inner));
     const name = inner.declare(step.symbol.name);
     const binding = inner.bind(step.symbol, name);
     const body = inner.capture(() => {

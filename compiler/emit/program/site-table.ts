@@ -53,6 +53,11 @@ export class SiteTable {
       });
   }
 
+  clear(): void {
+    this.sites.clear();
+    this.names.clear();
+  }
+
   get isEmpty(): boolean {
     return this.sites.size === 0;
   }

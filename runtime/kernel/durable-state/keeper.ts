@@ -24,6 +24,14 @@ import { Tasks } from './tasks.ts';
 export interface StateHome extends DurableStateOptions {
   /** A durable variable. It holds FALSE until a state is stored. */
   readonly variable: Resource & { readonly value: Value };
+  /**
+   * Set for one of a node's instances. Its value parameters and initial values are stored at its start. A value without
+   * a stored form fails its section, and not the store that it shares with the others.
+   */
+  readonly instance?: {
+    /** Its section has parked on these resources. */
+    onParked(resources: readonly Resource[]): void;
+  };
 }
 
 interface Bindings {
@@ -35,7 +43,9 @@ interface Bindings {
 /** Creates the reference to a variable of a frame. `owner` names its archetype or procedure. */
 type ReferenceMaker = (frame: Frame, field: string, owner: string) => Resource;
 
-const stateRecord = recordMaker(['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks']);
+const stateFields = ['version', 'archetype', 'self', 'label', 'variables', 'calls', 'tasks'];
+const stateRecord = recordMaker(stateFields);
+const stampedRecord = recordMaker([...stateFields, 'stamp']);
 const callRecord = recordMaker(['procedure', 'label', 'variables', 'references']);
 
 /** The keeper commits its variable itself, so no attempt has to know of it. */
@@ -44,6 +54,7 @@ const noAttempt: Attempt = { self: false, touch: () => undefined };
 /** Adds an archetype's label, variables and call stack to each section's durable changes, and restores them. */
 export class StateKeeper {
   readonly variable: Resource;
+  readonly instance: StateHome['instance'];
   private readonly routines: Routines;
   private readonly sections: MPCalJumpTable;
   private readonly self: Value;
@@ -51,6 +62,8 @@ export class StateKeeper {
   readonly tasks: Tasks;
   /** True if `migrate` has made the state from which the archetype resumes. */
   readonly isMigrated: boolean;
+  /** Set by a context that records an instance. See `stampOf`. */
+  stamp: string | undefined = undefined;
   private stored: StoredState<Value> | undefined;
   /** The value parameters that still have the host's value. They are not stored, so the host may change them. */
   private readonly unchanged: Map<string, Value>;
@@ -66,7 +79,10 @@ export class StateKeeper {
   /** Throws a StoredStateError. */
   constructor(home: StateHome, archetype: MPCalArchetype, iface: ArchetypeInterface, bindings: Bindings) {
     const { self } = iface;
-    const { variable, version = 1, migrate } = home;
+    const { variable, version = 1, migrate, instance } = home;
+    const { value } = variable;
+    const isInstance = instance !== undefined;
+    this.instance = instance;
     const routines = new Routines(archetype);
     const sections = archetype.jumpTable;
     this.variable = variable;
@@ -78,18 +94,19 @@ export class StateKeeper {
     this.tasks = tasks;
     const schemas = archetype.schemas?.(iface) ?? {};
     const fitting =
-      variable.value === false
+      value === false
         ? undefined
-        : fittingState(variable.value, { routines, sections, self, version, schemas, tasks }, migrate);
+        : fittingState(value, { routines, sections, self, version, schemas, tasks, isInstance }, migrate);
     this.stored = fitting?.state;
     this.isMigrated = fitting?.isMigrated === true;
     this.unchanged = new Map(
-      routines.main.valueParameters.map((name) => [
+      (isInstance ? [] : routines.main.valueParameters).map((name) => [
         name,
         valuesIn(bindings.frame)[routines.main.fieldOf(name)] as Value,
       ]),
     );
     for (const name of Object.keys(this.stored?.variables ?? {})) this.unchanged.delete(name);
+    if (isInstance && this.stored !== undefined) this.restored(routines.main, bindings.frame, this.stored);
     this.listVariables();
   }
 
@@ -114,7 +131,12 @@ export class StateKeeper {
       for (const name of routine.references)
         referencesIn(frame)[routine.fieldOf(name)] = resourceAt(call.references[name] as string);
     }
-    return stack.at(-1);
+    const top = stack.at(-1) as Activation;
+    if (!this.isMigrated && stack.length === 1) {
+      this.lastValues = this.variablesIn(bottom);
+      this.saved = { label: top.label, tasks: this.tasksUnderWay(), values: this.lastValues };
+    }
+    return top;
   }
 
   /** Called after the resources of a section have committed. A section that changed nothing costs no write. */
@@ -130,7 +152,7 @@ export class StateKeeper {
     for (let position = 0; position < values.length; position += 1)
       if (values[position] !== this.lastValues[position]) this.changedAt[position] = scope.currentLabel;
     this.lastValues = values;
-    const state = stateRecord([
+    const fields = [
       this.version,
       this.routines.main.name,
       this.self,
@@ -138,18 +160,30 @@ export class StateKeeper {
       this.variablesRecord([...values]),
       stack === undefined ? emptyTuple : callsOf(stack, (at) => this.labelName(at)),
       tasks,
-    ]);
-    this.variable.write(noAttempt, state);
+    ];
+    const { stamp } = this;
+    this.variable.write(
+      noAttempt,
+      stamp === undefined ? stateRecord(fields) : stampedRecord([...fields, stamp]),
+    );
     void this.variable.commit(scope);
   }
 
-  /** Names a variable whose value has no stored form. Sections do not test that, because it costs the value's size. */
-  variableWithoutEncoding(top: Frame): { readonly label: string; readonly problem: Error } | undefined {
+  /**
+   * Names a variable whose value has no stored form. Only the sections of instances test that, because it costs the
+   * value's size.
+   * @param known These values are skipped.
+   */
+  variableWithoutEncoding(
+    top: Frame,
+    known: readonly Value[] = [],
+  ): { readonly label: string; readonly problem: Error } | undefined {
     for (const { routine, frame } of this.routines.stackOf(top, DONE)) {
       const isMain = routine === this.routines.main;
       for (const name of isMain ? this.variableNames : routine.variables) {
+        const value = valuesIn(frame)[routine.fieldOf(name)] as Value;
         try {
-          encodeValue(valuesIn(frame)[routine.fieldOf(name)] as Value);
+          if (typeof value === 'object' && !known.includes(value)) encodeValue(enclosed(value));
         } catch (cause) {
           const message = `the variable ${name} cannot be stored: ${reasonOf(cause)}. Give it a finite value, or make it a definition.`;
           const label =
@@ -159,6 +193,12 @@ export class StateKeeper {
       }
     }
     return undefined;
+  }
+
+  /** Throws if an instance could not store the frames that end in `top`. */
+  requireStorable(top: Frame): void {
+    const found = this.instance && this.variableWithoutEncoding(top, this.lastValues);
+    if (found !== undefined) throw found.problem;
   }
 
   private restored(
@@ -199,6 +239,11 @@ export class StateKeeper {
   private labelName(label: number): string {
     return shortName(this.sections[label]?.name ?? 'Done');
   }
+}
+
+/** Nests a value as deeply as a procedure's variable lies in the stored state, since the encoding limits the depth. */
+function enclosed(value: Value, levels = 4): Value {
+  return levels === 0 ? value : enclosed(makeTupleFrom([value]), levels - 1);
 }
 
 /** The stored form of the procedures on a stack. */

@@ -1,6 +1,14 @@
 /** Decides whether a stored state fits the spec, and lets the host repair one that does not. */
 import type { Schema } from '../../schema/index.ts';
-import { defaultInitValue, fromValue, sameValue, toTlaString, toValue } from '../../tla/index.ts';
+import {
+  asString,
+  defaultInitValue,
+  fieldOf,
+  fromValue,
+  sameValue,
+  toTlaString,
+  toValue,
+} from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 import type { Routine, Routines } from '../activations.ts';
 import type { MPCalJumpTable } from '../archetype.ts';
@@ -28,6 +36,8 @@ export interface Resumer {
   /** The types of variables, under names such as `ABroker.jobs`. */
   readonly schemas: Readonly<Record<string, Schema<unknown>>>;
   readonly tasks: Tasks;
+  /** Its value parameters are all stored, and an older program may meet its state during a rolling upgrade. */
+  readonly isInstance: boolean;
 }
 
 /** Marks a variable that a tail call has left behind, and that a `ref` parameter still points to. */
@@ -44,6 +54,12 @@ export function fittingState(
   if (differences.length === 0) return { state, isMigrated: false };
   const { name } = resumer.routines.main;
   const untouched = 'Nothing was changed.';
+  if (resumer.isInstance && state.version > resumer.version)
+    throw new StoredStateError(
+      `${name} cannot resume from its stored state:`,
+      differences,
+      `${untouched} Run the newer program, or give this one a higher version and migrate.`,
+    );
   if (migrate === undefined) {
     const remedy = `${untouched} Convert it with the option migrate, or run the program that stored it.`;
     throw new StoredStateError(`${name} cannot resume from its stored state:`, differences, remedy);
@@ -51,7 +67,10 @@ export function fittingState(
   let migrated: StoredState<Value>;
   try {
     // The version is ours to set: a state that `migrate` has returned is of the present version.
-    const result = { ...migrate(plainStateOf(stored, resumer), differences), version: resumer.version };
+    const result = {
+      ...migrate(plainStateOf(stored, resumer.schemas), differences),
+      version: resumer.version,
+    };
     migrated = storedStateOf(toValue(result as unknown as Plain, 'its result'), (value) => value);
   } catch (cause) {
     const remedy = `migrate failed: ${reasonOf(cause)}\n${untouched}`;
@@ -69,8 +88,9 @@ export function fittingState(
 }
 
 /** A variable has the form of its type if it fits. For example, an empty function is then `{}` and not `[]`. */
-function plainStateOf(stored: Value, { routines, schemas }: Resumer): StoredState {
-  return storedStateOf(stored, (value, variable, owner = routines.main.name) => {
+export function plainStateOf(stored: Value, schemas: Resumer['schemas']): StoredState {
+  const archetype = asString(fieldOf(stored, 'archetype'));
+  return storedStateOf(stored, (value, variable, owner = archetype) => {
     const schema = schemas[`${owner}.${variable}`];
     return schema?.accepts(value) === true ? (schema.fromValue(value) as Plain) : fromValue(value);
   });
@@ -85,7 +105,7 @@ function differencesOf(state: StoredState<Value>, resumer: Resumer): string[] {
     differences.push(`it was stored by process ${toTlaString(state.self)}, but self is ${toTlaString(self)}`);
   if (state.version !== version)
     differences.push(`it has version ${state.version}, but the program has version ${version}`);
-  differences.push(...differencesIn(main, state, main.valueParameters, resumer));
+  differences.push(...differencesIn(main, state, resumer.isInstance ? [] : main.valueParameters, resumer));
   for (const call of state.calls) {
     const routine = procedures.find(({ name }) => name === call.procedure);
     if (routine === undefined)

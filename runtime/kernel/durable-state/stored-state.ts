@@ -1,5 +1,5 @@
 /** The state of a durable archetype as it is stored: by the spec's names, so that it outlives changes to the spec. */
-import { asFunction, asInteger, asString, asTuple, fieldOf } from '../../tla/index.ts';
+import { asFunction, asInteger, asString, asTuple, fieldOf, isRecord } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
 
 /** A call of a procedure that has not returned. */
@@ -56,6 +56,12 @@ export function storedStateOf<Data>(
     calls: [...asTuple(fieldOf(stored, 'calls'))].map(callOf),
     tasks: [...asTuple(fieldOf(stored, 'tasks'))].map((name) => asString(name)),
   };
+}
+
+/** The recorded event that has stored the state of an instance. Undefined if that program did not record. */
+export function stampOf(stored: Value): string | undefined {
+  const stamp = isRecord(stored) ? stored.get('stamp') : undefined;
+  return typeof stamp === 'string' ? stamp : undefined;
 }
 
 function objectOf<Data>(record: Value, convert: (value: Value, name: string) => Data): Record<string, Data> {

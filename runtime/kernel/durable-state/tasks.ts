@@ -94,7 +94,7 @@ export class Tasks {
 }
 
 /** True for a map of resources. A variable has indices too, but no inner resources. */
-function hasElements({ index, innerResources }: Resource): boolean {
+export function hasElements({ index, innerResources }: Resource): boolean {
   return index !== Resource.prototype.index && innerResources !== Resource.prototype.innerResources;
 }
 

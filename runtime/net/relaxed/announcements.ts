@@ -20,6 +20,8 @@ export class Announcements {
   private readonly mailboxes: () => Iterable<Value>;
   /** The subscribed peers, each with the last channel number used. */
   private readonly audience = new Map<Duplex, number>();
+  /** The suspended peers, each with the mailboxes that it knows. */
+  private readonly suspended = new WeakMap<Duplex, readonly Value[]>();
 
   constructor(mailboxes: () => Iterable<Value>) {
     this.mailboxes = mailboxes;
@@ -28,11 +30,25 @@ export class Announcements {
   /** Announces all mailboxes on a connection, and subscribes it to changes. */
   begin(duplex: Duplex): void {
     this.audience.set(duplex, introductionChannel);
-    const all = [...this.mailboxes()].slice(-routeLimit);
-    if (all.length > 0) this.tell(duplex, all, true);
+    this.tell(duplex, this.current(), true);
   }
 
-  /** Call when the connection ends or the peer does not support announcements. */
+  /** Call when the peer seems not to support announcements. It would count each as a channel. */
+  suspend(duplex: Duplex): void {
+    this.end(duplex);
+    this.suspended.set(duplex, this.current());
+  }
+
+  /** Brings a suspended peer up to date, once it has turned out to be merely slow. */
+  resume(duplex: Duplex): void {
+    const known = this.suspended.get(duplex);
+    if (known === undefined) return;
+    this.suspended.delete(duplex);
+    this.tell(duplex, known, false);
+    this.begin(duplex);
+  }
+
+  /** Call when the connection ends. */
   end(duplex: Duplex): void {
     this.audience.delete(duplex);
   }
@@ -41,7 +57,12 @@ export class Announcements {
     for (const duplex of this.audience.keys()) this.tell(duplex, [mailbox], isOpen);
   }
 
+  private current(): readonly Value[] {
+    return [...this.mailboxes()].slice(-routeLimit);
+  }
+
   private tell(duplex: Duplex, mailboxes: readonly Value[], isOpen: boolean): void {
+    if (mailboxes.length === 0) return;
     const { wire } = duplex;
     const { frame } = wire;
     let channel = this.audience.get(duplex) ?? introductionChannel;

@@ -19,7 +19,7 @@ import type { NetTimer } from '../transport.ts';
 
 /**
  * A peer introduces itself right after its preamble. If it has not after this time or four round trips, whichever is
- * longer, it never will.
+ * longer, we take it for an older version until it does.
  */
 const introductionMilliseconds = 200;
 
@@ -81,7 +81,7 @@ export class RelaxedSession implements Half {
   }
 
   private noteReleased(): void {
-    this.context.announcements.end(this.duplex);
+    this.context.announcements.suspend(this.duplex);
     this.context.introduced(this.duplex, undefined);
     this.duplex.isAnonymous = true;
     this.context.peers.announceChange();
@@ -131,7 +131,8 @@ export class RelaxedSession implements Half {
     this.duplex.isAnonymous = false;
     this.introductionTimer?.cancel();
     this.duplex.isUrgent = read.isUrgent;
-    if (!this.duplex.isDialled) this.introduce();
+    if (this.duplex.isDialled) this.context.announcements.resume(this.duplex);
+    else this.introduce();
     this.context.introduced(this.duplex, read.introduction);
     return undefined;
   }

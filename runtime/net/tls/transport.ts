@@ -1,8 +1,7 @@
-import type { Server as HttpsServer } from 'node:https';
 import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 import { connect, createServer, TLSSocket } from 'node:tls';
-import type { TlsOptions as ServerOptions } from 'node:tls';
+import type { Server as TlsServer, TlsOptions as ServerOptions } from 'node:tls';
 import { formatAddress } from '../address.ts';
 import type { Address } from '../address.ts';
 import { NetworkError } from '../errors.ts';
@@ -183,7 +182,7 @@ export class TlsTransport implements Transport {
    * Gives an HTTPS server this transport's mode and limits, and each new certificate. Requests are not checked until you
    * call `identify`. A caller without a valid certificate stays under the limits until that has accepted its token.
    */
-  secure(server: HttpsServer): HttpsServer {
+  secure<Server extends TlsServer & { closeAllConnections(): void }>(server: Server): Server {
     const [handshake] = server.listeners('connection');
     const door = this.newDoor(usualAdmission, {
       server,

@@ -1,3 +1,4 @@
+import { onAbort } from '../../abort.ts';
 import { Deque } from '../../deque.ts';
 import type { Environment } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
@@ -29,7 +30,7 @@ interface Call<Reply> {
   readonly message: Value;
   readonly resolve: (reply: Reply) => void;
   readonly reject: (reason: unknown) => void;
-  readonly signal: AbortSignal | undefined;
+  stopListening: (() => void) | undefined;
   isAnswered: boolean;
   isSettled: boolean;
 }
@@ -51,8 +52,8 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   declare readonly '~index'?: ['an endpoint has no index: wrap it in newHashMap'];
   override readonly readsFromHost = true;
   readonly capacity: number;
-  private readonly requests: Schema<Request>;
-  private readonly replies: Schema<Reply>;
+  readonly requests: Schema<Request>;
+  readonly replies: Schema<Reply>;
   /** Ids start at random, because a spec may keep one across a restart, and must not answer a new caller with it. */
   private readonly idOffset: number;
   private lastNumber = 0;
@@ -61,11 +62,10 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   private readonly unread = new Deque<Call<Reply>>();
   /** The calls that an earlier section has read. Most are answered in the section that reads them, and never get here. */
   private readonly unanswered = new Map<number, Call<Reply>>();
-  /** One listener serves all calls with the same signal. Node warns about a signal with more than ten. */
-  private readonly signals = new Map<AbortSignal, Set<Call<Reply>>>();
   private taken = 0;
   private answers: Answer<Reply>[] = [];
-  private closure: ResourceError | undefined = undefined;
+  /** Gives the error of a closed endpoint. It is made on demand, since each instance that leaves memory closes one. */
+  private closure: (() => ResourceError) | undefined = undefined;
   private suspension: ResourceError | undefined = undefined;
 
   constructor(requests: Schema<Request>, replies: Schema<Reply>, options: EndpointOptions) {
@@ -90,7 +90,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     return new Promise((resolve, reject) => {
       const signal = options?.signal;
       signal?.throwIfAborted();
-      const refusal = this.closure ?? this.suspension;
+      const refusal = this.closure?.() ?? this.suspension;
       if (refusal !== undefined) throw refusal;
       const value = this.requests.toValue(request, 'the request');
       if (this.unsettled >= this.capacity || this.unread.length >= 2 * this.capacity) {
@@ -99,10 +99,18 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
       }
       const number = (this.lastNumber += 1);
       const message = callRecord([this.idOffset + number, value]);
-      const call = { number, message, resolve, reject, signal, isAnswered: false, isSettled: false };
+      const call: Call<Reply> = {
+        number,
+        message,
+        resolve,
+        reject,
+        stopListening: undefined,
+        isAnswered: false,
+        isSettled: false,
+      };
       this.unsettled += 1;
       this.unread.push(call);
-      if (signal !== undefined) this.listen(signal, call);
+      if (signal !== undefined) call.stopListening = onAbort(signal, () => this.giveUp(call, signal.reason));
       this.wake();
     });
   }
@@ -137,7 +145,8 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   /** Rejects the calls without an answer, and names `cause` as the reason. Answers that wait for the disk still arrive. */
   override close(cause?: unknown): Promise<void> {
     const message = `the endpoint has closed${cause === undefined ? '' : `, because ${reasonOf(cause)}`}`;
-    this.rejectCalls((this.closure ??= new ResourceError('RESOURCE_CLOSED', message, { cause })));
+    this.closure ??= () => new ResourceError('RESOURCE_CLOSED', message, { cause });
+    if (this.unsettled > 0) this.rejectCalls(this.closure());
     this.wake();
     return Promise.resolve();
   }
@@ -153,8 +162,18 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     this.suspension = undefined;
   }
 
+  /** Node only: rejects the calls without an answer. Those that no section has read get `unread`. */
+  rejectCalls(error: Error, unread = error): void {
+    for (const call of this.unanswered.values()) if (this.settle(call)) call.reject(error);
+    this.unanswered.clear();
+    for (let position = 0; position < this.unread.length; position += 1) {
+      const call = this.unread.at(position) as Call<Reply>;
+      if (this.settle(call)) call.reject(unread);
+    }
+  }
+
   protected override readValue(): Value | undefined {
-    if (this.closure !== undefined) throw this.closure;
+    if (this.closure !== undefined) throw this.closure();
     for (let call = this.unread.at(this.taken); call !== undefined; call = this.unread.at(this.taken)) {
       this.taken += 1;
       if (!call.isSettled) return call.message;
@@ -163,7 +182,7 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
   }
 
   protected override writeValue(answer: Value): boolean {
-    if (this.closure !== undefined) throw this.closure;
+    if (this.closure !== undefined) throw this.closure();
     const id = isRecord(answer) && answer.size === 2 ? answer.get('id') : undefined;
     const value = isRecord(answer) ? answer.get('reply') : undefined;
     if (typeof id !== 'number' || value === undefined) {
@@ -184,49 +203,22 @@ export class Endpoint<Request = Plain, Reply = Plain> extends Resource {
     return true;
   }
 
-  private rejectCalls(error: Error): void {
-    const unread = Array.from(
-      { length: this.unread.length },
-      (_, position) => this.unread.at(position) as Call<Reply>,
-    );
-    for (const call of [...this.unanswered.values(), ...unread]) if (this.settle(call)) call.reject(error);
-    this.unanswered.clear();
-  }
-
   /** Returns false if the call has been settled before. */
   private settle(call: Call<Reply>): boolean {
     if (call.isSettled) return false;
     call.isSettled = true;
     this.unsettled -= 1;
-    const { signal } = call;
-    const sharing = signal && this.signals.get(signal);
-    sharing?.delete(call);
-    if (signal !== undefined && sharing?.size === 0) {
-      this.signals.delete(signal);
-      signal.removeEventListener('abort', this.onAbort);
-    }
+    call.stopListening?.();
     return true;
   }
 
-  private listen(signal: AbortSignal, call: Call<Reply>): void {
-    const sharing = this.signals.get(signal);
-    if (sharing !== undefined) sharing.add(call);
-    else {
-      this.signals.set(signal, new Set([call]));
-      signal.addEventListener('abort', this.onAbort);
-    }
-  }
-
-  private readonly onAbort = (event: Event): void => {
-    const signal = event.target as AbortSignal;
-    for (const call of this.signals.get(signal) ?? []) {
-      this.unanswered.delete(call.number);
-      this.settle(call);
-      call.reject(signal.reason);
-    }
+  private giveUp(call: Call<Reply>, reason: unknown): void {
+    this.unanswered.delete(call.number);
+    this.settle(call);
+    call.reject(reason);
     // The positions in the queue must stay while a section holds it.
     while (this.taken === 0 && this.unread.at(0)?.isSettled === true) this.unread.shift();
-  };
+  }
 }
 
 /** Creates an endpoint. The schemas come from the compiled spec. Without them it takes any plain data. */

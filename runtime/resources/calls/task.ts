@@ -1,15 +1,17 @@
 import { Interruptible } from '../../kernel/durable-state/tasks.ts';
-import type { Environment } from '../../kernel/environment.ts';
+import type { Environment, Timer } from '../../kernel/environment.ts';
 import { reasonOf, reasonWithCauses } from '../../kernel/errors.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
-import type { CommitScope, Outlet } from '../../kernel/resource.ts';
+import type { Attempt, CommitScope, Outlet, Waiter } from '../../kernel/resource.ts';
+import { unknownFault } from '../../option-faults.ts';
 import { anyValue } from '../../schema/index.ts';
 import type { Schema } from '../../schema/index.ts';
+import { setLongTimer } from '../../timers.ts';
 import { recordMaker } from '../../tla/index.ts';
 import type { Plain, Value } from '../../tla/index.ts';
-import { closedError, ResourceError } from '../errors.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
 
-/** The host's side of a task. `signal` aborts when the task closes. */
+/** The host's side of a task. `signal` aborts when the call times out or the task closes. */
 export type TaskFunction<Input, Output> = (input: Input, signal: AbortSignal) => Output | PromiseLike<Output>;
 
 export interface TaskOptions<Input, Output> {
@@ -17,10 +19,33 @@ export interface TaskOptions<Input, Output> {
   readonly input?: Schema<Input>;
   /** The type of the function's results. Default: any plain data, with TRUE for `undefined`. */
   readonly output?: Schema<Output>;
-  /** Receives the warning about a result of the wrong type. Default: Node's. */
+  /** After this time, a call's signal aborts, and its result is `Failed("timeout")`. Default: no limit. */
+  readonly timeoutMilliseconds?: number | undefined;
+  /** Supplies the time, and receives warnings. Default: Node's. */
   readonly environment?: Environment;
 }
 
+export type AnyTask = Pick<Task, 'stage' | 'wake'>;
+
+/** Decides on the calls of a context that is about to stop. */
+export interface Grace {
+  /** False blocks the section that would start a call. */
+  admits(task: AnyTask): boolean;
+  /** Called when a call has ended or was taken, and when the context has parked on a task. */
+  review(): void;
+}
+
+/** By context. */
+export const graces = new WeakMap<object, Grace>();
+
+/** One run of the function. */
+interface Call {
+  readonly controller: AbortController;
+  timer: Timer | undefined;
+  onEnd: (() => void)[] | undefined;
+}
+
+const optionNames = ['input', 'output', 'timeoutMilliseconds', 'environment'];
 const successRecord = recordMaker(['ok', 'value']);
 const failureRecord = recordMaker(['ok', 'error']);
 
@@ -34,32 +59,50 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   declare readonly '~write'?: (input: Input) => void;
   declare readonly '~index'?: ['a task has no index: wrap it in newHashMap'];
   override readonly readsFromHost = true;
+  /** Node only: the context that wrote last. */
+  caller: Attempt | undefined = undefined;
   private readonly work: TaskFunction<Input, Output>;
   private readonly inputs: Schema<Input>;
   private readonly outputs: Schema<Output> | undefined;
   private readonly environment: Environment;
+  private readonly timeoutMilliseconds: number;
   private isBusy = false;
   private result: Value | undefined = undefined;
-  /** Set while the function runs. */
-  private running: { readonly controller: AbortController; readonly ended: Promise<void> } | undefined =
-    undefined;
+  /** Set until the function ends or is given up. */
+  private running: Call | undefined = undefined;
   private isTaken = false;
   private written: { readonly input: Input } | undefined = undefined;
   private closed = false;
   /** An archetype that ends does not abandon its last call. */
   private readonly outlet: Outlet = {
     onFailure: () => () => undefined,
-    whenIdle: () => this.running?.ended ?? Promise.resolve(),
+    whenIdle: () =>
+      new Promise((resolve) => {
+        if (this.running === undefined) resolve();
+        else (this.running.onEnd ??= []).push(resolve);
+      }),
   };
 
-  constructor(work: TaskFunction<Input, Output>, { input, output, environment }: TaskOptions<Input, Output>) {
+  constructor(work: TaskFunction<Input, Output>, options: TaskOptions<Input, Output>) {
     super();
     if (typeof work !== 'function')
       throw new ResourceError('RESOURCE_BAD_OPTION', 'the first argument of a task must be a function');
+    const { input, output, timeoutMilliseconds = Infinity, environment = nodeEnvironment() } = options;
+    requireNumber('timeoutMilliseconds of a task', timeoutMilliseconds, 1, false);
+    const fault = unknownFault(options, optionNames);
+    if (fault !== undefined)
+      environment.warn?.(new ResourceError('RESOURCE_BAD_OPTION', `a task ignores an option: ${fault}`));
     this.work = work;
     this.inputs = input ?? (anyValue as Schema<Input>);
     this.outputs = output;
-    this.environment = environment ?? nodeEnvironment();
+    this.timeoutMilliseconds = timeoutMilliseconds;
+    this.environment = environment;
+  }
+
+  /** Node only: the progress of the last call. One that waits for its commit or for the disk counts as running. */
+  get stage(): 'idle' | 'running' | 'ended' {
+    if (this.closed || (!this.isBusy && this.written === undefined)) return 'idle';
+    return this.result === undefined ? 'running' : 'ended';
   }
 
   override get isUnderWay(): boolean {
@@ -77,10 +120,13 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     this.abort();
     if (isTaken) this.result = undefined;
     if (isTaken || written !== undefined) this.isBusy = written !== undefined;
-    if (isTaken) this.wake();
+    if (isTaken) this.announce();
     if (written === undefined) return;
     scope.follow?.(this.outlet);
-    scope.release(() => this.start(written.input));
+    scope.release(
+      () => this.start(written.input),
+      () => this.end(failureRecord([false, 'interrupted'])),
+    );
   }
 
   override abort(): void {
@@ -91,9 +137,15 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
   /** Aborts the signal of a running call, and does not wait for the function. */
   override close(): Promise<void> {
     this.closed = true;
-    this.running?.controller.abort(closedError('task'));
-    this.wake();
+    const { running } = this;
+    this.end(undefined);
+    running?.controller.abort(closedError('task'));
     return Promise.resolve();
+  }
+
+  override park(waiter: Waiter): void {
+    super.park(waiter);
+    graces.get(waiter)?.review();
   }
 
   protected override readValue(): Value | undefined {
@@ -104,10 +156,12 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
     return this.result;
   }
 
-  protected override writeValue(value: Value): boolean {
+  protected override writeValue(value: Value, attempt: Attempt): boolean {
     if (this.closed) throw closedError('task');
     if (this.written !== undefined) throw needsLabel('starts a task twice');
     if (this.isBusy && !this.isTaken) return false;
+    if (graces.get(attempt)?.admits(this) === false) return false;
+    this.caller = attempt;
     try {
       this.written = { input: this.inputs.fromValue(value, 'the input of a task') };
     } catch (cause) {
@@ -118,29 +172,58 @@ export class Task<Input = Plain, Output = Plain> extends Interruptible {
 
   private start(input: Input): void {
     if (this.closed) return;
-    const controller = new AbortController();
-    const ended = new Promise<void>((resolve) => {
-      controller.signal.addEventListener('abort', () => resolve());
-      void this.resultOf(input, controller.signal).then((result) => {
-        this.running = undefined;
-        this.result = result;
-        this.wake();
-        resolve();
-      });
-    });
-    this.running = { controller, ended };
+    const call: Call = { controller: new AbortController(), timer: undefined, onEnd: undefined };
+    this.running = call;
+    if (this.timeoutMilliseconds !== Infinity)
+      call.timer = setLongTimer(this.environment.clock, this.timeoutMilliseconds, () => this.timeOut(call));
+    void this.perform(call, input);
   }
 
-  private async resultOf(input: Input, signal: AbortSignal): Promise<Value> {
+  private async perform(call: Call, input: Input): Promise<void> {
     // The host's code must not run inside a commit.
     await Promise.resolve();
-    let output: Output;
+    if (this.running !== call) return;
+    let outcome: () => Value;
     try {
-      signal.throwIfAborted();
-      output = await this.work(input, signal);
+      const { signal } = call.controller;
+      const faults = this.environment.simulation?.tasks;
+      const simulated = faults && {
+        signal,
+        hasTimeLimit: call.timer !== undefined,
+        perform: (own: AbortSignal) => this.work(input, own),
+      };
+      const output = await ((simulated && faults.beforeCall(simulated)) ?? this.work(input, signal));
+      const lost = simulated && faults.afterCall(simulated);
+      if (lost !== undefined) await lost;
+      outcome = () => this.resultOf(output);
     } catch (error) {
-      return failureRecord([false, reasonWithCauses(error)]);
+      outcome = () => failureRecord([false, reasonWithCauses(error)]);
     }
+    // The task may have given up this call, and started another.
+    if (this.running === call) this.end(outcome());
+  }
+
+  private timeOut({ controller }: Call): void {
+    this.end(failureRecord([false, 'timeout']));
+    const message = `the call of a task has not ended within ${this.timeoutMilliseconds} ms`;
+    controller.abort(new ResourceError('TASK_TIMED_OUT', message));
+  }
+
+  private end(result: Value | undefined): void {
+    const call = this.running;
+    this.running = undefined;
+    this.result = result;
+    call?.timer?.cancel();
+    if (call?.onEnd !== undefined) for (const listener of call.onEnd) listener();
+    this.announce();
+  }
+
+  private announce(): void {
+    this.wake();
+    if (this.caller !== undefined) graces.get(this.caller)?.review();
+  }
+
+  private resultOf(output: Output): Value {
     try {
       const place = 'the result of a task';
       const value =

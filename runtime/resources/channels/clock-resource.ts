@@ -1,25 +1,39 @@
-import type { Clock, Environment } from '../../kernel/environment.ts';
+import { Agenda } from '../../agenda.ts';
+import type { Clock, Environment, Timer } from '../../kernel/environment.ts';
 import { nodeEnvironment } from '../../kernel/node-environment.ts';
 import { Resource } from '../../kernel/resource.ts';
-import { closedError, requireNumber } from '../errors.ts';
+import type { Attempt, Waiter } from '../../kernel/resource.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
 import { Alarm } from './alarm.ts';
 
 export interface ClockOptions {
-  /** The interval at which a blocked section reads the clock again. Default: 20. */
+  /** The interval at which a blocked section reads the clock again, if its deadline is unknown. Default: 20. */
   readonly tickMilliseconds?: number;
   /** Default: Node's. */
   readonly environment?: Environment;
 }
 
-/** The Unix time in milliseconds. It is constant within a section, and never goes back while the process lives. */
+/** Timers know nothing of the time of day, and stand still while the machine is suspended. So a long alarm looks this often. */
+const lookMilliseconds = 1000;
+
+/** The clock ignores corrections up to this size, so that it does not go back. A larger lead would delay later deadlines. */
+const longestLeadMilliseconds = 120_000;
+
+/** The Unix time in milliseconds. It is constant within a section. */
 export class ClockResource extends Resource {
   declare readonly '~read'?: () => number;
   declare readonly '~write'?: ['the spec writes this parameter, but a clock cannot be written'];
   declare readonly '~index'?: ['a clock has no index'];
+  readonly tickMilliseconds: number;
+  private readonly environment: Environment;
   private readonly clock: Clock;
-  private readonly tickMilliseconds: number;
+  private readonly tick: Alarm;
+  /** Rings for the first entry of the agenda. */
   private readonly alarm: Alarm;
-  /** The largest lead that the time of day has had over the monotonic clock. Setting the time back then stops nothing. */
+  private readonly agenda = new Agenda(() => this.alarm.disarm());
+  /** The parked sections whose deadline is known. The base class has those that poll. */
+  private readonly sleepers = new Map<Waiter, Timer & { readonly dueMilliseconds: number }>();
+  /** The largest lead that the time of day has had over the monotonic clock, since it was last set far back. */
   private offsetMilliseconds = -Infinity;
   private reading: number | undefined = undefined;
   private closed = false;
@@ -27,9 +41,64 @@ export class ClockResource extends Resource {
   constructor({ tickMilliseconds = 20, environment = nodeEnvironment() }: ClockOptions) {
     super();
     requireNumber('the tick of a clock', tickMilliseconds, 1, false);
+    this.environment = environment;
     this.clock = environment.clock;
     this.tickMilliseconds = tickMilliseconds;
-    this.alarm = new Alarm(this.clock, () => this.wake());
+    this.tick = new Alarm(this.clock, () => this.wake());
+    this.alarm = new Alarm(this.clock, () => this.ring());
+    environment.simulation?.onClockJump(() => this.ring());
+  }
+
+  /** Node only: the Unix time that a section would read now. */
+  now(): number {
+    // In this order, a pause between the two readings cannot enlarge the offset.
+    const timeOfDay = this.clock.unixMilliseconds?.();
+    const monotonic = this.clock.nowMilliseconds();
+    const offset = (timeOfDay ?? monotonic) - monotonic;
+    const lead = this.offsetMilliseconds - offset;
+    if (lead < 0) this.offsetMilliseconds = offset;
+    else if (lead > longestLeadMilliseconds) this.goBack(lead);
+    return Math.floor(monotonic + this.offsetMilliseconds);
+  }
+
+  /** Node only: calls `action` once, when `now()` has reached the time. It is never called at once, nor after `close`. */
+  at(unixMilliseconds: number, action: () => void): Timer & { readonly dueMilliseconds: number } {
+    const dueMilliseconds = this.closed ? Infinity : unixMilliseconds;
+    const wait = this.environment.simulation?.expectWait(dueMilliseconds - this.now());
+    // Released programs rely on a parked reader of the clock to keep the process alive, even if no time can wake it.
+    const latest = this.mayJumpUnseen && !this.closed ? Number.MAX_VALUE : Infinity;
+    const entry = this.agenda.add(Math.min(dueMilliseconds, latest), action);
+    if (entry === this.agenda.first) this.setAlarm();
+    if (wait === undefined && dueMilliseconds < Infinity) return entry;
+    const cancel = (): void => {
+      entry.cancel();
+      wait?.cancel();
+    };
+    return { dueMilliseconds, cancel };
+  }
+
+  /**
+   * Node only: the earliest reading at which the section of a parked context could unblock. It is `Infinity` if no time
+   * can unblock it, and undefined if it polls.
+   */
+  override deadlineOf(waiter: Waiter): number | undefined {
+    return this.sleepers.get(waiter)?.dueMilliseconds;
+  }
+
+  override park(waiter: Waiter): void {
+    // While another section's commit has locked the clock, reads block.
+    const deadline = this.owner === undefined ? waiter.forecast?.deadlineOn(this) : undefined;
+    if (deadline === undefined) super.park(waiter);
+    else
+      this.sleepers.set(
+        waiter,
+        this.at(deadline, () => waiter.wake()),
+      );
+  }
+
+  override unpark(waiter: Waiter): void {
+    this.sleepers.get(waiter)?.cancel();
+    if (!this.sleepers.delete(waiter)) super.unpark(waiter);
   }
 
   override commit(): void {
@@ -42,23 +111,61 @@ export class ClockResource extends Resource {
 
   override close(): Promise<void> {
     this.closed = true;
-    this.alarm.disarm();
-    this.wake();
+    this.tick.disarm();
+    while (this.agenda.first !== undefined) this.agenda.first.cancel();
+    this.wakeAll();
     return Promise.resolve();
   }
 
-  protected override readValue(): number {
+  protected override readValue(attempt: Attempt): number {
     if (this.closed) throw closedError('clock');
-    if (this.reading !== undefined) return this.reading;
-    // In this order, a pause between the two readings cannot enlarge the offset.
-    const timeOfDay = this.clock.unixMilliseconds?.();
-    const monotonic = this.clock.nowMilliseconds();
-    this.offsetMilliseconds = Math.max(this.offsetMilliseconds, (timeOfDay ?? monotonic) - monotonic);
-    return (this.reading = Math.floor(monotonic + this.offsetMilliseconds));
+    return attempt.forecast?.readingOf(this) ?? (this.reading ??= this.now());
   }
 
   protected override onParked(): void {
-    this.alarm.arm(this.clock.nowMilliseconds() + this.tickMilliseconds);
+    this.tick.arm(this.clock.nowMilliseconds() + this.tickMilliseconds);
+  }
+
+  /** Looks again first, in the other order, because a pause between the two readings in `now` also looks like a lead. */
+  private goBack(leadMilliseconds: number): void {
+    const monotonic = this.clock.nowMilliseconds();
+    const offset = (this.clock.unixMilliseconds?.() ?? monotonic) - monotonic;
+    if (this.offsetMilliseconds - offset <= longestLeadMilliseconds) return;
+    this.offsetMilliseconds -= leadMilliseconds;
+    const message = `the system's time was set back by ${Math.round(leadMilliseconds / 1000)} s, and the clock follows it. Deadlines that were computed from the wrong time stay as they are.`;
+    this.environment.warn?.(new ResourceError('CLOCK_SET_BACK', message));
+    // Their deadlines assume that the time only grows.
+    this.wakeAll();
+  }
+
+  private get mayJumpUnseen(): boolean {
+    return this.clock.unixMilliseconds !== undefined && this.environment.simulation === undefined;
+  }
+
+  private wakeAll(): void {
+    for (const waiter of [...this.sleepers.keys()]) waiter.wake();
+    this.wake();
+  }
+
+  private setAlarm(): void {
+    const now = this.now();
+    const { first } = this.agenda;
+    if (first === undefined) return;
+    const longest = this.mayJumpUnseen ? lookMilliseconds : Infinity;
+    const delay = Math.min(Math.ceil(first.dueMilliseconds) - now, longest);
+    this.alarm.arm(this.clock.nowMilliseconds() + delay);
+  }
+
+  private ring(): void {
+    const now = this.now();
+    try {
+      for (let due = this.agenda.first; due && due.dueMilliseconds <= now; due = this.agenda.first) {
+        due.cancel();
+        due.action();
+      }
+    } finally {
+      this.setAlarm();
+    }
   }
 }
 

@@ -4,7 +4,12 @@ import type { Attempt, CommitScope } from '../../kernel/resource.ts';
 import type { Environment } from '../../kernel/environment.ts';
 import type { Value } from '../../tla/index.ts';
 import { Alarm } from './alarm.ts';
-import { closedError, requireNumber } from '../errors.ts';
+import { closedError, requireNumber, ResourceError } from '../errors.ts';
+
+/** A shorter timer loses little at a restart. */
+const shortestWarnedMilliseconds = 1000;
+/** The durable archetypes whose timers have caused a warning. */
+const warned = new WeakMap<Environment, Set<string>>();
 
 /**
  * A randomised timer. Each reset draws a delay from [timeout, timeout + offset). A read
@@ -42,6 +47,16 @@ export class TimerResource extends Resource {
     this.reset(environment.clock.nowMilliseconds());
   }
 
+  override onStarting({ durableArchetype }: CommitScope): void {
+    const { environment, timeoutMilliseconds } = this;
+    const names = warned.get(environment) ?? new Set();
+    if (durableArchetype === undefined || names.has(durableArchetype)) return;
+    if (timeoutMilliseconds < shortestWarnedMilliseconds) return;
+    warned.set(environment, names.add(durableArchetype));
+    const message = `${durableArchetype} is durable, but its timer of ${timeoutMilliseconds} ms starts again with the process, so frequent restarts keep it from expiring. Keep a deadline in a variable, and await node.clock.`;
+    environment.warn?.(new ResourceError('TIMER_NOT_DURABLE', message));
+  }
+
   override commit(_scope: CommitScope): void {
     const restarts = this.resetWritten || (this.reading === true && this.restartsOnRead);
     this.reading = undefined;
@@ -53,7 +68,7 @@ export class TimerResource extends Resource {
     this.reset(now);
     if (!this.hasParked) return;
     if (wasDue) this.wake();
-    else this.alarm.arm(this.dueMilliseconds);
+    else this.arm();
   }
 
   override abort(): void {
@@ -105,7 +120,13 @@ export class TimerResource extends Resource {
   private ring(): void {
     if (this.closed || !this.hasParked) return;
     if (this.isDue()) this.wake();
-    else this.alarm.arm(this.dueMilliseconds);
+    else this.arm();
+  }
+
+  private arm(): void {
+    const { clock, simulation } = this.environment;
+    simulation?.expectWait(this.dueMilliseconds - clock.nowMilliseconds());
+    this.alarm.arm(this.dueMilliseconds);
   }
 
   private isDue(): boolean {

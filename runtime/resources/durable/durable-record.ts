@@ -45,12 +45,26 @@ export function escapedName(name: string): string {
   return name.replace(/[^A-Za-z0-9_]/g, (unit) => `%${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
+export function unescapedName(escaped: string): string {
+  return escaped.replace(/%(.{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+}
+
 const formatVersion = 1;
 const headerBytes = 5;
 
 /** Encodes a record: the format version, a checksum of key and value, and the value. */
 export function sealRecord(key: string, value: Value): Uint8Array {
-  const record = encodeAfterHeader(value, headerBytes);
+  return sealed(key, encodeAfterHeader(value, headerBytes));
+}
+
+/** The same for bytes that are no value. */
+export function sealBytes(key: string, payload: Uint8Array): Uint8Array {
+  const record = Buffer.allocUnsafe(headerBytes + payload.length);
+  record.set(payload, headerBytes);
+  return sealed(key, record);
+}
+
+function sealed(key: string, record: Buffer): Uint8Array {
   record[0] = formatVersion;
   record.writeUInt32BE(checksumOf(key, record.subarray(headerBytes)), 1);
   return record;
@@ -62,6 +76,17 @@ export function openRecord(
   record: Uint8Array,
   replace: IntegerReplacer = (integer) => refuseInteger(key, integer),
 ): Value {
+  const payload = openBytes(key, record);
+  try {
+    return decodeReplacing(payload, replace);
+  } catch (error) {
+    if (!(error instanceof TlaCodecError)) throw error;
+    throw corrupt(`the record ${key} is no value: ${reasonOf(error)}`, { cause: error });
+  }
+}
+
+/** The payload of a record. Throws as `openRecord` does. */
+export function openBytes(key: string, record: Uint8Array): Uint8Array {
   if (record.length < headerBytes) throw corrupt(`the record ${key} is cut off`);
   if (record[0] !== formatVersion) {
     throw corrupt(
@@ -71,12 +96,7 @@ export function openRecord(
   const view = new DataView(record.buffer, record.byteOffset, record.byteLength);
   const payload = record.subarray(headerBytes);
   if (view.getUint32(1) !== checksumOf(key, payload)) throw corrupt(`the record ${key} has a wrong checksum`);
-  try {
-    return decodeReplacing(payload, replace);
-  } catch (error) {
-    if (!(error instanceof TlaCodecError)) throw error;
-    throw corrupt(`the record ${key} is no value: ${reasonOf(error)}`, { cause: error });
-  }
+  return payload;
 }
 
 function refuseInteger(key: string, integer: number): never {

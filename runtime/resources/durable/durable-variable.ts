@@ -28,6 +28,10 @@ export abstract class DurableVariable extends LocalSharedVariable {
     return false;
   }
 
+  override storedValue(): Value {
+    return this.committed;
+  }
+
   override get durableStorage(): Storage {
     return this.domain.storage;
   }

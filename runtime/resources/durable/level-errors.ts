@@ -1,5 +1,9 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
+import { Damage } from './leveldb/damage.ts';
 
 /** Advice for recovering from lost data. */
 const wayBack =
@@ -14,7 +18,7 @@ export function corruptDatabase(directory: string, damage: Error): ResourceError
   );
 }
 
-export function lockedDatabase(directory: string, reason: string, cause: unknown): ResourceError {
+function lockedDatabase(directory: string, reason: string, cause: unknown): ResourceError {
   return new ResourceError(
     'STORAGE_LOCKED',
     `the database in ${directory} is in use by another process (${reason}); stop that process, or choose another data directory`,
@@ -42,4 +46,28 @@ export function databaseFailure(
     `the database in ${directory} cannot be ${attempted}: ${reason}`,
     { cause: error },
   );
+}
+
+/** Reads the files. Another process's writes can look like damage, so it counts only if the files stay unchanged. */
+export async function readSteadily<T>(directory: string, read: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    const before = await stateOfFiles(directory);
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof Damage)) throw databaseFailure(directory, 'read', error);
+      await setTimeout(20);
+      if (before === (await stateOfFiles(directory))) throw corruptDatabase(directory, error);
+      if (attempt === 5) throw lockedDatabase(directory, 'its files change', error);
+    }
+  }
+}
+
+async function stateOfFiles(directory: string): Promise<string> {
+  const states: string[] = [];
+  for (const name of (await readdir(directory)).sort()) {
+    const state = await stat(join(directory, name)).catch(() => undefined);
+    states.push(`${name} ${state?.size} ${state?.mtimeMs}`);
+  }
+  return states.join('\n');
 }

@@ -16,23 +16,23 @@ type Identity = Pick<IdentifiedStorage, 'incarnation' | 'origin'>;
 /**
  * Reads a database's owner and incarnation. Initialises both in a new database, and gives a copy a new incarnation.
  * @param owner The expected owner, or undefined to accept any. A mismatch throws STORAGE_IDENTITY_MISMATCH.
+ * @param aliases Other names of that owner.
  */
 export async function identify(
   database: Database,
   directory: string,
   owner: string | undefined,
+  aliases: readonly string[] = [],
 ): Promise<Identity & { readonly location: Location }> {
   const [foundOwner, found] = (await database.getMany([ownerKey, incarnationKey])).map(textOf);
   const keys = await database.keys({ limit: 3 }).all();
   const hasData = keys.some((key) => key !== ownerKey && key !== incarnationKey);
-  const put = (key: string, text: string): Promise<void> =>
-    database.put(key, new TextEncoder().encode(text), { sync: true });
-  if (owner !== undefined && foundOwner !== owner) {
+  if (owner !== undefined && ![owner, ...aliases].some((name) => name === foundOwner)) {
     if (foundOwner !== undefined) {
       throw mismatch(directory, `belongs to "${foundOwner}", but "${owner}" was to use it`);
     }
     if (hasData) throw mismatch(directory, `does not say whose data it holds, but "${owner}" was to use it`);
-    await put(ownerKey, owner);
+    await setOwner(database, owner);
   }
   const location = new Location(directory);
   const [incarnation = '', origin, ...recorded] = found?.split('\n') ?? [];
@@ -43,8 +43,20 @@ export async function identify(
     : { incarnation: randomBytes(8).toString('hex'), origin: hasData ? inherited : 'empty' };
   const predatesStamps = recorded.length === 1;
   if (!isSame || predatesStamps)
-    await put(incarnationKey, [identity.incarnation, identity.origin, ...location.record()].join('\n'));
+    await put(
+      database,
+      incarnationKey,
+      [identity.incarnation, identity.origin, ...location.record()].join('\n'),
+    );
   return { ...identity, location };
+}
+
+export function setOwner(database: Database, owner: string): Promise<void> {
+  return put(database, ownerKey, owner);
+}
+
+function put(database: Database, key: string, text: string): Promise<void> {
+  return database.put(key, new TextEncoder().encode(text), { sync: true });
 }
 
 function textOf(bytes: Uint8Array | undefined): string | undefined {

@@ -1,7 +1,6 @@
 import { constants } from 'node:fs';
-import { access, mkdir, readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { access, mkdir } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
 import type { Level } from 'level';
 import { DirectoryGuard } from './directory-guard.ts';
 import type { StoredEntry } from './durable-record.ts';
@@ -10,18 +9,24 @@ import type { StorageOperation } from '../../kernel/environment.ts';
 import { reasonOf } from '../../kernel/errors.ts';
 import { ResourceError } from '../errors.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';
-import { corruptDatabase, databaseFailure, lockedDatabase } from './level-errors.ts';
-import { dataPrefix, identify } from './level-identity.ts';
+import { databaseFailure, readSteadily } from './level-errors.ts';
+import { dataPrefix, identify, setOwner } from './level-identity.ts';
 import type { Database } from './level-identity.ts';
-import { Damage } from './leveldb/damage.ts';
 import { inspectDatabase } from './leveldb/inspection.ts';
-import type { Inspection } from './leveldb/inspection.ts';
 import type { Location } from './leveldb/location.ts';
 import { SyncMarkWriter } from './leveldb/sync-mark.ts';
 
 const operationsPerTurn = 1_000;
 /** The library copies options that lack the encodings. */
 const synced = { sync: true, keyEncoding: 'utf8', valueEncoding: 'view' } as const;
+/** The library spreads each operation over a copy of these. That is five times as fast if it adds no field. */
+const syncedBatch = { ...synced, type: 'del', key: '', value: undefined } as const;
+
+/** Gets that share one trip to LevelDB's thread, which costs more than a lookup. */
+interface Gets {
+  readonly keys: string[];
+  readonly values: Promise<(Uint8Array | undefined)[]>;
+}
 
 export interface LevelStorageOptions {
   /**
@@ -29,6 +34,8 @@ export interface LevelStorageOptions {
    * different identity, or with data but no identity, is rejected.
    */
   readonly identity?: string;
+  /** Other identities that are accepted, because `setIdentity` may have stored them. */
+  readonly aliases?: readonly string[];
 }
 
 /** Durable storage in a LevelDB database. Every batch is atomic and synced before its promise resolves. */
@@ -45,6 +52,7 @@ export class LevelStorage implements IdentifiedStorage {
   private readonly signal = new FailureSignal<ResourceError>();
   /** Each write is chained to the last one, because LevelDB could otherwise reorder them. */
   private last: Promise<void> = Promise.resolve();
+  private wanted: Gets | undefined = undefined;
   private closing: Promise<void> | undefined = undefined;
 
   constructor(
@@ -74,10 +82,33 @@ export class LevelStorage implements IdentifiedStorage {
     return (await this.scan(prefix, false)).map(([key]) => key);
   }
 
+  page(prefix: string, after: string, limit: number): Promise<readonly StoredEntry[]> {
+    // The upper bound keeps LevelDB from stepping over the deleted entries of later prefixes.
+    const range = { ...(after < prefix ? { gte: dataPrefix + prefix } : { gt: dataPrefix + after }), limit };
+    return this.scan(prefix, true, { ...range, lt: endOf(dataPrefix + prefix) });
+  }
+
+  async get(key: string): Promise<Uint8Array | undefined> {
+    const { keys, values } = (this.wanted ??= this.readSoon());
+    const position = keys.push(dataPrefix + key) - 1;
+    try {
+      // Damage must fail only the keys that it affects.
+      return await values.then(
+        (all) => all[position],
+        () => this.database.get(dataPrefix + key),
+      );
+    } catch (error) {
+      throw databaseFailure(this.directory, 'read', error);
+    }
+  }
+
   write(batch: readonly StorageOperation[]): Promise<void> {
-    const written = this.last.then(() => this.writeNow(batch));
-    this.last = written.catch(() => undefined);
-    return written;
+    return this.enqueue(() => this.writeSynced(batch));
+  }
+
+  /** Stores another identity before any later write, so that programs which do not know it refuse the directory. */
+  setIdentity(identity: string): Promise<void> {
+    return this.enqueue(() => setOwner(this.database, identity));
   }
 
   close(): Promise<void> {
@@ -85,10 +116,19 @@ export class LevelStorage implements IdentifiedStorage {
     return this.closing;
   }
 
-  private async scan(prefix: string, values: boolean): Promise<readonly StoredEntry[]> {
+  private readSoon(): Gets {
+    const keys: string[] = [];
+    const values = new Promise((resolve) => process.nextTick(resolve)).then(() => {
+      this.wanted = undefined;
+      return this.database.getMany(keys);
+    });
+    return { keys, values };
+  }
+
+  private async scan(prefix: string, values: boolean, range?: object): Promise<readonly StoredEntry[]> {
     const wanted = dataPrefix + prefix;
     const found: StoredEntry[] = [];
-    const iterator = this.database.iterator({ gte: wanted, values });
+    const iterator = this.database.iterator({ ...(range ?? { gte: wanted }), values });
     try {
       // Without values, a chunk could reach far beyond the prefix.
       for (let size = 8; ; size = Math.min(2 * size, 1000)) {
@@ -118,11 +158,17 @@ export class LevelStorage implements IdentifiedStorage {
     if (!isInPlace) throw this.signal.fail(this.removed());
   }
 
-  private async writeNow(batch: readonly StorageOperation[]): Promise<void> {
+  private enqueue(write: () => Promise<void>): Promise<void> {
+    const written = this.last.then(() => this.writeNow(write));
+    this.last = written.catch(() => undefined);
+    return written;
+  }
+
+  private async writeNow(write: () => Promise<void>): Promise<void> {
     if (this.signal.failure !== undefined) throw this.signal.failure;
     let isInPlace: boolean;
     try {
-      await this.writeSynced(batch);
+      await write();
       isInPlace = this.guard.isInPlace();
       if (isInPlace) {
         this.syncMark.update();
@@ -162,7 +208,7 @@ export class LevelStorage implements IdentifiedStorage {
           ? { type: 'put', key: dataPrefix + operation.key, value: operation.value }
           : { type: 'del', key: dataPrefix + operation.key },
       ),
-      synced,
+      syncedBatch,
     );
   }
 
@@ -179,6 +225,13 @@ export class LevelStorage implements IdentifiedStorage {
   }
 }
 
+/** The least text whose UTF-8 bytes come after those of all keys with the prefix. */
+function endOf(prefix: string): string {
+  return prefix.replace(/([^\u{10FFFF}])\u{10FFFF}*$/u, (_, last: string) =>
+    last === '\uD7FF' ? '\uE000' : String.fromCodePoint((last.codePointAt(0) as number) + 1),
+  );
+}
+
 /** LevelDB sorts by UTF-8 bytes, but `Storage` promises UTF-16 order. */
 function inKeyOrder(entries: StoredEntry[]): StoredEntry[] {
   return entries.sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
@@ -191,50 +244,42 @@ function inKeyOrder(entries: StoredEntry[]): StoredEntry[] {
  * - STORAGE_CORRUPT if stored data is missing or damaged;
  * - STORAGE_IDENTITY_MISMATCH if it has a different owner.
  */
-export async function openLevelStorage(
+export function openLevelStorage(
   directory: string,
   options: LevelStorageOptions = {},
 ): Promise<LevelStorage> {
+  return open(directory, options, {});
+}
+
+/**
+ * The same for a node, whose instances may outgrow its memory. LevelDB maps each open table, and would keep up to 2 GB
+ * resident. These are its smallest limits: 64 tables of 1 MB.
+ */
+export function openNodeStorage(directory: string): Promise<LevelStorage> {
+  return open(directory, {}, { maxOpenFiles: 74, maxFileSize: 2 ** 20 });
+}
+
+async function open(directory: string, options: LevelStorageOptions, limits: object): Promise<LevelStorage> {
   await prepareDirectory(directory);
-  const { interrupted } = await inspect(directory);
+  const { interrupted } = await readSteadily(directory, () => inspectDatabase(directory));
   const LevelDatabase = await loadLevel();
-  const database: Database = new LevelDatabase(directory, { keyEncoding: 'utf8', valueEncoding: 'view' });
+  const database: Database = new LevelDatabase(directory, {
+    keyEncoding: 'utf8',
+    valueEncoding: 'view',
+    ...limits,
+  });
   try {
     await database.open();
   } catch (error) {
     throw databaseFailure(directory, 'opened', error);
   }
   try {
-    const identity = await identify(database, directory, options.identity);
+    const identity = await identify(database, directory, options.identity, options.aliases);
     return new LevelStorage(database, directory, { ...identity, interrupted });
   } catch (error) {
     await database.close();
     throw databaseFailure(directory, 'opened', error);
   }
-}
-
-/** Checks for damage. Another process's writes can look like damage, so it counts only if the files stay unchanged. */
-async function inspect(directory: string): Promise<Inspection> {
-  for (let attempt = 1; ; attempt += 1) {
-    const before = await stateOfFiles(directory);
-    try {
-      return await inspectDatabase(directory);
-    } catch (error) {
-      if (!(error instanceof Damage)) throw databaseFailure(directory, 'read', error);
-      await setTimeout(20);
-      if (before === (await stateOfFiles(directory))) throw corruptDatabase(directory, error);
-      if (attempt === 5) throw lockedDatabase(directory, 'its files change', error);
-    }
-  }
-}
-
-async function stateOfFiles(directory: string): Promise<string> {
-  const states: string[] = [];
-  for (const name of (await readdir(directory)).sort()) {
-    const state = await stat(join(directory, name)).catch(() => undefined);
-    states.push(`${name} ${state?.size} ${state?.mtimeMs}`);
-  }
-  return states.join('\n');
 }
 
 /** Loads LevelDB lazily, so that programs and bundles without durable resources do not need its native code. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { StorageOperation } from '../../kernel/environment.ts';
 import { ResourceError } from '../errors.ts';
+import type { StoredEntry } from './durable-record.ts';
 import type { IdentifiedStorage } from './identified-storage.ts';
 
 interface HeldWrite {
@@ -44,11 +45,17 @@ export class MemoryStorage implements IdentifiedStorage {
     return this.held.length;
   }
 
-  entries(prefix: string): Promise<readonly (readonly [string, Uint8Array])[]> {
+  entries(prefix: string): Promise<readonly StoredEntry[]> {
+    return this.find((key) => key.startsWith(prefix), Infinity);
+  }
+
+  page(prefix: string, after: string, limit: number): Promise<readonly StoredEntry[]> {
+    return this.find((key) => key.startsWith(prefix) && key > after, limit);
+  }
+
+  get(key: string): Promise<Uint8Array | undefined> {
     if (this.state !== 'open') return Promise.reject(this.unusable());
-    const found = [...this.disk].filter(([key]) => key.startsWith(prefix));
-    found.sort(([a], [b]) => (a < b ? -1 : 1));
-    return Promise.resolve(found.map(([key, value]) => [key, value.slice()] as const));
+    return Promise.resolve(this.disk.get(key)?.slice());
   }
 
   write(batch: readonly StorageOperation[]): Promise<void> {
@@ -60,7 +67,7 @@ export class MemoryStorage implements IdentifiedStorage {
       return Promise.reject(this.nextFailure);
     }
     const copy = batch.map((operation) =>
-      operation.kind === 'put' ? { ...operation, value: operation.value.slice() } : operation,
+      operation.kind === 'put' ? { ...operation, value: new Uint8Array(operation.value) } : operation,
     );
     if (!this.holding) {
       this.apply(copy);
@@ -106,6 +113,12 @@ export class MemoryStorage implements IdentifiedStorage {
     this.held = [];
     this.state = 'crashed';
     return new MemoryStorage(new Map(this.disk), this.incarnation);
+  }
+
+  private find(isWanted: (key: string) => boolean, limit: number): Promise<readonly StoredEntry[]> {
+    if (this.state !== 'open') return Promise.reject(this.unusable());
+    const keys = [...this.disk.keys()].filter(isWanted).sort().slice(0, limit);
+    return Promise.resolve(keys.map((key) => [key, (this.disk.get(key) as Uint8Array).slice()] as const));
   }
 
   private apply(batch: readonly StorageOperation[]): void {

@@ -1,7 +1,7 @@
 import { Resource, UnsupportedOperation } from '../../kernel/resource.ts';
 import type { Attempt, Carrier, CommitScope, DurableParticipant, WriteBatch } from '../../kernel/resource.ts';
 import type { Storage } from '../../kernel/environment.ts';
-import { applyFunction } from '../../tla/index.ts';
+import { applyFunction, makeRecordFromObject } from '../../tla/index.ts';
 import type { TlaTuple, Value } from '../../tla/index.ts';
 import { escapedName, keyPrefixes, storedEntries, storesOf, withKey } from './durable-record.ts';
 import type { DurableDomain } from './durable-record.ts';
@@ -51,6 +51,10 @@ export class PersistentLog extends Resource implements DurableParticipant {
   /** The committed count of entries dropped from the front. `value` starts with entry `dropped + 1`. */
   get dropped(): number {
     return this.committed.dropped;
+  }
+
+  override storedValue(): Value {
+    return makeRecordFromObject({ entries: this.value, dropped: this.dropped });
   }
 
   override get durableStorage(): Storage {

@@ -7,7 +7,6 @@ import {
   asFunction,
   asInteger,
   canonicalFunction,
-  compare,
   emptyTuple,
   exceptPath,
   fieldOf,
@@ -21,6 +20,7 @@ import {
   withoutKey,
 } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
+import { changesBetween } from '../../tla/functions/function-changes.ts';
 import { EnumeratedSet } from '../../tla/sets/enumerated-set.ts';
 import type { DiskForm } from './persistent-structure.ts';
 
@@ -30,7 +30,6 @@ const lowestKey = 2;
 
 interface Spread {
   readonly collection: TlaTuple | EnumeratedSet;
-  readonly elements: readonly Value[];
   /** For a set, TRUE for each element. For a sequence, the elements under consecutive integers. */
   readonly table: Value;
 }
@@ -68,7 +67,7 @@ export class SpreadVariables implements DiskForm {
           kind === 'set' ? table.keyAt(at) : table.valueAt(at),
         );
         const collection = kind === 'set' ? EnumeratedSet.ofSorted(elements) : TlaTuple.of(elements);
-        this.spreads.set(name, { collection, elements, table });
+        this.spreads.set(name, { collection, table });
         return collection;
       });
     }
@@ -79,13 +78,14 @@ export class SpreadVariables implements DiskForm {
 /** Derives the table from the last one, so that the two share everything else. */
 function spreadOf(collection: Spread['collection'], last: Spread | undefined): Spread {
   if (last?.collection === collection) return last;
-  const elements = collection.toArray();
   const isSet = collection instanceof EnumeratedSet;
   if (last?.collection.constructor === collection.constructor) {
-    const edits = isSet ? setEdits(last.elements, elements) : sequenceEdits(last, elements);
-    if (edits.length < elements.length / 2)
-      return { collection, elements, table: edits.reduce(edited, last.table) };
+    const edits = isSet
+      ? setEdits(last.collection as EnumeratedSet, collection)
+      : sequenceEdits(last, collection.toArray());
+    if (edits.length < collection.size / 2) return { collection, table: edits.reduce(edited, last.table) };
   }
+  const elements = collection.toArray();
   const table = isSet
     ? canonicalFunction(
         elements,
@@ -95,7 +95,7 @@ function spreadOf(collection: Spread['collection'], last: Spread | undefined): S
         elements.map((_, position) => lowestKey + position),
         elements,
       );
-  return { collection, elements, table };
+  return { collection, table };
 }
 
 function edited(table: Value, [key, value]: Edit): Value {
@@ -105,21 +105,19 @@ function edited(table: Value, [key, value]: Edit): Value {
 }
 
 /** Removals come first, so the table never holds elements of two sets that cannot be compared. */
-function setEdits(before: readonly Value[], after: readonly Value[]): Edit[] {
+function setEdits(last: EnumeratedSet, set: EnumeratedSet): Edit[] {
   const [removed, added]: [Edit[], Edit[]] = [[], []];
-  for (let [i, j] = [0, 0]; i < before.length || j < after.length;) {
-    const [old, now] = [before[i], after[j]];
-    const order = old === now ? 0 : old === undefined ? 1 : now === undefined ? -1 : compare(old, now);
-    if (order < 0) removed.push([old as Value, undefined]);
-    if (order > 0) added.push([now as Value, true]);
-    if (order <= 0) i += 1;
-    if (order >= 0) j += 1;
+  const next = changesBetween(last.tree, set.tree);
+  for (let change = next(); change !== undefined; change = next()) {
+    if (change.after === undefined) removed.push([change.key, undefined]);
+    if (change.before === undefined) added.push([change.key, true]);
   }
   return [...removed, ...added];
 }
 
 /** Assumes that elements have left at the front. If that is wrong, there are only more edits. */
-function sequenceEdits({ elements: before, table }: Spread, after: readonly Value[]): Edit[] {
+function sequenceEdits({ collection, table }: Spread, after: readonly Value[]): Edit[] {
+  const before = collection.toArray();
   const firstKey = asInteger(asFunction(table).keyAt(0));
   const shift = Math.max(0, before.indexOf(after[0] as Value));
   const edits: Edit[] = [];

@@ -274,7 +274,7 @@ export interface RecoveredStructure {
 /** Reads a hundred records at a time, if the storage can list its keys. */
 export async function recoverStructure(
   prefix: string,
-  storage: Storage,
+  storage: Pick<Storage, 'entries' | 'keys'>,
   sizes?: RecordSizes,
 ): Promise<RecoveredStructure> {
   const keys = await storage.keys?.(prefix);

@@ -5,6 +5,7 @@ import type { Plain, Value } from '../../tla/index.ts';
 
 /** Returns one fixed value at every index and ignores writes. It takes no part in commits. */
 export class Dummy extends Resource {
+  override readonly isStateless = true;
   private readonly value: Value;
 
   constructor(value: Plain) {

@@ -12,6 +12,7 @@ import { readElementPath } from './function-value.ts';
 export class ImmutableResource extends Resource {
   declare readonly '~write'?: ['the spec writes this parameter, but an immutable resource cannot be written'];
   declare readonly '~index'?: (index: unknown) => ImmutableResource;
+  override readonly isStateless = true;
   private readonly value: Value;
 
   constructor(value: Plain) {

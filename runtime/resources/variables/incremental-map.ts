@@ -1,3 +1,4 @@
+import { createdBy, isCreating } from '../../kernel/resource.ts';
 import type { Attempt, Resource } from '../../kernel/resource.ts';
 import { ValueMap } from '../../tla/index.ts';
 import type { Value } from '../../tla/index.ts';
@@ -17,7 +18,8 @@ export class IncrementalMap<Element extends Resource = Resource> extends Resourc
 
   constructor(make: (index: Value) => Element, options: IncrementalMapOptions = {}) {
     super();
-    this.make = make;
+    // The later elements of an instance's map are its own too, so the node must not keep them.
+    this.make = isCreating() ? (index) => createdBy(() => make(index)).result : make;
     this.vetoes = options.mayVeto ?? false;
   }
 

@@ -5,6 +5,7 @@ import { ResourceError } from '../errors.ts';
 
 /** Fills a parameter that the program never uses. Any access throws an error that names the parameter. */
 export class Placeholder extends Resource {
+  override readonly isStateless = true;
   private readonly parameter: string;
 
   constructor(parameter: string) {

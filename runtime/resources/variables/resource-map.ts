@@ -11,6 +11,7 @@ export abstract class ResourceMap<Element extends Resource = Resource> extends R
   declare readonly '~read'?: NeedsIndex;
   declare readonly '~write'?: NeedsIndex;
   declare readonly '~index'?: (index: unknown) => Element;
+  override readonly isStateless = true;
   private closing: Promise<void> | undefined = undefined;
 
   /** The elements that exist so far. */

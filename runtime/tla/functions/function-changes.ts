@@ -16,12 +16,16 @@ export interface ElementChange {
 export type NextChange = () => ElementChange | undefined;
 
 /**
- * Iterates, in key order, over the elements that differ between two functions. Values are compared by identity, so an
+ * Iterates, in key order, over the elements that differ between two functions or trees. Values are compared by identity, so an
  * equal copy counts as a change. If one function was derived from the other, shared subtrees are skipped and the time
  * depends on the number of changes. Tuples and small functions are compared element by element.
  * @param from Start after this key.
  */
-export function changesBetween(before: TlaFunctionLike, after: TlaFunctionLike, from?: Value): NextChange {
+export function changesBetween(
+  before: TlaFunctionLike | TreeNode,
+  after: TlaFunctionLike | TreeNode,
+  from?: Value,
+): NextChange {
   const old = cursorOf(before, from);
   const now = cursorOf(after, from);
   return () => {
@@ -47,7 +51,8 @@ interface Cursor {
   take(): Value;
 }
 
-function cursorOf(f: TlaFunctionLike, from: Value | undefined): Cursor {
+function cursorOf(f: TlaFunctionLike | TreeNode, from: Value | undefined): Cursor {
+  if ('height' in f) return new TreeCursor(f, from);
   return f instanceof TlaFunction && f.size > ARRAY_LIMIT
     ? new TreeCursor(f.tree, from)
     : new PositionCursor(f, from);

@@ -2,6 +2,7 @@ import { TlaFunctionLike } from './function-like.ts';
 import { hashInLane, hashPair, mix } from '../hash.ts';
 import type { RecordShape } from './record.ts';
 import { MAX_RECORD_FIELDS, TlaRecord, shapeOfOne, shapeOfSorted, showFunction } from './record.ts';
+import { EnumeratedSet } from '../sets/enumerated-set.ts';
 import type { Site } from '../site.ts';
 import { checkNeighbours, searchSorted } from '../sorted-array.ts';
 import type { Tree, TreeNode } from '../sorted-tree.ts';
@@ -171,6 +172,13 @@ export class TlaFunction extends TlaFunctionLike {
     return tree.size <= ARRAY_LIMIT || hasTupleDomain(tree)
       ? canonicalFunction(listTree(tree, 'keys'), listTree(tree, 'items'))
       : new TlaFunction(tree.size, null, null, tree);
+  }
+
+  /** The domain of a large function shares its tree, so it costs nothing. */
+  domain(): EnumeratedSet {
+    return this.#tree !== null && this.#size > ARRAY_LIMIT
+      ? EnumeratedSet.ofTree(this.#tree, this.#keys)
+      : EnumeratedSet.ofSorted(this.keys());
   }
 
   /** The elements as a tree. An updated function shares all but a few nodes with the original. */

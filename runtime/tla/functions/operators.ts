@@ -72,7 +72,7 @@ export function domain(f: Value, at?: Site): TlaSet {
     }
     return names;
   }
-  if (f instanceof TlaFunction) return EnumeratedSet.ofSorted(f.keys());
+  if (f instanceof TlaFunction) return f.domain();
   if (f instanceof LazyFunction) return f.domainSet;
   const message = `Attempted to apply the operator DOMAIN to a non-function (the ${typeName(f)} {0})`;
   return fail('not-a-function', message, [f], at);

@@ -95,7 +95,13 @@ function subsetsOfSize(k: number, items: readonly Value[]): EnumeratedSet {
 }
 
 function extreme(name: string, set: Value, better: (x: Value, y: Value) => boolean, at?: Site): Value {
-  const items = asSet(set, at).toArray(at);
+  const all = asSet(set, at);
+  // Integers are adjacent and ascending in the canonical order, so the ends decide.
+  const ends =
+    all instanceof EnumeratedSet && all.size > 2
+      ? [all.elementAt(0), all.elementAt(all.size - 1)]
+      : undefined;
+  const items = ends?.every((end) => typeof end === 'number') === true ? ends : all.toArray(at);
   const first = items[0];
   if (first === undefined) return fail('no-choice', `Attempted to apply ${name} to the empty set`, [set], at);
   return items.reduce((best, x) => (better(x, best) ? x : best), asInteger(first, at));

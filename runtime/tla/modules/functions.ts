@@ -16,6 +16,7 @@ import {
   setFilter,
   subsetOf,
 } from '../sets/operators.ts';
+import { makeRestriction } from '../removals.ts';
 import type { Site } from '../site.ts';
 import { TlaTuple } from '../functions/tuple.ts';
 import { ValueMap } from '../value-map.ts';
@@ -35,7 +36,12 @@ export function valuesOf(f: Value, at?: Site): readonly Value[] {
 
 /** `Restrict(f, S)`. */
 export function restrict(f: Value, set: Value, at?: Site): Value {
-  return makeFunction(set, (x) => applyFunction(f, x, at), at);
+  return makeRestriction(
+    set,
+    () => f,
+    (x) => applyFunction(f, x, at),
+    at,
+  );
 }
 
 /** `RestrictDomain(f, P)`: keeps the pairs whose argument satisfies P. */

@@ -15,6 +15,8 @@ export interface Deferred {
   describe(): string;
   /** For a set that may be infinite. If it is undefined, the elements are listed and counted. */
   size?(): number | undefined;
+  /** If it is absent, the elements are listed. */
+  elementAt?(position: number): Value;
   /** Absent for a set that is not a combination of others. */
   readonly combines?: readonly [operator: 'UNION' | '\\cup' | '\\cap' | '\\', ...sets: TlaSet[]];
 }
@@ -60,7 +62,7 @@ export class DeferredSet extends TlaSet {
   }
 
   override elementAt(position: number): Value {
-    return this.evaluated().elementAt(position);
+    return this.#deferred.elementAt?.(position) ?? this.evaluated().elementAt(position);
   }
 
   override some(visit: (x: Value) => boolean): boolean {
@@ -89,6 +91,27 @@ export class DeferredSet extends TlaSet {
 
   protected override describe(): string {
     return this.#deferred.describe();
+  }
+}
+
+/** A set whose elements are composed of those of others, such as `[a : S, b : T]`. It is deferred if one of those is. */
+export abstract class ComposedSet extends TlaSet {
+  readonly #hasDeferredPart: boolean;
+  #size: number | undefined;
+
+  constructor(parts: readonly TlaSet[]) {
+    super(Kind.LazySet);
+    this.#hasDeferredPart = parts.some((part) => part.isDeferred);
+  }
+
+  protected abstract count(): number;
+
+  override get size(): number {
+    return (this.#size ??= this.count());
+  }
+
+  override get isDeferred(): boolean {
+    return this.#hasDeferredPart && this.#size === undefined;
   }
 }
 

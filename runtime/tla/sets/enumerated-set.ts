@@ -49,6 +49,11 @@ export class EnumeratedSet extends TlaSet {
     return sorted.length === 0 ? emptySet : new EnumeratedSet(sorted.length, sorted, null);
   }
 
+  /** The keys of a function's tree. `sorted` lists them, if that has been done. */
+  static ofTree(tree: TreeNode, sorted: readonly Value[] | null): EnumeratedSet {
+    return new EnumeratedSet(tree.size, sorted, tree);
+  }
+
   /** Only for creating `emptySet`. */
   static makeEmpty(): EnumeratedSet {
     return new EnumeratedSet(0, [], null);
@@ -100,7 +105,7 @@ export class EnumeratedSet extends TlaSet {
       checkNeighbours(sorted, ~position, x, at);
       result = new EnumeratedSet(this.#size + 1, withInserted(sorted, ~position, x), null);
     } else {
-      const tree = this.#asTree();
+      const tree = this.tree;
       if (lookUp(tree, x) !== undefined) return this;
       checkComparable(tree, x, at);
       result = new EnumeratedSet(this.#size + 1, null, insertKey(tree, x, x));
@@ -122,7 +127,7 @@ export class EnumeratedSet extends TlaSet {
       if (this.#size === 1) return emptySet;
       result = new EnumeratedSet(this.#size - 1, withRemoved(sorted, position), null);
     } else {
-      const tree = this.#asTree();
+      const tree = this.tree;
       if (lookUp(tree, x) === undefined) {
         checkComparable(tree, x, at);
         return this;
@@ -133,7 +138,21 @@ export class EnumeratedSet extends TlaSet {
     return result;
   }
 
-  #asTree(): TreeNode {
+  /** The subset with these very elements, which are nearly all and in order. It shares the tree, if there is one. */
+  keeping(kept: readonly Value[]): EnumeratedSet {
+    let tree = this.#tree;
+    if (tree === null) return EnumeratedSet.ofSorted(kept);
+    let position = 0;
+    this.some((x) => {
+      if (x === kept[position]) position += 1;
+      else tree = removeKey(tree as TreeNode, x);
+      return false;
+    });
+    return new EnumeratedSet(kept.length, kept, tree);
+  }
+
+  /** The elements as a tree, for a set that has some. An updated set shares all but a few nodes with the original. */
+  get tree(): TreeNode {
     if (this.#tree === null) {
       const sorted = this.toArray();
       this.#tree = treeFromSorted(sorted, sorted);

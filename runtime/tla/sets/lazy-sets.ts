@@ -1,4 +1,4 @@
-import { isKnownEmpty } from './deferred-set.ts';
+import { ComposedSet, isKnownEmpty } from './deferred-set.ts';
 import { EnumeratedSet, emptySet } from './enumerated-set.ts';
 import { equals } from '../equality.ts';
 import { fail } from '../errors.ts';
@@ -41,23 +41,22 @@ function hasDomain(f: TlaFunctionLike, domain: TlaSet, at?: Site): boolean {
 }
 
 /** `[S -> T]` where S and T are not empty. */
-class FunctionSet extends TlaSet {
+class FunctionSet extends ComposedSet {
   static {
     hideClass(this);
   }
 
   readonly #domain: TlaSet;
   readonly #range: TlaSet;
-  #size: number | undefined;
 
   constructor(domain: TlaSet, range: TlaSet) {
-    super(Kind.LazySet);
+    super([range]);
     this.#domain = domain;
     this.#range = range;
   }
 
-  override get size(): number {
-    return (this.#size ??= this.#domain.size === Infinity ? Infinity : this.#range.size ** this.#domain.size);
+  protected override count(): number {
+    return this.#domain.size === Infinity ? Infinity : this.#range.size ** this.#domain.size;
   }
 
   override has(x: Value, at?: Site): boolean {
@@ -111,7 +110,7 @@ export function functionSetOf(domain: TlaSet, range: TlaSet): TlaSet {
 }
 
 /** `S1 \X ... \X Sn`, no component empty. */
-class ProductSet extends TlaSet {
+class ProductSet extends ComposedSet {
   static {
     hideClass(this);
   }
@@ -119,11 +118,11 @@ class ProductSet extends TlaSet {
   readonly #sets: readonly TlaSet[];
 
   constructor(sets: readonly TlaSet[]) {
-    super(Kind.LazySet);
+    super(sets);
     this.#sets = sets;
   }
 
-  override get size(): number {
+  protected override count(): number {
     return productSize(this.#sets);
   }
 
@@ -162,7 +161,7 @@ export function productOf(sets: readonly TlaSet[]): TlaSet {
 }
 
 /** `[a : S, b : T]`, no component empty; sets in the order of the shape's names. */
-class RecordSet extends TlaSet {
+class RecordSet extends ComposedSet {
   static {
     hideClass(this);
   }
@@ -171,12 +170,12 @@ class RecordSet extends TlaSet {
   readonly #sets: readonly TlaSet[];
 
   constructor(shape: RecordShape, sets: readonly TlaSet[]) {
-    super(Kind.LazySet);
+    super(sets);
     this.#shape = shape;
     this.#sets = sets;
   }
 
-  override get size(): number {
+  protected override count(): number {
     return productSize(this.#sets);
   }
 

@@ -14,7 +14,7 @@ import type { Value } from '../value.ts';
 
 export const FILTER = '{x \\in S : P} as P';
 /** An operand this many times smaller than the other is added or removed element by element. */
-const MERGE_FACTOR = 16;
+export const MERGE_FACTOR = 16;
 /** The number of elements collected between memory checks. */
 const CHECKED_EVERY = 1 << 16;
 /** Filtering a larger set would take too long. */
@@ -269,7 +269,9 @@ function filtered(base: TlaSet, predicate: (x: Value) => Value, at?: Site): TlaS
       return false;
     }, at);
   }
-  return kept.length === base.size ? base : EnumeratedSet.ofSorted(kept);
+  if (kept.length === base.size) return base;
+  const isFew = (base.size - kept.length) * MERGE_FACTOR <= base.size;
+  return isFew && base instanceof EnumeratedSet ? base.keeping(kept) : EnumeratedSet.ofSorted(kept);
 }
 
 /** `{e : x \in S}`. */

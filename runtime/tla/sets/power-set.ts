@@ -1,3 +1,4 @@
+import { ComposedSet } from './deferred-set.ts';
 import { EnumeratedSet } from './enumerated-set.ts';
 import { failInfinite, failNotElement } from './lazy-set-errors.ts';
 import { ModelValue } from '../model-value.ts';
@@ -5,7 +6,6 @@ import { TlaSet, hideClass } from './set.ts';
 import type { Site } from '../site.ts';
 import { isSubset } from './subset.ts';
 import type { Value } from '../value.ts';
-import { Kind } from '../value.ts';
 
 /** `n choose k`, as a floating-point number. */
 function binomial(n: number, k: number): number {
@@ -15,7 +15,7 @@ function binomial(n: number, k: number): number {
 }
 
 /** `SUBSET S`; subsets in canonical order: by size, then lexicographically. */
-export class PowerSet extends TlaSet {
+export class PowerSet extends ComposedSet {
   static {
     hideClass(this);
   }
@@ -23,11 +23,11 @@ export class PowerSet extends TlaSet {
   readonly #base: TlaSet;
 
   constructor(base: TlaSet) {
-    super(Kind.LazySet);
+    super([base]);
     this.#base = base;
   }
 
-  override get size(): number {
+  protected override count(): number {
     return 2 ** this.#base.size;
   }
 

@@ -287,6 +287,18 @@ describe('the verdict', () => {
     );
   });
 
+  it('says that the timer of a durable archetype starts again', async () => {
+    const spec = mpcal(`
+      archetype ANap(ref timer) { nap: await timer; }
+      variables alarm = NewTimer;
+      process (Nap = 1) == instance ANap(ref alarm) mapping alarm via Timer;`).replace(
+      'EXTENDS',
+      'EXTENDS Resources,',
+    );
+    expect(await assumed(spec, { durable: ['ANap'] })).toMatch(/A timer starts again .*: alarm/);
+    expect(await assumed(spec, {})).not.toMatch(/A timer starts again/);
+  });
+
   it('says that messages survive in a network of your own', async () => {
     const spec = mpcal(`
       mapping macro Link { read { await $variable > 0; yield $variable; } write { yield $value; } }

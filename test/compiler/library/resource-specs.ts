@@ -41,6 +41,21 @@ export const resourceSpecs: Readonly<Record<string, { readonly text: string; rea
         /\ (\E c \in AnsweredCalls(api) : c.reply) => TimeIsUp(clock)`,
     ),
   },
+  'effects and retries': {
+    distinct: 38,
+    text: moduleOf(
+      tla`
+  archetype AOrder(ref pay, ref mail, ref clock) variables result = Failed("none"), deadline = 0; {
+    charge: call Retry(ref pay, ref clock, [order |-> self], 0, 1, ref result);
+    tell: call Retry(ref mail, ref clock, result.value, 2, 0, ref result);
+  }
+  variables provider = NewTaskWithKey({Ok(1), Ok(2), Failed("timeout")}, "order"), time = NewClock(1);
+  process (Order \in {1}) == instance AOrder(ref provider, NewTaskWithEffects({Ok(0), Failed("timeout")}), ref time)
+    mapping provider via Task mapping @2 via Task mapping time via Clock;`,
+      tla`Good == /\ Len(Effects(provider)) <= 1 /\ deadline[1] = 0
+        /\ \A i \in DOMAIN Effects(mail[1]) : i <= 2 /\ Effects(mail[1])[i].input = Effects(provider)[1].value`,
+    ),
+  },
   'lossy mailboxes and timers': {
     distinct: 728,
     text: moduleOf(

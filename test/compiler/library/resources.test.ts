@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckReport } from '../../../checker/index.ts';
+import { compile, Source } from '../../../compiler/index.ts';
 import { checked } from '../../checker/checked.ts';
+import { build } from '../../checker/model/specs.ts';
 import { errorsOf, spec } from '../emit/harness.ts';
 
 const tla = String.raw;
@@ -36,6 +38,14 @@ async function expectValues(
 
 describe('the module Resources', () => {
   const clock = single('Clock', 'NewClock(1)', 'l: x := r');
+
+  it.each(['Resources, Own', 'Own, Resources'])('gives way to a module of the user: %s', (modules) => {
+    const { diagnostics } = build({
+      spec: `---- MODULE Spec ----\nEXTENDS ${modules}\nASSUME Effects(1) = 2\nVARIABLE x\nSpec == x = 0 /\\ [][x' = x]_x\n====`,
+      modules: { Own: '---- MODULE Own ----\nEffects(x) == 2\n====' },
+    });
+    expect(diagnostics).toEqual([]);
+  });
 
   it('is named by the hints for its macros and operators', () => {
     expect(errorsOf(spec(clock)).map(({ code, hint }) => `${code} ${hint ?? ''}`)).toEqual([
@@ -124,6 +134,101 @@ describe('the models of the resources', () => {
   ])('a task of the durable archetypes %j gives %j', async (durable, results) => {
     const block = single('Task', 'NewTask({Ok(1)})', 'a: r := 1; b: x := r');
     await expectValues(block, [done, 'x', results], { restarts: 1, durable });
+  });
+
+  describe('the effects of a task', () => {
+    const results = '{Ok(1), Failed("timeout")}';
+    const [unkeyed, keyed] = [`NewTaskWithEffects(${results})`, `NewTaskWithKey(${results}, "key")`];
+    const [doubtful, certain] = ['certain |-> FALSE', 'certain |-> TRUE, value |-> 1'].map(
+      (fields) => `[input |-> [key |-> 7], ${fields}]`,
+    ) as [string, string];
+    const call = 'r := [key |-> 7]';
+    const retried = `a: ${call}; b: if (~r.ok) { ${call}; c: x := r }`;
+
+    it.each([
+      [
+        'include each call that has failed',
+        unkeyed,
+        [certain, `${doubtful}, ${certain}`, `${doubtful}, ${doubtful}`],
+      ],
+      ['count the calls with one key once', keyed, [certain, doubtful]],
+    ])('%s', async (_, initial, effects) => {
+      const values = effects.map((one) => `<<${one}>>`);
+      await expectValues(single('Task', initial, retried), [done, 'Effects(v)', values]);
+    });
+
+    it('include a call that is never read, and one for each key', async () => {
+      const block = single('Task', keyed, `a: ${call}; b: x := r; r := [key |-> 8]`);
+      await expectValues(block, [done, 'Len(Effects(v))', ['2']]);
+    });
+
+    it.each([
+      ['a durable archetype', { restarts: { durable: ['A'] } }, ['1']],
+      ['an archetype that starts again', {}, ['1', '2']],
+      ['a restored backup', { restarts: { durable: ['A'], rollback: true } }, ['1', '2']],
+    ])('survive the crash of %s', async (_, assumptions, counts) => {
+      const block = single('Task', `NewTaskWithEffects({Ok(1)})`, `a: ${call}; b: x := r`);
+      await expectValues(block, [done, 'Len(Effects(v))', counts], { restarts: 1, assumptions });
+    });
+
+    it('give one value for one key', async () => {
+      const body = `a: ${call}; b: x := <<r.value>>; ${call}; c: x := Append(x, r.value)`;
+      const block = single('Task', 'NewTaskWithKey({Ok(1), Ok(2)}, "key")', body);
+      await expectValues(block, [done, 'x', ['<<1, 1>>', '<<2, 2>>']]);
+    });
+
+    it.each([
+      [keyed, 'a: r := [id |-> 7]', 'lacks the field that NewTaskWithKey names'],
+      [keyed, `a: ${call}; b: x := r; r := [key |-> 7, try |-> 2]`, 'the same key, but different inputs'],
+      [`NewTask(${results})`, 'a: skip', 'NewTask keeps no effects. Use NewTaskWithEffects'],
+    ])('are refused for %s and %s', async (initial, body, expected) => {
+      const text = withResources(single('Task', initial, body), 'Once == Len(Effects(v)) <= 1');
+      expect((await checked(text, 'SPECIFICATION Spec INVARIANT Once')).message).toContain(expected);
+    });
+  });
+
+  describe('Retry', () => {
+    const retrying = (attempts: number, create = 'NewTaskWithEffects(results)'): string =>
+      tla`archetype A(ref work, ref clock) variables result = 0; {
+            a: call Retry(ref work, ref clock, [key |-> 7], ${attempts}, 2, ref result);
+          }
+          variables time = NewClock(4), results = {Ok(1), Failed("no")}, v = ${create};
+          process (P = 1) == instance A(ref v, ref time) mapping v via Task mapping time via Clock;`;
+
+    it.each([1, 2])('gives up after %i calls', async (attempts) => {
+      const condition = tla`${done} /\ ~result.ok`;
+      await expectValues(retrying(attempts), [condition, 'Len(Effects(v))', [String(attempts)]]);
+    });
+
+    it('pauses between calls, and with 0 attempts ends only with a success', async () => {
+      const values = [1, 2, 3].map((calls) => `<<TRUE, ${calls}>>`);
+      await expectValues(retrying(0), [done, '<<result.ok, Len(Effects(v))>>', values]);
+    });
+
+    it.each([
+      ['NewTaskWithEffects(results)', 'invariant'],
+      ['NewTaskWithKey(results, "key")', 'ok'],
+    ])('charges at most once with %s: %s', async (create, expected) => {
+      const text = withResources(retrying(3, create), 'Once == Len(Effects(v)) <= 1');
+      const config = 'SPECIFICATION Spec CHECK_DEADLOCK FALSE INVARIANT Once';
+      expect((await checked(text, config, { restarts: 1, durable: ['A'] })).result).toBe(expected);
+    });
+
+    it("gives way to the user's procedure, and takes no name from the spec", () => {
+      const own = 'procedure Retry() { l: return } archetype A() { a: call Retry() }';
+      expect(errorsOf(withResources(own))).toEqual([]);
+      const text = withResources(retrying(1), 'Mine == result = 0');
+      expect(
+        compile(new Source('Test.tla', text), { fileName: 'Test.ts', findModule: () => undefined })
+          .diagnostics,
+      ).toEqual([]);
+    });
+
+    it('is named by a hint, and checks its arguments', () => {
+      const block = 'archetype A(ref work) { a: call Retry(ref work) }';
+      expect(errorsOf(spec(block))[0]?.hint).toContain('add Resources to EXTENDS');
+      expect(errorsOf(withResources(block))[0]?.message).toContain('6 arguments');
+    });
   });
 
   it('an endpoint loses its open call in a crash, and keeps counting', async () => {

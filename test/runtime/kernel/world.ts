@@ -36,6 +36,11 @@ export class ManualEnvironment implements Environment {
     for (const listener of [...this.standstillListeners]) listener();
   }
 
+  /** Runs deferred work, but no promise callbacks. */
+  runDeferred(): void {
+    while (this.deferred.length > 0) for (const action of this.deferred.splice(0)) action();
+  }
+
   /** Runs deferred work and promise callbacks until none are left. */
   async runUntilIdle(): Promise<void> {
     for (let quietRounds = 0; quietRounds < 3;) {

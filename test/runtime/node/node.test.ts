@@ -177,6 +177,7 @@ describe('inspect', () => {
       {
         self: 1,
         status: 'waiting',
+        deadline: 100,
         label: 'ASleeper.sleep',
         place: 'fixtures.tla:67',
         variables: { delay: 100, deadline: 100 },

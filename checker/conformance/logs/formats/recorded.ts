@@ -1,9 +1,12 @@
-import { makeSet, makeTuple } from '../../../../runtime/tla/index.ts';
+import { storedStateOf } from '../../../../runtime/kernel/index.ts';
+import type { StoredState } from '../../../../runtime/kernel/index.ts';
+import type { Value } from '../../../../runtime/tla/index.ts';
+import { TlaEvaluationError, makeSet, makeTuple } from '../../../../runtime/tla/index.ts';
 import { traceFormat } from '../../../../runtime/tracing/index.ts';
-import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStop } from '../log.ts';
+import type { LogPlace, LoggedAccess, LoggedEvent, LoggedStart, LoggedStay, LoggedStop } from '../log.ts';
 import { Digest, LogProblem } from '../log.ts';
 import type { Fields, Interner } from './fields.ts';
-import { badField, isCount, isFields, listIn, textIn } from './fields.ts';
+import { badField, isCount, isFields, listIn, textIn, valueIn } from './fields.ts';
 
 /** Reads the lines that follow one header of our own recorder. */
 export class RecordedLines {
@@ -29,6 +32,7 @@ export class RecordedLines {
       resumed,
       stored = [],
       volatile = [],
+      recovered,
     } = header;
     if (typeof version !== 'number') throw badField('version', 'a number', place);
     if (version !== traceFormat.version)
@@ -55,8 +59,12 @@ export class RecordedLines {
       isFresh: header['fresh'] === true,
       node: node === undefined ? undefined : textIn(node, 'node', place),
       isNested: header['nested'] === true,
-      stored: listIn(stored, 'stored', place).map((name) => textIn(name, 'stored', place)),
-      volatile: listIn(volatile, 'volatile', place).map((name) => textIn(name, 'volatile', place)),
+      stored: namesIn(stored, 'stored', place),
+      volatile: namesIn(volatile, 'volatile', place),
+      recovered: recovered === undefined ? undefined : namesIn(recovered, 'recovered', place),
+      stay: header['instance'] === true ? stayIn(header, place) : undefined,
+      found: [],
+      unchanged: [],
     };
   }
 
@@ -102,6 +110,41 @@ export class RecordedLines {
     this.locals = [...textsIn(locals, 'locals', place)].map(([name, text]) =>
       this.access(['read', name, [], text], place),
     );
+  }
+
+  /** Reads the stored state from which it resumes. The first event must find the spec in that state too. */
+  resume({ resumes, migrated }: Fields, place: LogPlace): void {
+    // The state was too large for the log.
+    if (resumes === null) return;
+    let state: StoredState<Value>;
+    try {
+      state = storedStateOf(valueIn(resumes, 'resumes', place), (value) => value);
+    } catch (error) {
+      if (error instanceof TlaEvaluationError) throw badField('resumes', 'the state of an archetype', place);
+      throw error;
+    }
+    this.start.resumed = { state, isMigrated: migrated === true };
+    // The spec's variables are those of the latest call of each procedure.
+    const owners = new Map([
+      [state.archetype, state.variables],
+      ...state.calls.map(({ procedure, variables }) => [procedure, variables] as const),
+    ]);
+    const reads = [...owners].flatMap(([owner, variables]) =>
+      Object.entries(variables).map(([name, value]): LoggedAccess => ({
+        ...{ kind: 'read', variable: `${owner}.${name}`, indices: [], value },
+        ...{ old: undefined, isMessage: false },
+      })),
+    );
+    this.locals = [...(this.locals ?? []), ...reads];
+  }
+
+  find({ found }: Fields, place: LogPlace): void {
+    this.start.found?.push(this.access(['read', ...listIn(found, 'found', place).slice(0, 3)], place));
+  }
+
+  keep({ unchanged }: Fields, place: LogPlace): void {
+    if (!isCount(unchanged)) throw badField('unchanged', 'the number of an event', place);
+    this.start.unchanged?.push(unchanged);
   }
 
   release({ released }: Fields, place: LogPlace): void {
@@ -151,6 +194,21 @@ export class RecordedLines {
     if (typeof microseconds !== 'number') throw badField(field, 'a number', place);
     return this.origin + microseconds / 1000;
   }
+}
+
+function stayIn({ after, shared = [] }: Fields, place: LogPlace): LoggedStay {
+  const [, life, count] =
+    after === undefined ? [] : (/^(\w+):(\d+)$/.exec(textIn(after, 'after', place)) ?? []);
+  if (after !== undefined && life === undefined)
+    throw badField('after', 'an event, such as "4f2a_s1:7"', place);
+  return {
+    after: life === undefined ? undefined : { life, count: Number(count) },
+    shared: namesIn(shared, 'shared', place),
+  };
+}
+
+function namesIn(names: unknown, field: string, place: LogPlace): readonly string[] {
+  return listIn(names, field, place).map((name) => textIn(name, field, place));
 }
 
 function textsIn(fields: unknown, field: string, place: LogPlace): ReadonlyMap<string, string> {

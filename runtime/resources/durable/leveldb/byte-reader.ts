@@ -23,6 +23,15 @@ export class ByteReader {
     }
   }
 
+  littleEndian(length: number): number {
+    if (this.position + length > this.bytes.length) throw new RangeError('a number is cut off');
+    let value = 0;
+    for (let at = length - 1; at >= 0; at -= 1)
+      value = value * 256 + (this.bytes[this.position + at] as number);
+    this.position += length;
+    return value;
+  }
+
   take(length: number): Uint8Array {
     const end = this.position + length;
     if (end > this.bytes.length) throw new RangeError('a text is cut off');

@@ -6,3 +6,8 @@ export class Damage extends Error {
     this.name = 'Damage';
   }
 }
+
+export function asDamageIfMissing(file: string, error: unknown): unknown {
+  const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';
+  return isMissing ? new Damage(file, 'is missing') : error;
+}

@@ -1,10 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { uint32At, uint64At } from './byte-reader.ts';
-import { Damage } from './damage.ts';
+import { asDamageIfMissing, Damage } from './damage.ts';
 import { readLog } from './log-file.ts';
 import type { LogFault, LogRecord } from './log-file.ts';
 import { readManifest } from './manifest.ts';
+import type { ListedTable } from './manifest.ts';
 import { logNumberOf, readSyncMark, syncMarkFile } from './sync-mark.ts';
 import type { SyncMark } from './sync-mark.ts';
 import { checkTable } from './table.ts';
@@ -16,11 +17,26 @@ export interface Inspection {
   readonly interrupted: string | undefined;
 }
 
+/** Receives the parts of a database as they are found. */
+export interface DatabaseVisitor {
+  table(file: string, listed: ListedTable): Promise<void> | void;
+  /** A batch in a write-ahead log. They come in order. */
+  write?(batch: Uint8Array): void;
+}
+
+function tableChecker(directory: string): DatabaseVisitor {
+  return { table: async (file, { size }) => checkTable(file, size, await readPresent(directory, file)) };
+}
+
 /**
  * Checks every file of a LevelDB database without modifying it, and throws a Damage if synced data is missing. LevelDB
  * itself silently drops damaged writes, and starts a new database if it cannot find the old one.
+ * @param visitor Takes over the checking of tables.
  */
-export async function inspectDatabase(directory: string): Promise<Inspection> {
+export async function inspectDatabase(
+  directory: string,
+  visitor = tableChecker(directory),
+): Promise<Inspection> {
   const names = await readdir(directory);
   if (!names.includes('CURRENT')) {
     const rest = names.find((name) => /\.(log|ldb|sst)$/.test(name) || name === syncMarkFile);
@@ -32,12 +48,10 @@ export async function inspectDatabase(directory: string): Promise<Inspection> {
   const manifestFile = /^(MANIFEST-\d+)\n$/.exec(current)?.[1];
   if (manifestFile === undefined) throw new Damage('CURRENT', 'is damaged: it does not name a MANIFEST');
   const manifest = readManifest(manifestFile, await read(manifestFile));
-  for (const [number, size] of manifest.tables) {
+  for (const [number, listed] of manifest.tables) {
     const file = names.find((name) => /^\d+\.(ldb|sst)$/.test(name) && parseInt(name, 10) === number);
     if (file === undefined) throw new Damage(`${fileNumber(number)}.ldb`, 'is missing');
-    const table = await read(file);
-    if (table.length !== size) throw new Damage(file, `has ${table.length} bytes instead of ${size}`);
-    checkTable(file, table);
+    await visitor.table(file, listed);
   }
   const mark = names.includes(syncMarkFile)
     ? readSyncMark(new TextDecoder().decode(await read(syncMarkFile)))
@@ -50,7 +64,7 @@ export async function inspectDatabase(directory: string): Promise<Inspection> {
   const numbers = [...needed].filter((number) => number !== undefined).sort((a, b) => a - b);
   for (const number of numbers) {
     const file = `${fileNumber(number)}.log`;
-    logs.add(number, file, await read(file));
+    for (const { data } of logs.add(number, file, await read(file))) visitor.write?.(data);
   }
   return { writes: Math.max(manifest.lastSequence, logs.lastSequence), interrupted: logs.interrupted };
 }
@@ -59,9 +73,7 @@ async function readPresent(directory: string, file: string): Promise<Uint8Array>
   try {
     return await readFile(join(directory, file));
   } catch (cause) {
-    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT')
-      throw new Damage(file, 'is missing');
-    throw cause;
+    throw asDamageIfMissing(file, cause);
   }
 }
 
@@ -80,7 +92,7 @@ class LogChain {
     this.mark = mark;
   }
 
-  add(number: number, file: string, bytes: Uint8Array): void {
+  add(number: number, file: string, bytes: Uint8Array): readonly LogRecord[] {
     const synced = this.syncedBytesOf(number);
     if (synced !== undefined && bytes.length < synced) {
       throw new Damage(file, `is cut off at byte ${bytes.length} of at least ${synced}`);
@@ -102,6 +114,7 @@ class LogChain {
     for (const record of records) this.follow(file, record);
     if (fault !== undefined)
       this.interrupted = `the write at byte ${fault.offset} of ${file} ${fault.reason}`;
+    return records;
   }
 
   /** The mark itself is not synced, so after a power failure it may still name an earlier log. */

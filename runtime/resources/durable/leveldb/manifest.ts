@@ -8,8 +8,16 @@ export interface Manifest {
   readonly logNumber: number;
   /** The last sequence number in the MANIFEST. Every put and delete has one. */
   readonly lastSequence: number;
-  /** Sizes in bytes of the tables, by number. */
-  readonly tables: ReadonlyMap<number, number>;
+  /** By number. */
+  readonly tables: ReadonlyMap<number, ListedTable>;
+}
+
+export interface ListedTable {
+  /** Above level 0, the tables of a level do not overlap. */
+  readonly level: number;
+  readonly size: number;
+  /** Its last key, with the sequence number. */
+  readonly largest: Uint8Array;
 }
 
 const Tag = {
@@ -31,7 +39,7 @@ export function readManifest(file: string, bytes: Uint8Array): Manifest {
     throw new Damage(file, `is damaged: the record at byte ${fault.offset} ${fault.reason}`);
   }
   const numbers = new Map<number, number>();
-  const tables = new Map<number, number>();
+  const tables = new Map<number, ListedTable>();
   for (const { offset, data } of records) {
     try {
       applyEdit(new ByteReader(data), numbers, tables);
@@ -47,7 +55,7 @@ export function readManifest(file: string, bytes: Uint8Array): Manifest {
   return { logNumber, lastSequence, tables };
 }
 
-function applyEdit(edit: ByteReader, numbers: Map<number, number>, tables: Map<number, number>): void {
+function applyEdit(edit: ByteReader, numbers: Map<number, number>, tables: Map<number, ListedTable>): void {
   while (!edit.isAtEnd) {
     const tag = edit.varint();
     switch (tag) {
@@ -69,11 +77,9 @@ function applyEdit(edit: ByteReader, numbers: Map<number, number>, tables: Map<n
         tables.delete(edit.varint());
         break;
       case Tag.NewFile: {
-        edit.varint();
-        const number = edit.varint();
-        tables.set(number, edit.varint());
+        const [level, number, size] = [edit.varint(), edit.varint(), edit.varint()];
         edit.take(edit.varint());
-        edit.take(edit.varint());
+        tables.set(number, { level, size, largest: edit.take(edit.varint()) });
         break;
       }
       default:

@@ -8,8 +8,7 @@ export function decompressSnappy(compressed: Uint8Array): Uint8Array {
   if (length > compressed.length * 22 + 64) throw new RangeError('a compressed block announces too much');
   const output = new Uint8Array(length);
   let end = 0;
-  const little = (count: number): number =>
-    input.take(count).reduceRight((value, byte) => value * 256 + byte, 0);
+  const little = (count: number): number => input.littleEndian(count);
   while (!input.isAtEnd) {
     const tag = little(1);
     const kind = tag & 3;

@@ -206,11 +206,12 @@ EXTENDS Naturals, Resources
   });
 });
 
-it('logs that begin with stored data get no verdict, and say why', async () => {
+it('logs that begin with stored data conform, and the verdict says what it assumed', async () => {
   const logs = (await recordRun({})).filter(({ starts }) => starts[0]?.isResumed === true);
-  const { result, notes } = validateRun(spec, logs);
-  expect([result, notes.at(-1)]).toEqual([
-    'undecided',
-    expect.stringContaining('with empty data directories'),
+  const { result, notes } = validateRun(spec, logs, { strict: true });
+  expect([result, ...notes]).toEqual([
+    'conforms',
+    expect.stringContaining('Assumed: 1 state stored before these logs begin: ACounter(1) at take'),
+    'Assumed: the values stored before these logs begin in ACounter.sum.',
   ]);
 });

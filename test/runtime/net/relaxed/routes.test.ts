@@ -53,6 +53,30 @@ describe('replies to processes that do not listen', () => {
     expect(hub.counters.messagesDroppedNoRoute).toBe(0);
   });
 
+  it('follow the mailboxes of a process that took a slow server for an older version', async () => {
+    const world = new HubWorld();
+    const hub = await server(world);
+    const own = world.newHub();
+    const first = own.register(11, new TextInbox());
+    const requests = world.relaxed(own, S, 1);
+    sendText(requests, '11 first');
+    world.time.run(() => own.counters.framesOut > 0);
+    world.network.isFrozen = true;
+    world.time.advance(900);
+    expect(own.featuresOf(S)).toEqual([]);
+    const inboxes = [new TextInbox(), new TextInbox()] as const;
+    first.end();
+    own.register(12, inboxes[0]);
+    world.network.isFrozen = false;
+    world.time.advance(100);
+    own.register(13, inboxes[1]);
+    for (const id of [12, 13]) sendText(requests, `${id} again`);
+    world.time.advance(100);
+    expect(inboxes.map((inbox) => inbox.texts)).toEqual([['re again'], ['re again']]);
+    expect(hub.featuresOfMailbox(11)).toBeUndefined();
+    expect(world.network.dials).toBe(1);
+  });
+
   it('are dropped and counted while the process is not connected', async () => {
     const world = new HubWorld();
     const hub = await server(world);

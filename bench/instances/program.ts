@@ -1,0 +1,161 @@
+/** The measured process. It runs without tsx, whose memory and start would count, so it may import only types of ours. */
+import assert from 'node:assert/strict';
+import { createRequire } from 'node:module';
+import { setTimeout } from 'node:timers/promises';
+import type * as Runtime from '../../runtime/index.ts';
+import type * as Postgres from '../../runtime/postgres/index.ts';
+
+export interface Setup {
+  /** The URLs of the built modules. */
+  readonly modules: Readonly<Record<'runtime' | 'postgres' | 'spec', string>>;
+  readonly role: 'sleepers' | 'workflows' | 'dbos';
+  /** A data directory, or the URL of a database. */
+  readonly place: string;
+  readonly dbos?: { readonly folder: string; readonly poolSize: number };
+}
+
+export type Operation = 'start' | 'call' | 'get' | 'workflow';
+
+export type Command =
+  | { readonly idleMilliseconds: number }
+  /** Repeats an operation until either limit. `call` and `get` choose among the first `among` instances. */
+  | {
+      readonly operation: Operation;
+      readonly callers: number;
+      readonly count?: number;
+      readonly milliseconds?: number;
+      readonly among?: number;
+    };
+
+export interface Measurement {
+  readonly count: number;
+  readonly milliseconds: number;
+  readonly cpuMilliseconds: number;
+  readonly residentMegabytes: number;
+  readonly peakMegabytes: number;
+  /** The number of waiting instances, after an idle time. */
+  readonly waiting: number | undefined;
+}
+
+type Factory = (bindings: { self: string; params: object }) => Runtime.MPCalContext;
+type Operations = Partial<Record<Operation, (among: number) => Promise<void>>> & {
+  waiting?(): Promise<number>;
+};
+
+/** The part of @dbos-inc/dbos-sdk that is used here. */
+interface Dbos {
+  setConfig(config: object): void;
+  launch(): Promise<void>;
+  registerWorkflow<F>(workflow: F, config: { name: string }): F;
+  runStep<T>(step: () => Promise<T>, config: { name: string }): Promise<T>;
+  withNextWorkflowID<T>(id: string, run: () => Promise<T>): Promise<T>;
+}
+
+const setup = JSON.parse(process.argv[2] as string) as Setup;
+const increment = (number: number): Promise<number> => Promise.resolve(number + 1);
+/** Ids come in no order, as random ones would. The factor is odd, so no two are equal. */
+const idOf = (number: number): string => `order-${(Math.imul(number, 0x9e3779b1) >>> 0).toString(16)}`;
+let started = 0;
+let chosen = 0;
+const anyBelow = (limit: number): number => (chosen = (chosen + 7919) % limit);
+
+async function ours(): Promise<Operations> {
+  const { modules, place, role } = setup;
+  const runtime = (await import(modules.runtime)) as typeof Runtime;
+  const spec = (await import(modules.spec)) as Record<'newASleeper' | 'newAWorkflow', Factory>;
+  const node = await runtime.openNode({
+    self: 'bench',
+    ...(place.startsWith('postgres')
+      ? { storage: await ((await import(modules.postgres)) as typeof Postgres).openPostgresStorage(place) }
+      : { directory: place }),
+  });
+  if (role === 'workflows') {
+    const flows = await node.instances('workflow', spec.newAWorkflow, {
+      params: () => ({ work: node.task(increment) }),
+    });
+    return {
+      async workflow() {
+        const number = started++;
+        await flows.start(idOf(number), { number });
+        assert.equal((await flows.wait(idOf(number))).variables['number'], number + 3);
+      },
+    };
+  }
+  const sleepers = await node.instances('sleeper', spec.newASleeper, {
+    params: () => ({ api: node.endpoint(), clock: node.clock }),
+  });
+  return {
+    async start() {
+      const number = started++;
+      assert.ok(await sleepers.start(idOf(number), { total: number * 1000 }));
+    },
+    async call(among) {
+      const number = anyBelow(among);
+      assert.equal(Math.floor(Number(await sleepers.call(idOf(number), 'api', 1)) / 1000), number);
+    },
+    get: async (among) => assert.ok(await sleepers.get(idOf(anyBelow(among)))),
+    waiting: async () => (await sleepers.counts()).waiting,
+  };
+}
+
+async function dbos({ folder, poolSize }: NonNullable<Setup['dbos']>): Promise<Operations> {
+  const { DBOS } = createRequire(`${folder}/`)('@dbos-inc/dbos-sdk') as { DBOS: Dbos };
+  const workflow = DBOS.registerWorkflow(
+    async (given: number) => {
+      let number = given;
+      for (let step = 0; step < 3; step += 1)
+        number = await DBOS.runStep(() => increment(number), { name: 'work' });
+      return number;
+    },
+    { name: 'workflow' },
+  );
+  DBOS.setConfig({
+    name: 'bench',
+    systemDatabaseUrl: setup.place,
+    systemDatabasePoolSize: poolSize,
+    enableOTLP: false,
+    tracingEnabled: false,
+    logLevel: 'error',
+  });
+  await DBOS.launch();
+  return {
+    async workflow() {
+      const number = started++;
+      // Awaiting the workflow itself is the cheapest way to its result. A handle would add to its work.
+      assert.equal(await DBOS.withNextWorkflowID(idOf(number), () => workflow(number)), number + 3);
+    },
+  };
+}
+
+const operations = await (setup.dbos === undefined ? ours() : dbos(setup.dbos));
+
+async function measure(command: Command): Promise<Measurement> {
+  const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
+  let done = 0;
+  if ('idleMilliseconds' in command) await setTimeout(command.idleMilliseconds);
+  else {
+    const { callers, count = Infinity, milliseconds = Infinity, among = started } = command;
+    const operation = operations[command.operation];
+    assert.ok(operation);
+    const caller = async (): Promise<void> => {
+      while (done < count && performance.now() - start < milliseconds) {
+        done += 1;
+        await operation(among);
+      }
+    };
+    await Promise.all(Array.from({ length: callers }, caller));
+  }
+  const { user, system } = process.cpuUsage(cpuBefore);
+  return {
+    count: done,
+    milliseconds: performance.now() - start,
+    cpuMilliseconds: (user + system) / 1000,
+    residentMegabytes: process.memoryUsage.rss() / 1e6,
+    peakMegabytes: (process.resourceUsage().maxRSS * 1024) / 1e6,
+    waiting: 'idleMilliseconds' in command ? await operations.waiting?.() : undefined,
+  };
+}
+
+process.on('message', (command: Command) => void measure(command).then((result) => process.send?.(result)));
+process.on('disconnect', () => process.exit());
+process.send?.('ready');

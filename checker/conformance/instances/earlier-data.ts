@@ -1,0 +1,44 @@
+import { toTlaString } from '../../../runtime/tla/index.ts';
+import type { History } from '../logs/histories.ts';
+import type { LoggedAccess, LoggedContext, LoggedStart } from '../logs/log.ts';
+import type { Sharing } from './sharing.ts';
+
+/**
+ * Narrows `recovered` and `found` to the data that were stored before the logs begin. The others follow from the events.
+ * `histories` are sorted by time.
+ */
+export function earlierData(
+  histories: readonly History[],
+  sharing: Sharing,
+): ReadonlyMap<LoggedContext, Pick<LoggedStart, 'recovered' | 'found'>> {
+  /** For each node and variable, whether the first context that had it on disk found data there. */
+  const hadData = new Map<string, boolean>();
+  /** For each variable and each of its elements, the boot that has used it first. */
+  const firstBoots = new Map<string, string>();
+  const taken = new Set<string>();
+  return new Map(
+    histories.map(({ context, start, starts, node, events }) => {
+      const variableOf = (name: string): string => sharing.identityOf(context, name);
+      const keyOf = ({ variable, indices }: LoggedAccess, depth: number): string =>
+        [variableOf(variable), ...indices.slice(0, depth).map((index) => toTlaString(index))].join(' ');
+      const isEarlier = (name: string): boolean => hadData.get(`${node} ${variableOf(name)}`) === true;
+      for (const name of start?.stored ?? [])
+        if (!hadData.has(`${node} ${variableOf(name)}`))
+          hadData.set(`${node} ${variableOf(name)}`, start?.recovered?.includes(name) === true);
+      const found = starts
+        .flatMap((each) => each.found ?? [])
+        .filter((access) => {
+          const key = keyOf(access, Infinity);
+          const isFirst = !taken.has(key) && (firstBoots.get(key) ?? context.boot) === context.boot;
+          taken.add(key);
+          return isFirst && isEarlier(access.variable);
+        });
+      const recovered = start?.recovered?.filter(isEarlier);
+      for (const { accesses } of start?.stored?.some(isEarlier) === true ? events : [])
+        for (const access of accesses.filter(({ variable }) => isEarlier(variable)))
+          for (let depth = 0; depth <= access.indices.length; depth += 1)
+            if (!firstBoots.has(keyOf(access, depth))) firstBoots.set(keyOf(access, depth), context.boot);
+      return [context, { recovered, found }];
+    }),
+  );
+}

@@ -1,0 +1,151 @@
+import type { History } from '../logs/histories.ts';
+import { historiesOf } from '../logs/histories.ts';
+import type { Log, LoggedContext, LoggedEvent, LoggedStart } from '../logs/log.ts';
+import { placeText } from '../logs/log.ts';
+import { counted } from '../report/report.ts';
+import type { Violation } from '../report/warnings.ts';
+import { earlierData } from './earlier-data.ts';
+import type { Sharing } from './sharing.ts';
+import type { Line, Stay } from './stays.ts';
+import { countOf, entryOf, lineOf } from './stays.ts';
+
+export interface EnteredLogs {
+  /** Their headers have an `entry` where one is needed, and the lost steps of instances are gone. */
+  readonly logs: readonly Log[];
+  readonly violation: Violation | undefined;
+  readonly notes: readonly string[];
+  /** The log of some stay is missing. */
+  readonly hasGaps: boolean;
+}
+
+/**
+ * Decides how each durable archetype gets its first state. Leaves out the steps that an instance has lost, since the
+ * spec's run is then one that crashed before them. Throws LogProblem.
+ */
+export function withEntries(logs: readonly Log[], sharing: Sharing, mayRollBack: boolean): EnteredLogs {
+  const isNeeded = logs.some(({ starts }) => starts.some((one) => (one.stay ?? one.recovered) !== undefined));
+  if (!isNeeded) return { logs, violation: undefined, notes: [], hasGaps: false };
+  const histories = historiesOf(logs);
+  const changes = new Map<LoggedContext, Pick<LoggedStart, 'entry' | 'time'>>();
+  const instances = new Map<string, History[]>();
+  const known = new Set<string>();
+  for (const history of histories) {
+    const { context, start, time } = history;
+    if (start?.stay === undefined)
+      changes.set(context, { time, entry: entryOf(history, known.has(context.name)) });
+    else if (instances.get(context.name)?.push(history) === undefined) instances.set(context.name, [history]);
+    known.add(context.name);
+  }
+  const deletions = new Map<string, LoggedStart[]>();
+  for (const deletion of logs.flatMap((log) => log.deletions ?? []))
+    deletions.set(deletion.context.name, [...(deletions.get(deletion.context.name) ?? []), deletion]);
+  const data = earlierData(histories, sharing);
+  const events = logs.flatMap((log) => log.events);
+  const surroundings = {
+    seen: seenElsewhere(events),
+    boots: new Set(histories.map((one) => one.context.boot)),
+    deletions,
+    mayRollBack,
+  };
+  const lines = [...instances.values()].map((own) => lineOf(own, surroundings));
+  const stays = new Map(lines.flatMap((line) => line.stays.map((stay) => [stay.history.context, stay])));
+  for (const [context, { entry, time }] of stays) changes.set(context, { entry, time });
+  const keptOf = (context: LoggedContext): number => stays.get(context)?.kept ?? Infinity;
+  if (stays.size > 0) keepSeenChanges(events, stays, sharing);
+  const isKept = (event: LoggedEvent): boolean => countOf(event) <= keptOf(event.context);
+  // A size limit has its own verdict. It may hide the end of a stay, or a deletion.
+  const isCut = logs.some(
+    ({ unread, stops }) => unread !== undefined || stops.some((one) => one.reason === 'limit'),
+  );
+  const lost = events.filter((event) => !isKept(event) && !event.isAborted).length;
+  return {
+    logs: logs.flatMap((log) => {
+      const starts = log.starts.filter(({ context }) => keptOf(context) >= 0);
+      if (starts.length === 0 && log.starts.length > 0) return [];
+      return {
+        ...log,
+        starts: starts.map((start) => ({
+          ...start,
+          ...changes.get(start.context),
+          ...data.get(start.context),
+        })),
+        stops: log.stops.filter(({ context }) => keptOf(context) >= 0),
+        events: log.events.filter(isKept).map((event) => ({
+          ...event,
+          clock: event.clock.filter(({ context, count }) => count <= keptOf(context)),
+        })),
+      };
+    }),
+    violation: lines.flatMap((line) => violationIn(isCut ? { ...line, repeated: undefined } : line) ?? [])[0],
+    notes: notesOn(lines, lost),
+    hasGaps: !isCut && lines.some(({ orphans }) => orphans.length > 0),
+  };
+}
+
+function seenElsewhere(events: readonly LoggedEvent[]): ReadonlyMap<LoggedContext, number> {
+  const seen = new Map<LoggedContext, number>();
+  for (const event of events)
+    for (const { context, count } of event.clock)
+      if (context.boot !== event.context.boot) seen.set(context, Math.max(count, seen.get(context) ?? 0));
+  return seen;
+}
+
+/** A lost step stays in the run if a remaining event may have read its changes. The restart of their node undoes it. */
+function keepSeenChanges(
+  events: readonly LoggedEvent[],
+  stays: ReadonlyMap<LoggedContext, Stay>,
+  sharing: Sharing,
+): void {
+  const keptOf = (context: LoggedContext): number => stays.get(context)?.kept ?? Infinity;
+  const remaining = events.filter((event) => countOf(event) <= keptOf(event.context));
+  const followed = new Set(remaining);
+  for (const event of followed)
+    for (const { context, count } of event.clock) {
+      const stay = stays.get(context);
+      if (stay === undefined || count <= stay.kept) continue;
+      // A clock names only direct causes, so the event also depends on the causes of these.
+      const causes = stay.history.events.filter(
+        (cause) => countOf(cause) > stay.kept && countOf(cause) <= count,
+      );
+      for (const cause of causes) followed.add(cause);
+      const visible = causes.findLast((cause) => sharing.isVisible(cause));
+      if (visible !== undefined) stay.kept = countOf(visible);
+    }
+}
+
+function violationIn({ fork, repeated }: Line): Violation | undefined {
+  const [lost, next = repeated] = fork ?? [];
+  if (next === undefined) return undefined;
+  const step = lost?.storing.find((event) => countOf(event) === lost.confirmed) ?? lost?.history;
+  const [summary, message] =
+    step === undefined
+      ? [
+          'the storage has lost an instance',
+          'it starts again although it was stored, and no log deletes it. Record each run into its own folder, and keep the logs of all processes',
+        ]
+      : [
+          'the storage has lost a step of an instance, or two processes ran it at once',
+          `the step at ${placeText(step.place)} was confirmed, but this stay resumed from a state without it`,
+        ];
+  return {
+    ...next.history.place,
+    summary,
+    process: next.history.context.name,
+    label: '(start)',
+    explained: 0,
+    reasons: [{ place: undefined, condition: undefined, choices: [], message }],
+  };
+}
+
+function notesOn(lines: readonly Line[], lost: number): readonly string[] {
+  if (lines.length === 0) return [];
+  const stays = lines.reduce((sum, line) => sum + line.stays.length, 0);
+  const orphans = lines.flatMap((line) => line.orphans);
+  return [
+    `The run has ${counted(lines.length, 'instance')}, with ${counted(stays, 'stay')} in memory. Their value parameters are taken from the logs.`,
+    lost > 0 &&
+      `Not judged: ${counted(lost, 'step')} of instances that never reached the disk, and had no effect.`,
+    orphans[0] !== undefined &&
+      `Missing: the log before ${counted(orphans.length, 'stay')}, first ${placeText(orphans[0].history.place)}.`,
+  ].filter((note) => note !== false);
+}

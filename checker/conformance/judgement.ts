@@ -1,0 +1,104 @@
+import type { SlotValues } from '../model/internals.ts';
+import { brokenInvariant } from './broken-invariant.ts';
+import type { Invariants } from './invariants.ts';
+import type { LoggedSpec } from './logged-spec.ts';
+import type { Log } from './logs/log.ts';
+import { placeText } from './logs/log.ts';
+import type { ValidationOptions } from './options.ts';
+import { differencesAt } from './report/diagnosis.ts';
+import { isPartlyJudged, unseenSenders } from './report/gaps.ts';
+import {
+  assumedStepsNote,
+  limitNote,
+  parameterNotes,
+  partialNote,
+  truncationNote,
+  unreadNotes,
+} from './report/notes.ts';
+import type { Difference } from './report/report.ts';
+import { resumptionNotes } from './report/stored-data.ts';
+import { failureInSpec, missingDurability, volatileWrite } from './report/violations.ts';
+import type { Violation, Warnings } from './report/warnings.ts';
+import type { Explanation } from './search/explanation.ts';
+import { explanationOf, isAttempt } from './search/explanation.ts';
+
+/** The verdict on a whole run, or on one of its independent groups. */
+export interface Judgement {
+  readonly spec: LoggedSpec;
+  readonly explanation: Explanation;
+  readonly result: Explanation['result'];
+  readonly differences: readonly Difference[];
+  readonly violation: Violation | undefined;
+  /** An invariant or a property is violated, even if that is only a warning. */
+  readonly isBroken: boolean;
+  readonly isTruncated: boolean;
+  readonly parameterNotes: readonly string[];
+  readonly notes: readonly string[];
+  /** The notes that explain the lack of a verdict. */
+  readonly doubts: readonly string[];
+}
+
+interface Setting {
+  readonly options: ValidationOptions;
+  readonly invariants: Invariants;
+  readonly warnings: Warnings;
+  /** The processes were taken from the logs. */
+  readonly hasLoggedIds: boolean;
+}
+
+/** Searches for a behaviour that explains the logs, and judges it. Throws LogProblem. */
+export function judgementOf(
+  spec: LoggedSpec,
+  logs: readonly Log[],
+  { options, invariants, warnings, hasLoggedIds }: Setting,
+): Judgement {
+  const explanation = explanationOf(spec, logs, options);
+  const { runner, bound, restarts, initial, judged, limit } = explanation;
+  const { result, moves, start, prefixes, blamed, gaveUpAssuming = false } = explanation;
+  const unsafe =
+    missingDurability(bound.histories, options.restarts) ??
+    // A host may store and restore such a variable by its own means.
+    warnings.fatal(volatileWrite(bound, (process, variable) => restarts.isListed(process, variable)));
+  const isTruncated = logs.some(
+    ({ unread, stops }) => unread !== undefined || stops.some(({ reason }) => reason === 'limit'),
+  );
+  const differences = differencesAt(spec, bound.events, prefixes);
+  // Taking a message makes room in a queue without appearing in the sender's clock.
+  const mayNeedUnjudged = bound.unjudgedReads.some(
+    ({ reader, part }) => blamed.has(part) && reader !== differences[0]?.process,
+  );
+  const senders = unseenSenders(logs, bound, runner, { differences, blamed }, hasLoggedIds);
+  const doubts = {
+    conforms: options.partial !== true && isPartlyJudged(logs, bound, judged) ? [partialNote] : [],
+    undecided: [limitNote(limit)],
+    differs: [
+      ...resumptionNotes(explanation),
+      ...(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : []),
+      ...(senders.length > 0
+        ? [`The stuck event may have read a message from ${senders.join(' or ')}. Add the missing logs.`]
+        : []),
+    ],
+  }[result];
+  const broken = invariants.isEmpty ? undefined : brokenInvariant(invariants, spec, explanation, options);
+  if (broken !== undefined) invariants.stop();
+  const explained = moves.filter(({ event }) => isAttempt(event)).length;
+  const assumed = moves.filter(({ event }) => event.isAssumed);
+  return {
+    ...{ spec, explanation, differences, isTruncated },
+    // The lack of durability explains whatever the search stumbled over.
+    result: doubts.length > 0 || unsafe !== undefined ? 'undecided' : result,
+    violation: unsafe ?? failureInSpec(bound.histories, explained) ?? warnings.fatal(broken),
+    isBroken: broken !== undefined,
+    parameterNotes: parameterNotes(bound, runner, spec, start ?? (initial[0] as SlotValues)),
+    notes: [
+      ...(result === 'conforms' && assumed.length + bound.unjudged.length === 0
+        ? unreadNotes(bound, runner)
+        : []),
+      ...assumed.map(
+        ({ event: { logged } }) =>
+          `Assumed: ${logged.context.name} took one more step after its log ends at ${placeText(logged.place)}.`,
+      ),
+    ],
+    doubts: [...(gaveUpAssuming ? [assumedStepsNote] : []), ...doubts],
+  };
+}

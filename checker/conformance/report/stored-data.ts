@@ -1,0 +1,76 @@
+/** The notes on a run that begins with stored data. */
+import type { History } from '../logs/histories.ts';
+import { accessName, placeText } from '../logs/log.ts';
+import type { Explanation } from '../search/explanation.ts';
+import { counted } from './report.ts';
+
+const mostNames = 3;
+
+/** Says which stored data the spec was given instead of computing them. */
+export function assumptionNotes(explanations: readonly Explanation[]): readonly string[] {
+  const histories = explanations.flatMap(({ bound }) => [...bound.lives.values()].flat());
+  const those = (kind: 'assumed' | 'migrated'): readonly string[] =>
+    histories.flatMap(({ start, context, place }) =>
+      start?.entry?.kind === kind
+        ? `${context.name} at ${(start.entry.state.calls.at(-1) ?? start.entry.state).label} (${placeText(place)})`
+        : [],
+    );
+  const variables = explanations.flatMap(({ restarts }) =>
+    [...restarts.entries.adopted].map(({ access }) => accessName(access)),
+  );
+  const [assumed, migrated] = [those('assumed'), those('migrated')];
+  return [
+    assumed.length > 0 &&
+      `Assumed: ${counted(assumed.length, 'state')} stored before these logs begin: ${listOf(assumed)}. Nothing shows that the spec can reach such a state.`,
+    migrated.length > 0 &&
+      `Assumed: ${counted(migrated.length, 'state')} that migrate returned: ${listOf(migrated)}.`,
+    variables.length > 0 &&
+      `Assumed: the values stored before these logs begin in ${listOf([...new Set(variables)])}.`,
+  ].filter((note) => note !== false);
+}
+
+/** The spec cannot explain a process whose first log starts from stored data that the log lacks. */
+export function resumptionNotes({ bound, runner, restarts: { entries } }: Explanation): readonly string[] {
+  const { lives, histories, parts } = bound;
+  // Older logs do not say which resources had data. A process that first runs after a restart finds what its node has stored during the run.
+  const isLate = ({ node, context }: History): boolean =>
+    node !== undefined && histories.find((history) => history.node === node)?.context.boot !== context.boot;
+  const adopted = new Set([...entries.adopted].map(({ variable }) => variable.slot));
+  const lacksData = (history: History | undefined, process: number): boolean => {
+    if (history?.start?.isResumed !== true) return false;
+    const { isDurable, isFresh, entry, recovered } = history.start;
+    if (isDurable === true && isFresh !== true && entry?.kind !== 'assumed') return true;
+    const slots = recovered?.map((name) => runner.variables[process]?.get(name)?.slot ?? -1);
+    return slots?.some((slot) => parts.isPart(slot) && !adopted.has(slot)) ?? !isLate(history);
+  };
+  const first = [...lives].find(([process, [oldest]]) => lacksData(oldest, process))?.[1][0];
+  const [lacking = first] = entries.incomplete;
+  if (lacking === undefined) return [];
+  return [
+    `${lacking.context.name} started from data that was stored before these logs begin, and that validation cannot take from them. Record a run that starts with empty data directories, and keep the logs of all its restarts.`,
+  ];
+}
+
+/**
+ * The slots whose values are known although the run has an unlogged past. Others hold that past, such as the calls of an
+ * endpoint. Undefined if the run has none.
+ */
+export function knownSlots({
+  bound,
+  runner,
+  restarts: { entries },
+}: Explanation): ReadonlySet<number> | undefined {
+  const starts = bound.histories.flatMap(({ start }) => start ?? []);
+  if (entries.adopted.size === 0 && !starts.some(({ entry }) => entry !== undefined && 'state' in entry))
+    return undefined;
+  // Instances that have no log may have had their share in a stored variable.
+  const stored = starts.some(({ stay }) => stay !== undefined) ? [] : [...entries.adopted];
+  return new Set([
+    ...[...bound.lives.keys()].flatMap((process) => runner.localsOf(process)),
+    ...stored.map(({ variable }) => variable.slot),
+  ]);
+}
+
+function listOf(names: readonly string[]): string {
+  return [...names.slice(0, mostNames), ...(names.length > mostNames ? ['…'] : [])].join(', ');
+}

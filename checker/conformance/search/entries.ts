@@ -1,0 +1,208 @@
+import { anyCore } from '../../../compiler/internals.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import type { SlotValues } from '../../model/internals.ts';
+import { afterModelledCrashes, modelledCrashes } from '../../model/internals.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import { valueIn } from '../logs/formats/fields.ts';
+import type { History } from '../logs/histories.ts';
+import type { Entry, LoggedAccess, LoggedStart } from '../logs/log.ts';
+import { Digest, splitName } from '../logs/log.ts';
+import type { BoundLogs } from './bind-logs.ts';
+import type { BoundEvent } from './bound-event.ts';
+import type { MessageFates } from './message-fates.ts';
+import type { SharedVariable } from './process-variables.ts';
+import type { Outcome } from './restarts.ts';
+import type { StepRunner } from './step-runner.ts';
+import type { Owner } from './stored-state.ts';
+import { restoreProcess, setVariables, withFound } from './stored-state.ts';
+
+/** What the restarts of nodes have worked out. */
+interface Facts {
+  /** The processes that touch each part. */
+  readonly users: readonly ReadonlySet<number>[];
+  /** The slots that the assumptions call durable. */
+  readonly listed: readonly number[];
+  readonly fates: MessageFates;
+}
+
+/** The value with which a durable resource was opened, before any logged event had used it. */
+export interface Found {
+  readonly variable: SharedVariable;
+  readonly access: LoggedAccess;
+}
+
+/**
+ * Computes the state in which a context with an `Entry` begins, and the stored data with which a run begins.
+ *
+ * To the spec, the end of a stay is a crash of the instance alone. It affects only the resources that closed with it.
+ */
+export class Entries {
+  /** The processes whose first state comes from an entry. */
+  readonly deferred = new Set<number>();
+  /** The histories that have started from data which the spec could not be given. */
+  readonly incomplete = new Set<History>();
+  /** The stored values that the spec has been given. */
+  readonly adopted = new Set<Found>();
+  private readonly spec: LoggedSpec;
+  private readonly bound: BoundLogs;
+  private readonly runner: StepRunner;
+  private readonly facts: Facts;
+  private readonly found: readonly Found[];
+  /** The parts that each process touches. */
+  private readonly used: number[][];
+
+  /** Sets the parts that each entry touches. */
+  constructor(spec: LoggedSpec, bound: BoundLogs, runner: StepRunner, facts: Facts) {
+    this.spec = spec;
+    this.bound = bound;
+    this.runner = runner;
+    this.facts = facts;
+    this.used = spec.processes.map(() => []);
+    facts.users.forEach((users, part) => users.forEach((process) => this.used[process]?.push(part)));
+    for (const [process, [first]] of bound.lives)
+      if (first?.start?.entry !== undefined) this.deferred.add(process);
+    this.found = bound.histories.flatMap(({ context, start }) =>
+      (start?.found ?? []).flatMap((access) => {
+        const variable = runner.variables[spec.processOf(context)]?.get(access.variable);
+        return variable?.kind === 'shared' ? [{ variable, access }] : [];
+      }),
+    );
+    for (const event of bound.timeline) {
+      if (event.entered === undefined) continue;
+      const slots = this.renewed(event).map(({ slot }) => slot);
+      event.touched = (this.used[event.process] ?? [])
+        .filter((part) => this.isOwn(part) || slots.includes(bound.parts.slotOf(part)))
+        .map((part) => ({ part, isWritten: true }));
+    }
+  }
+
+  /** An initial state with the data that were stored before the logs begin. Throws LogProblem. */
+  withStoredData(initial: SlotValues): SlotValues {
+    const state = initial.slice();
+    for (const found of this.found) {
+      const { slot } = found.variable;
+      const value = withFound(state[slot] as Value, found.variable, found.access);
+      if (value === undefined) continue;
+      state[slot] = value;
+      this.adopted.add(found);
+    }
+    for (const process of this.deferred) {
+      const first = this.bound.lives.get(process)?.[0] as History;
+      this.restore(state, first.start?.entry as Entry, process, first);
+    }
+    return state;
+  }
+
+  /** Throws LogProblem. */
+  statesAfter(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly Outcome[] {
+    const { process, position } = event;
+    const history = event.entered as History;
+    const start = history.start as LoggedStart;
+    const entry = start.entry as Entry;
+    const isNew = entry.kind === 'started' || entry.kind === 'assumed';
+    const states = isNew ? [this.asNew(event, present, initial)] : this.afterStay(event, present, initial);
+    const following = this.bound.events[process]?.[position + 1];
+    const next = following?.logged.context === history.context ? following : undefined;
+    return states.map((state) => {
+      this.restore(state, entry, process, history);
+      if (entry.kind !== 'started') return { state, lost: 0, starting: [] };
+      const variables = this.runner.variables[process];
+      const given = new Set(
+        [...(start.params?.keys() ?? [])].map((name) => variables?.get(name)?.slot ?? -1),
+      );
+      return { state, lost: 0, starting: this.start(state, event, next) ? [] : [process], given, next };
+    });
+  }
+
+  private restore(state: Value[], entry: Entry, process: number, history: History): void {
+    if ('state' in entry && !restoreProcess(state, entry.state, this.ownerOf(process, history)))
+      this.incomplete.add(history);
+  }
+
+  /** Sets the value parameters. If the initial values read resources, which no event shows, it sets these too and returns true. */
+  private start(state: Value[], { process, entered }: BoundEvent, next: BoundEvent | undefined): boolean {
+    const { start, context, place } = entered as History;
+    const owner = this.ownerOf(process, entered as History);
+    const params = [...(start?.params ?? [])].map(
+      ([name, text]) => [splitName(name)[1], valueIn(text, 'params', place)] as const,
+    );
+    setVariables(state, context.archetype, params, owner);
+    const { layout, population } = this.spec;
+    const { variables = [], sections } =
+      layout.declarations[population.places[process]?.declaration ?? -1]?.body ?? {};
+    const reads = variables.some(
+      ({ initial }) => initial && anyCore(initial.value, ({ kind }) => kind === 'nestedRead'),
+    );
+    if (!reads) return false;
+    const label = sections?.[0]?.label ?? 'Done';
+    const { archetype, self } = context;
+    restoreProcess(state, { version: 0, archetype, self, label, variables: {}, calls: [], tasks: [] }, owner);
+    for (const { slot, value } of next?.locals ?? []) if (!(value instanceof Digest)) state[slot] = value;
+    return true;
+  }
+
+  /** An instance that starts has the resources of no earlier one. */
+  private asNew(event: BoundEvent, present: SlotValues, initial: SlotValues): Value[] {
+    const state = present.slice();
+    for (const { slot } of this.renewed(event)) this.reset(slot, event, initial, state);
+    return state;
+  }
+
+  private afterStay(event: BoundEvent, present: SlotValues, initial: SlotValues): readonly Value[][] {
+    const { layout, program, population } = this.spec;
+    const { parts } = this.bound;
+    const { fates } = this.facts;
+    const renewed = this.renewed(event);
+    const crashes = modelledCrashes(
+      { layout, program, places: population.places },
+      [event.process],
+      [event.process],
+      (slot, indices) => fates.usesOf(slot, indices),
+    )
+      .filter((crash) => renewed.some(({ slot }) => slot === crash.slot))
+      .map((crash) => fates.inform(crash, event));
+    const before = present.slice();
+    for (const { slot, names } of renewed)
+      if (
+        event.entered?.start?.volatile?.includes(names[0]) === true &&
+        !crashes.some((one) => one.slot === slot)
+      )
+        this.reset(slot, event, initial, before);
+    return afterModelledCrashes(this.runner.machine, before, crashes).map((after) => {
+      const state = before.slice();
+      for (const { part } of event.touched) parts.copy(part, after, state);
+      return state;
+    });
+  }
+
+  private reset(slot: number, { touched }: BoundEvent, initial: SlotValues, state: Value[]): void {
+    const { parts } = this.bound;
+    for (const { part } of touched)
+      if (parts.slotOf(part) === slot && this.isOwn(part)) parts.copy(part, initial, state);
+  }
+
+  /** The parameters of a stay whose resources are new, and not on disk. */
+  private renewed({ process, entered }: BoundEvent): readonly SharedVariable[] {
+    const { stay, stored = [] } = entered?.start ?? {};
+    if (stay === undefined) return [];
+    return [...(this.runner.variables[process]?.values() ?? [])].filter(
+      (variable): variable is SharedVariable =>
+        variable.kind === 'shared' &&
+        ![...stay.shared, ...stored].includes(variable.names[0]) &&
+        !this.facts.listed.includes(variable.slot) &&
+        !this.bound.replicated.has(variable.slot),
+    );
+  }
+
+  private isOwn(part: number): boolean {
+    return this.facts.users[part]?.size === 1;
+  }
+
+  private ownerOf(process: number, { place }: History): Owner {
+    const usesAlone = (slot: number, index: Value): boolean => {
+      const part = this.bound.parts.find(slot, [index]) ?? -1;
+      return this.isOwn(part) && this.facts.users[part]?.has(process) === true;
+    };
+    return { spec: this.spec, runner: this.runner, process, place, usesAlone };
+  }
+}

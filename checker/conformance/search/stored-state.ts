@@ -1,0 +1,161 @@
+/** Gives the spec the data that a program had stored. */
+import { modelLabel, slotOf } from '../../../compiler/internals.ts';
+import type { StoredState } from '../../../runtime/kernel/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+import {
+  domain,
+  elements,
+  except,
+  exceptPath,
+  isFunctionLike,
+  isRecord,
+  makeRecordFromObject,
+  makeTupleFrom,
+  toTlaString,
+} from '../../../runtime/tla/index.ts';
+import type { LoggedSpec } from '../logged-spec.ts';
+import type { LogPlace, LoggedAccess } from '../logs/log.ts';
+import { Digest, LogProblem, splitName } from '../logs/log.ts';
+import { elementOf } from './locals.ts';
+import type { SharedVariable } from './process-variables.ts';
+import type { StepRunner } from './step-runner.ts';
+
+/** A process of a spec, and the log that has its state. */
+export interface Owner {
+  readonly spec: LoggedSpec;
+  readonly runner: StepRunner;
+  readonly process: number;
+  readonly place: LogPlace;
+  /** True if its events use this element of a variable, and no others do. */
+  usesAlone(slot: number, index: Value): boolean;
+}
+
+/** The library's macros whose variable is the stored value itself. */
+const plainMacros = ['Persistent', 'SharedVariable'];
+
+/**
+ * Sets the label, the variables, the stack and the tasks of a process. Returns false if the spec cannot express all of
+ * that. Throws LogProblem for a name that the spec lacks.
+ */
+export function restoreProcess(state: Value[], stored: StoredState<Value>, owner: Owner): boolean {
+  const { spec, runner, process } = owner;
+  const { layout, population } = spec;
+  // A tail call has left a variable behind, and the spec's stack has no frame for it.
+  if (stored.calls.some(({ variables }) => Object.keys(variables).some((name) => name.startsWith('&'))))
+    return false;
+  const base = population.places[process]?.base ?? 0;
+  setVariables(state, stored.archetype, Object.entries(stored.variables), owner);
+  const frames: Value[] = [];
+  let { label } = stored;
+  for (const call of stored.calls) {
+    const earlier = [...variablesOf(call.procedure, owner).values()].map(
+      (variable) => [variable.name, state[slotOf(variable, base)] as Value] as const,
+    );
+    frames.unshift(
+      makeRecordFromObject({ procedure: call.procedure, pc: label, ...Object.fromEntries(earlier) }),
+    );
+    const references = Object.entries(call.references).map(
+      ([name, target]) => [name, referenceTo(target, stored, owner)] as const,
+    );
+    setVariables(state, call.procedure, [...Object.entries(call.variables), ...references], owner);
+    label = modelLabel(layout, call.procedure, call.label);
+  }
+  if (label !== 'Done' && runner.sections.stepAt(process, label) === undefined)
+    throw unknown(`the label ${label}`, owner);
+  state[runner.sections.pcSlots[process] as number] = label;
+  if (layout.stack !== undefined) state[slotOf(layout.stack, base)] = makeTupleFrom(frames);
+  return restoreTasks(state, stored.tasks, owner);
+}
+
+/** Sets parameters and locals of an archetype or a procedure. Throws LogProblem. */
+export function setVariables(
+  state: Value[],
+  routine: string,
+  values: readonly (readonly [name: string, value: Value])[],
+  owner: Owner,
+): void {
+  for (const [name, value] of values) {
+    const variable = owner.runner.variables[owner.process]?.get(`${routine}.${name}`);
+    if (variable === undefined || variable.kind === 'shared')
+      throw unknown(`the variable ${routine}.${name}`, owner);
+    state[variable.slot] = value;
+  }
+}
+
+/** The value of a variable whose durable resource was opened as `found` says. Undefined if the spec models it otherwise. */
+export function withFound(
+  whole: Value,
+  { macro }: SharedVariable,
+  { indices, value }: LoggedAccess,
+): Value | undefined {
+  const old = elementOf(whole, indices);
+  if (old === undefined || value instanceof Digest) return undefined;
+  let stored: Value | undefined = value;
+  if (macro?.name === 'PersistentLog') {
+    const [entries, dropped] = ['entries', 'dropped'].map((field) => elementOf(value, [field]));
+    if (entries === undefined || dropped === undefined) return undefined;
+    stored = except(except(old, 'entries', entries), 'dropped', dropped);
+  } else if (macro !== undefined && !plainMacros.includes(macro.name)) return undefined;
+  return indices.length === 0 ? stored : exceptPath(whole, indices, () => stored);
+}
+
+/** Interrupts the named tasks, and makes the process's others idle. Returns false if the macro Task lacks one of them. */
+function restoreTasks(state: Value[], names: readonly string[], owner: Owner): boolean {
+  const missing = new Set(names);
+  const restored = (value: Value, name: string, isOwn: (key: Value) => boolean): Value => {
+    if (isRecord(value) && value.get('results') !== undefined)
+      return except(value, 'status', missing.delete(name) ? 'interrupted' : 'idle');
+    let whole = value;
+    for (const key of isFunctionLike(value) ? elements(domain(value)) : []) {
+      const element = `${name}[${toTlaString(key)}]`;
+      if (isOwn(key) || names.some((each) => each.startsWith(element)))
+        whole = except(
+          whole,
+          key,
+          restored(elementOf(value, [key]) as Value, element, () => true),
+        );
+    }
+    return whole;
+  };
+  for (const [name, variable] of owner.runner.variables[owner.process] ?? []) {
+    if (variable.kind !== 'shared' || variable.macro?.name !== 'Task') continue;
+    const { slot } = variable;
+    state[slot] = restored(state[slot] as Value, splitName(name)[1], (key) => owner.usesAlone(slot, key));
+  }
+  return missing.size === 0;
+}
+
+/** A reference as the spec's calls pass it: a name in the archetype, or a variable of a call on the stack. */
+function referenceTo(target: string, { calls }: StoredState<Value>, owner: Owner): Value {
+  const [level = '', name] = target.split('.');
+  if (name === undefined || level === '0') return name ?? level;
+  const procedure = calls[Number(level) - 1]?.procedure ?? '';
+  const variable = variablesOf(procedure, owner).get(name);
+  if (variable === undefined) throw unknown(`the variable ${procedure}.${name}`, owner);
+  const number = owner.spec.layout.procedures.findIndex((each) => each.name === procedure);
+  return makeTupleFrom([variable.index, number, Number(level)]);
+}
+
+/** The parameters and locals of a procedure, by their names in it. */
+function variablesOf(
+  name: string,
+  owner: Owner,
+): ReadonlyMap<string, LoggedSpec['layout']['variables'][number]> {
+  const { procedures, bySymbol } = owner.spec.layout;
+  const procedure = procedures.find((each) => each.name === name);
+  if (procedure === undefined) throw unknown(`a call of ${name}`, owner);
+  const symbols = [...procedure.params, ...procedure.variables.map(({ symbol }) => symbol)];
+  return new Map(
+    symbols.flatMap((symbol) => {
+      const variable = bySymbol.get(symbol);
+      return variable === undefined ? [] : [[symbol.name, variable] as const];
+    }),
+  );
+}
+
+function unknown(what: string, { spec, place }: Owner): LogProblem {
+  return new LogProblem(
+    place,
+    `The log begins with ${what}, which ${spec.name} does not have. Check that the program was built from this version of the spec.`,
+  );
+}

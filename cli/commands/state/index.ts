@@ -1,0 +1,76 @@
+import { createRequire } from 'node:module';
+import type { Argv, ArgumentsCamelCase } from 'yargs';
+import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
+import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
+import type { Command } from '../../command.ts';
+import { InputProblem, UsageError } from '../../failures.ts';
+import { flag, numberOption, textOption, withExamples } from '../../options.ts';
+import { withoutProtection } from '../../protected-arguments.ts';
+import { exitCode } from '../../terminal.ts';
+import type { ExitCode, Terminal } from '../../terminal.ts';
+import type * as Show from './show.ts';
+
+export interface StateArguments {
+  readonly source: string;
+  readonly id: string | undefined;
+  readonly name: string | undefined;
+  readonly status: InstanceStatus | undefined;
+  readonly label: string | undefined;
+  readonly after: string | undefined;
+  readonly limit: number | undefined;
+  readonly schema: string | undefined;
+  readonly count: boolean;
+  readonly json: boolean;
+}
+
+/** `mpcal-ts state SOURCE [ID]` prints the instances and durable archetypes in a data directory or a database. */
+export const stateCommand: Command<StateArguments> = {
+  usage: 'state <source> [id]',
+  summary: 'List or show stored instances and archetypes',
+  options: (yargs: Argv): Argv<StateArguments> =>
+    withExamples(
+      yargs
+        .positional('source', {
+          type: 'string',
+          demandOption: true,
+          describe: 'A data directory, or a postgres:// URL',
+        })
+        .positional('id', { type: 'string', describe: 'Show this instance in full' })
+        .option('name', textOption('Only those with this name'))
+        .option('status', { ...textOption('Only those with this status'), choices: instanceStatuses })
+        .option('label', textOption('Only those at this label'))
+        .option('limit', numberOption('List at most this many; by default all'))
+        .option('after', textOption('Start after this id; needs --name'))
+        .option('count', flag('Print only their number, by name and status'))
+        .option('schema', textOption('The PostgreSQL schema; by default mpcal_ts'))
+        .option('json', flag('Print JSON')),
+      [
+        ['$0 state data --status failed', 'List the failed instances with their errors'],
+        ['$0 state data order-17', 'Show the variables of one instance'],
+        ['$0 state postgres://shop@localhost/shop --count', 'Count the instances in a database'],
+      ],
+    ),
+  run,
+};
+
+async function run(args: ArgumentsCamelCase<StateArguments>, terminal: Terminal): Promise<ExitCode> {
+  const { limit, count } = args;
+  const [id, after] = [args.id, args.after].map((text) => text && withoutProtection(text));
+  if (limit !== undefined && !(Number.isSafeInteger(limit) && limit > 0))
+    throw new UsageError('--limit takes a whole number from 1.');
+  if (after !== undefined && args.name === undefined)
+    throw new UsageError('--after needs --name, because each name has its own ids.');
+  const paging = limit !== undefined ? '--limit' : after !== undefined ? '--after' : undefined;
+  if (count && paging !== undefined) throw new UsageError(`--count cannot be combined with ${paging}.`);
+  if (id !== undefined && (count || paging !== undefined))
+    throw new UsageError(`An id cannot be combined with ${paging ?? '--count'}.`);
+  // The build keeps the readers in a file of their own, so that no other verb loads them.
+  const { show } = (
+    import.meta.url.endsWith('.ts')
+      ? await import(new URL('show.ts', import.meta.url).href)
+      : createRequire(import.meta.url)('./state.cjs')
+  ) as typeof Show;
+  const problem = await show({ ...args, source: withoutProtection(args.source), id, after }, terminal);
+  if (problem !== undefined) throw new InputProblem(problem);
+  return exitCode.ok;
+}

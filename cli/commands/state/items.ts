@@ -1,0 +1,99 @@
+/** Instances and the durable archetypes of `node.run`, in one form. */
+import { storedStateOf } from '../../../runtime/kernel/durable-state/stored-state.ts';
+import type { StoredState } from '../../../runtime/kernel/durable-state/stored-state.ts';
+import type {
+  InstanceFilter,
+  InstanceReader,
+  InstanceRow,
+  InstanceStatus,
+} from '../../../runtime/node/instances/table.ts';
+import { storedArchetypes } from '../../../runtime/resources/durable/durable-state.ts';
+import type { StorageReader } from '../../../runtime/resources/durable/level-reader.ts';
+import { decodeValue, defaultInitValue, toTlaString } from '../../../runtime/tla/index.ts';
+import type { Value } from '../../../runtime/tla/index.ts';
+
+export interface Item {
+  readonly kind: 'instance' | 'archetype';
+  readonly name: string;
+  readonly id: string;
+  readonly status: InstanceStatus;
+  readonly label: string;
+  readonly place?: string | undefined;
+  readonly deadline?: number | undefined;
+  readonly error?: string | undefined;
+  readonly state: StoredState<Value>;
+}
+
+/** The items of one name. */
+export interface Group {
+  readonly name: string;
+  get(id: string): Promise<Item | undefined>;
+  list(filter: InstanceFilter): Promise<Item[]>;
+  counts(): Promise<Partial<Record<InstanceStatus, number>>>;
+}
+
+/** Leaves out the variables that have no value yet. */
+function stateOf(stored: Value): StoredState<Value> {
+  const state = storedStateOf(stored, (value) => value);
+  const withValues = <Level extends Pick<typeof state, 'variables'>>(level: Level): Level => {
+    const variables = Object.entries(level.variables).filter(([, value]) => value !== defaultInitValue);
+    return { ...level, variables: Object.fromEntries(variables) };
+  };
+  return { ...withValues(state), calls: state.calls.map(withValues) };
+}
+
+export function instanceGroup(name: string, reader: InstanceReader): Group {
+  const itemOf = ({ id, status, label, place, time, error, state }: InstanceRow): Item => {
+    const deadline = status === 'waiting' ? time : undefined;
+    try {
+      const stored = stateOf(decodeValue(state));
+      return {
+        kind: 'instance',
+        name,
+        id,
+        status,
+        label,
+        place: place || undefined,
+        deadline,
+        error,
+        state: stored,
+      };
+    } catch (cause) {
+      throw new Error(`the state of ${name} ${id} is damaged; list those behind it with --name and --after`, {
+        cause,
+      });
+    }
+  };
+  return {
+    name,
+    get: async (id) => reader.get(id).then((row) => row && itemOf(row)),
+    list: async (filter) => (await reader.list(filter)).map(itemOf),
+    counts: () => reader.counts(),
+  };
+}
+
+/** Each has a name of its own, and its `self` is its id. No line, deadline or error is stored for it. */
+export async function* archetypeGroups(storage: StorageReader, prefix = ''): AsyncGenerator<Group> {
+  for await (const { name: own, read } of storedArchetypes(storage)) {
+    const name = prefix + own;
+    const item = async (): Promise<Item> => {
+      const state = stateOf(await read());
+      const top = state.calls.at(-1);
+      const id = typeof state.self === 'string' ? state.self : toTlaString(state.self);
+      const label = top === undefined ? state.label : `${top.procedure}.${top.label}`;
+      return { kind: 'archetype', name, id, status: label === 'Done' ? 'finished' : 'running', label, state };
+    };
+    yield {
+      name,
+      get: (id) => item().then((one) => (one.id === id ? one : undefined)),
+      list: async ({ status, label, after }) =>
+        [await item()].filter(
+          (one) =>
+            one.status === (status ?? one.status) &&
+            one.label === (label ?? one.label) &&
+            (after === undefined || one.id > after),
+        ),
+      counts: async () => ({ [(await item()).status]: 1 }),
+    };
+  }
+}

@@ -1,0 +1,101 @@
+/** The build writes this file to dist/programs/state.cjs. */
+import { reasonOf } from '../../../runtime/kernel/errors.ts';
+import { instanceStatuses } from '../../../runtime/node/instances/table.ts';
+import type { InstanceStatus } from '../../../runtime/node/instances/table.ts';
+import { withoutPasswords } from '../../failures.ts';
+import type { Terminal } from '../../terminal.ts';
+import { countsText, detailFormat, jsonFormat, printable, tableFormat } from './formats.ts';
+import type { StateArguments } from './index.ts';
+import type { Group, Item } from './items.ts';
+import { openSource } from './sources.ts';
+import type { Source } from './sources.ts';
+
+const pageSize = 1000;
+
+/** Resolves with a problem, if there is one. This file's copy of InputProblem would not be the program's. */
+export async function show(query: StateArguments, terminal: Terminal): Promise<string | undefined> {
+  try {
+    const source = await openSource(query, terminal.workingDirectory);
+    try {
+      await (query.count ? count : list)(source, query, terminal);
+    } finally {
+      await source.close();
+    }
+    return undefined;
+  } catch (error) {
+    return printable(reasonOf(error));
+  }
+}
+
+/** A misspelt name must not look like a name without instances. */
+async function* groupsOf(source: Source, { name }: StateArguments): AsyncGenerator<Group> {
+  const others: string[] = [];
+  let isKnown = name === undefined;
+  for await (const group of source.groups()) {
+    if (group.name === (name ?? group.name)) {
+      isKnown = true;
+      yield group;
+    } else if (others.length <= 10) others.push(others.length < 10 ? group.name : '...');
+  }
+  if (!isKnown)
+    throw new Error(
+      `nothing is stored under the name ${name}${others.length > 0 ? `; there is ${others.join(', ')}` : ''}`,
+    );
+}
+
+async function* pagesOf(group: Group, query: StateArguments, size = pageSize): AsyncGenerator<Item[]> {
+  const { id, status, label } = query;
+  if (id !== undefined) {
+    const item = await group.get(id);
+    if (item !== undefined && item.status === (status ?? item.status) && item.label === (label ?? item.label))
+      yield [item];
+    return;
+  }
+  for (let { after } = query; ;) {
+    const page = await group.list({ status, label, after, limit: size });
+    if (page.length > 0) yield page;
+    if (page.length < size) return;
+    after = page.at(-1)?.id;
+  }
+}
+
+async function list(source: Source, query: StateArguments, terminal: Terminal): Promise<void> {
+  const { id, json, limit = Infinity } = query;
+  const format = json ? jsonFormat() : id === undefined ? tableFormat() : detailFormat();
+  const write = terminal.stream ?? ((text: string) => (terminal.out(text), Promise.resolve(true)));
+  let [found, last]: [number, Item | undefined] = [0, undefined];
+  // Items of several names share a page, so that their columns line up.
+  const pending: Item[] = [];
+  groups: for await (const group of groupsOf(source, query))
+    for await (const page of pagesOf(group, query, Math.min(pageSize, limit - found + 1))) {
+      pending.push(...page.slice(0, limit - found));
+      last = pending.at(-1) ?? last;
+      found += page.length;
+      if (found > limit) break groups;
+      if (pending.length >= pageSize && !(await write(format.page(pending.splice(0))))) return;
+    }
+  const place = withoutPasswords(query.source);
+  const isFiltered = [query.name, query.status, query.label, query.after].some((one) => one !== undefined);
+  const nothing = `${place} has no instance or durable archetype`;
+  const filtered = isFiltered ? ' that matches the options' : '';
+  if (found === 0 && id !== undefined) throw new Error(`${nothing} with the id ${id}${filtered}`);
+  if (found > 0 || json) await write(format.page(pending) + format.end(found > limit));
+  else terminal.error(`${printable(nothing)}${filtered}.\n`);
+  if (found > limit && !json)
+    terminal.error(
+      `${printable(`There are more. The last one shown is ${last?.name} ${last?.id}; see --name and --after.`)}\n`,
+    );
+}
+
+async function count(source: Source, query: StateArguments, terminal: Terminal): Promise<void> {
+  const all = new Map<string, Record<InstanceStatus, number>>();
+  for await (const group of groupsOf(source, query)) {
+    const counts = all.get(group.name) ?? { running: 0, waiting: 0, failed: 0, stopped: 0, finished: 0 };
+    all.set(group.name, counts);
+    if (query.label === undefined) {
+      const found = await group.counts();
+      for (const status of instanceStatuses) counts[status] += found[status] ?? 0;
+    } else for await (const page of pagesOf(group, query)) for (const { status } of page) counts[status] += 1;
+  }
+  terminal.out(countsText(all, query.status, query.json));
+}

@@ -1,0 +1,67 @@
+import type { Core, CoreLambda, CorePattern } from '../../lower/index.ts';
+import { anyCore, isPatternTuple, passesOn } from '../../lower/index.ts';
+import { callOf } from '../../layout/index.ts';
+import type { Block } from './block.ts';
+import { atom } from './emitted.ts';
+import type { Emitted, ExpressionEmitting } from './emitted.ts';
+import { standardUsedBy } from './standard-operators.ts';
+
+/**
+ * Emits the ways in which specs remove a key, so that a program does not copy the rest: `[k \in S |-> f[k]]`,
+ * `{k \in S : k # x}`, `{k \in S : k \notin T}`, and `RestrictDomain` with such a test. Undefined for everything else.
+ */
+export function removal(core: Core, emitter: ExpressionEmitting, block: Block): Emitted | undefined {
+  const { module } = emitter;
+  // The values of a model are small.
+  if (!module.typed || core.onDemand === true) return undefined;
+  const call = (
+    name: 'makeRestriction' | 'filterWithout',
+    set: Core,
+    pattern: CorePattern,
+    fixed: Core | undefined,
+    body: Core,
+  ): Emitted | undefined => {
+    if (fixed === undefined || module.hasEffects(fixed)) return undefined;
+    if (anyCore(fixed, (node) => node.kind === 'nestedRead' || passesOn(node, pattern))) return undefined;
+    const range = emitter.value(set, block);
+    const closures = [emitter.closure([], fixed, block), emitter.keyClosure([pattern], body, block)];
+    return atom(callOf(module.use(name), [range, ...closures, module.site(core.span)]));
+  };
+  if (core.kind === 'setFilter')
+    return call(
+      'filterWithout',
+      core.set,
+      core.pattern,
+      excludedBy(core.predicate, core.pattern),
+      core.predicate,
+    );
+  if (core.kind === 'function') {
+    const { body, bounds } = core;
+    const [pattern, ...others] = bounds.flatMap(({ patterns }) => patterns);
+    if (pattern === undefined || others.length > 0 || body.kind !== 'functionApplication') return undefined;
+    const isCopy = body.args.length === 1 && passesOn(body.args[0], pattern);
+    return call('makeRestriction', bounds[0]?.set as Core, pattern, isCopy ? body.function : undefined, body);
+  }
+  if (core.kind !== 'apply' || standardUsedBy(core)?.function !== 'restrictDomain') return undefined;
+  const [whole, test] = core.args as readonly [Core, CoreLambda | Core];
+  if (test.kind !== 'lambda' || !emitter.isSafe(whole, block)) return undefined;
+  const { span } = core;
+  // Only the identity and the name of the symbol matter here.
+  const pattern = test.params[0] as unknown as CorePattern;
+  const set: Core = { kind: 'primitive', operator: 'DOMAIN', args: [whole], span };
+  const kept = call('filterWithout', set, pattern, excludedBy(test.body, pattern), test.body);
+  return (
+    kept &&
+    atom(callOf(module.useStandard('restrict'), [emitter.value(whole, block), kept.doc, module.site(span)]))
+  );
+}
+
+/** The set of the elements that the predicate rejects, if it names them. */
+function excludedBy(predicate: Core, pattern: CorePattern): Core | undefined {
+  if (predicate.kind !== 'primitive' || isPatternTuple(pattern)) return undefined;
+  const { operator, args, span } = predicate;
+  if (operator === '\\notin') return passesOn(args[0], pattern) ? args[1] : undefined;
+  const side = args.findIndex((operand) => passesOn(operand, pattern));
+  if (side < 0 || (operator !== '#' && operator !== '/=')) return undefined;
+  return { kind: 'set', elements: [args[1 - side] as Core], span };
+}

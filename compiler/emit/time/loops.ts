@@ -1,0 +1,153 @@
+/** Finds the loops over a set whose results the runtime can remember, so that a section need not visit every deadline. */
+import type { ArchetypeParameterSymbol, BoundNameSymbol } from '../../resolve/index.ts';
+import type { ChooseStep, Core, CoreArgument, Step, TimedLoop } from '../../lower/index.ts';
+import {
+  anyCore,
+  boundSymbols,
+  conjunctsOf,
+  coreChildren,
+  coreNodes,
+  isPatternTuple,
+  mapChildren,
+  mapCore,
+  operatorUsedBy,
+  patternSymbols,
+  substituted,
+} from '../../lower/index.ts';
+import type { Replace } from '../../lower/index.ts';
+import { exactRate } from './drift.ts';
+import type { Drift } from './drift.ts';
+
+/** What is known about the names around a loop. */
+interface Surroundings {
+  readonly driftOf: (symbol: object) => Drift;
+  /** True for a definition of a LET. */
+  readonly isLocal: (symbol: object) => boolean;
+  /** True if a definition of a LET reads a resource when it is first used. */
+  readonly hasLazyReads: boolean;
+}
+
+/** The parts of a filter, or of a quantifier with one pattern. */
+export function loopParts(core: Core) {
+  if (core.kind === 'setFilter') return { pattern: core.pattern, set: core.set, condition: core.predicate };
+  if (core.kind !== 'quantifier' || core.bounds.length !== 1) return undefined;
+  const {
+    patterns: [pattern, ...others],
+    set,
+  } = core.bounds[0] as (typeof core.bounds)[0];
+  return pattern === undefined || others.length > 0 ? undefined : { pattern, set, condition: core.body };
+}
+
+/** Marks the expression if it is such a loop. */
+export function withLoop(core: Core, source: ArchetypeParameterSymbol, around: Surroundings): Core {
+  const parts = loopParts(core);
+  if (parts === undefined || core.loop !== undefined || core.onDemand === true) return core;
+  const element = isPatternTuple(parts.pattern) ? undefined : parts.pattern;
+  const own = patternSymbols(parts.pattern);
+  return { ...core, loop: loopOver(parts.set, element, own, parts.condition, source, around) };
+}
+
+function symbolOf(node: CoreArgument): object | undefined {
+  if (node.kind === 'name') return node.symbol;
+  return node.kind === 'temporary' ? node.temporary : operatorUsedBy(node);
+}
+
+function declaredBy(node: CoreArgument): readonly object[] {
+  if (node.kind === 'lambda') return node.params;
+  if (node.kind === 'let')
+    return node.definitions.flatMap((each) => [
+      each.symbol,
+      ...(each.kind === 'operator' ? each.params : boundSymbols(each.bounds)),
+    ]);
+  if ('pattern' in node) return patternSymbols(node.pattern);
+  return 'bounds' in node ? boundSymbols(node.bounds) : [];
+}
+
+/** True for the same variable, or the same field of one. */
+function isSamePlace(a: Core, b: Core): boolean {
+  if (a.kind === 'field') return b.kind === 'field' && a.name === b.name && isSamePlace(a.record, b.record);
+  return (a.kind === 'name' || a.kind === 'temporary') && symbolOf(a) === symbolOf(b);
+}
+
+/** Undefined if the condition uses something that cannot be compared from one section to the next. */
+function loopOver(
+  set: Core,
+  element: BoundNameSymbol | undefined,
+  own: readonly object[],
+  condition: Core,
+  source: ArchetypeParameterSymbol,
+  { driftOf, isLocal, hasLazyReads }: Surroundings,
+): TimedLoop | undefined {
+  const operand = set.kind === 'primitive' && set.operator === 'DOMAIN' ? set.args[0] : undefined;
+  const map = operand && isSamePlace(operand, operand) ? operand : undefined;
+  const seen = new Set([...own, ...coreNodes([condition]).flatMap(declaredBy)]);
+  const inputs: TimedLoop['inputs'][number][] = [];
+  const collect = (node: CoreArgument): boolean => {
+    if (node.kind === 'nestedRead' || node.kind === 'atSign') return false;
+    if (map && node.kind === 'functionApplication' && isSamePlace(map, node.function))
+      if (node.args.length === 1 && symbolOf(node.args[0] as Core) === element && element) return true;
+    const symbol = symbolOf(node);
+    const isFixed =
+      node.kind === 'name' ? ['constant', 'self'].includes(node.symbol.kind) : node.kind !== 'temporary';
+    if (symbol !== undefined && !seen.has(symbol) && (!isFixed || isLocal(symbol))) {
+      const rate = exactRate(driftOf(symbol));
+      if (rate === undefined || node.kind === 'operatorReference' || coreChildren(node).length > 0)
+        return false;
+      // Inputs are evaluated even if the condition never reaches them.
+      if (hasLazyReads && isLocal(symbol)) return false;
+      seen.add(symbol);
+      inputs.push({ value: node as Core, rate });
+    }
+    return coreChildren(node).every(collect);
+  };
+  return collect(condition) ? { source, map, inputs } : undefined;
+}
+
+/**
+ * The guard of `with (x \in S) { await P; ... }`, if P changes with the time. The steps must have their marks. Only reads
+ * and bindings may precede the `await`, and the guard stops at the first conjunct that needs another parameter's value.
+ */
+export function withGuard(
+  step: ChooseStep,
+  source: ArchetypeParameterSymbol,
+  around: Surroundings,
+): ChooseStep {
+  const { span } = step;
+  const reading = { kind: 'parameter', name: 'now', span, arity: 0 } as const;
+  const [times, others] = [new Set<object>(), new Set<object>()];
+  const detached: Replace = (node) =>
+    node.kind === 'temporary' && times.has(node.temporary)
+      ? { kind: 'name', symbol: reading, span: node.span }
+      : mapChildren('loop' in node ? { ...node, loop: undefined } : node, detached);
+  const awaited = (steps: readonly Step[]): readonly Core[] => {
+    const [first, ...rest] = steps;
+    if (first?.kind === 'await')
+      return [...conjunctsOf(mapCore(first.condition, detached)), ...awaited(rest)];
+    if (first?.kind === 'bind') {
+      const value = mapCore(first.value, detached);
+      return awaited(first.body).map((conjunct) => substituted(conjunct, [first.symbol], [value]));
+    }
+    if (first?.kind !== 'read') return [];
+    (first.parameter === source ? times : others).add(first.temporary);
+    return awaited(rest);
+  };
+  const all = awaited(step.body);
+  const end = all.findIndex((conjunct) =>
+    anyCore(
+      conjunct,
+      (node) => node.kind === 'nestedRead' || (node.kind === 'temporary' && others.has(node.temporary)),
+    ),
+  );
+  const condition: Core = {
+    kind: 'primitive',
+    operator: '/\\',
+    args: end < 0 ? all : all.slice(0, end),
+    span,
+  };
+  const isTimed = anyCore(
+    condition,
+    (node) => 'rates' in node && Object.hasOwn(node.rates ?? {}, source.name),
+  );
+  const loop = isTimed && loopOver(step.set, step.symbol, [step.symbol, reading], condition, source, around);
+  return loop ? { ...step, guard: { loop, reading, condition } } : step;
+}

@@ -1,0 +1,52 @@
+import type { Clock, Timer } from '../../kernel/index.ts';
+import type { InstanceStatus } from './table.ts';
+
+type Counts = Readonly<Record<InstanceStatus, number>>;
+
+/** The longest time that a scrape waits for the storage. */
+const patienceMilliseconds = 1000;
+/** A query without an answer for this long no longer keeps the next one from starting. */
+const abandonedMilliseconds = 60_000;
+
+/** Counts instances for the metrics. While the storage is slow or away, it gives the last counts and their age. */
+export class Census {
+  private readonly count: () => Promise<Counts>;
+  private readonly clock: Clock;
+  private last: { readonly counts: Counts | undefined; readonly time: number };
+  private pending: { readonly time: number; readonly waiters: Set<() => void> } | undefined = undefined;
+
+  constructor(count: () => Promise<Counts>, clock: Clock) {
+    this.count = count;
+    this.clock = clock;
+    this.last = { counts: undefined, time: clock.nowMilliseconds() };
+  }
+
+  /** Never rejects. `counts` is undefined until a query has succeeded. */
+  async take(): Promise<{ readonly counts: Counts | undefined; readonly ageMilliseconds: number }> {
+    const { clock, pending } = this;
+    const now = clock.nowMilliseconds();
+    const { waiters } =
+      pending !== undefined && now - pending.time < abandonedMilliseconds ? pending : this.ask(now);
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        waiters.delete(end);
+        resolve();
+      };
+      const timer: Timer = clock.setTimer(patienceMilliseconds, end);
+      waiters.add(end);
+    });
+    return { counts: this.last.counts, ageMilliseconds: clock.nowMilliseconds() - this.last.time };
+  }
+
+  private ask(time: number): NonNullable<Census['pending']> {
+    const pending = (this.pending = { time, waiters: new Set<() => void>() });
+    void Promise.allSettled([this.count()]).then(([outcome]) => {
+      if (outcome.status === 'fulfilled' && time >= this.last.time)
+        this.last = { counts: outcome.value, time };
+      if (this.pending === pending) this.pending = undefined;
+      for (const end of pending.waiters) end();
+    });
+    return pending;
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * Keeps instances as plain entries of a storage. Below `instances:NAME:`, the keys are:
+ * - `row:ID`: the instance;
+ * - `group:STATUS:LABEL:PROGRAM:ID` and `time:STATUS:TIME:ID`: two indexes, without values.
+ *
+ * `instance-groups:NAME` has the size of each group. So nothing is read at the start, and memory holds no ids.
+ */
+import { ContextConfigError } from '../../kernel/index.ts';
+import type { DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
+import { escapedName, openBytes, sealBytes } from '../../resources/durable/durable-record.ts';
+import { decodeRow, encodeRow, splitHeader, withHeader } from './rows.ts';
+import type { InstanceFilter, InstanceReader, InstanceRow, InstanceStatus } from './table.ts';
+import type { InstanceTable, TimedId } from './table.ts';
+
+type PagedStorage = Required<Pick<Storage, 'get' | 'page'>>;
+
+interface Group extends Pick<InstanceRow, 'status' | 'label' | 'program'> {
+  count: number;
+}
+
+const groupsPrefix = 'instance-groups:';
+const timeDigits = 16;
+const nothing = new Uint8Array();
+
+/** Keeps the order of ids, and makes keys ASCII. */
+function escapedId(id: string): string {
+  return id.replace(/[^\0-}]/g, (unit) => `~${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+function unescapedId(text: string): string {
+  return text.replace(/~(.{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
+}
+
+function groupsIn(key: string, record: Uint8Array): { name: string; groups: Group[] } {
+  return splitHeader(openBytes(key, record))[0] as ReturnType<typeof groupsIn>;
+}
+
+/** The names that `node.instances` was given for this storage, once they have had an instance. */
+export async function instanceNames(storage: Pick<Storage, 'entries'>): Promise<string[]> {
+  return (await storage.entries(groupsPrefix)).map(([key, record]) => groupsIn(key, record).name);
+}
+
+export class EntryReader implements InstanceReader {
+  protected readonly groupsKey: string;
+  private readonly storage: PagedStorage;
+  private readonly prefix: string;
+
+  constructor(storage: Pick<Storage, 'get' | 'page'>, name: string) {
+    if (storage.get === undefined || storage.page === undefined)
+      throw new ContextConfigError('instances need a storage with the methods get and page');
+    this.storage = storage as PagedStorage;
+    this.prefix = `instances:${escapedName(name)}:`;
+    this.groupsKey = groupsPrefix + escapedName(name);
+  }
+
+  async get(id: string): Promise<InstanceRow | undefined> {
+    const key = this.rowKey(id);
+    const record = await this.storage.get(key);
+    return record && decodeRow(openBytes(key, record));
+  }
+
+  async list({ status, label, after = '', limit }: InstanceFilter): Promise<InstanceRow[]> {
+    if (status === undefined && label === undefined) {
+      const entries = await this.storage.page(this.rowKey(''), this.rowKey(after), limit);
+      return entries.map(([key, record]) => decodeRow(openBytes(key, record)));
+    }
+    const fits = (row: Pick<Group, 'status' | 'label'> | undefined): boolean =>
+      row !== undefined && row.status === (status ?? row.status) && row.label === (label ?? row.label);
+    const rows: InstanceRow[] = [];
+    // An instance may move on while we read, and a short page would look like the last one.
+    for (let last: string | undefined = after; last !== undefined && rows.length < limit;) {
+      const wanted = limit - rows.length;
+      const ids: string[] = await this.idsIn(fits, last, wanted);
+      for (const row of await Promise.all(ids.map((id) => this.get(id))))
+        if (row && fits(row)) rows.push(row);
+      last = ids[wanted - 1];
+    }
+    return rows;
+  }
+
+  async counts(): Promise<Record<InstanceStatus, number>> {
+    const counts = { running: 0, waiting: 0, failed: 0, stopped: 0, finished: 0 };
+    for (const { status, count } of await this.groups()) counts[status] += count;
+    return counts;
+  }
+
+  async timed(status: InstanceStatus, after: TimedId | undefined, limit: number): Promise<TimedId[]> {
+    const prefix = `${this.prefix}time:${status}:`;
+    const from = after === undefined ? prefix : this.timeKey(status, after);
+    return (await this.storage.page(prefix, from, limit)).map(([key]) => ({
+      time: Number(key.slice(prefix.length, prefix.length + timeDigits)),
+      id: unescapedId(key.slice(prefix.length + timeDigits + 1)),
+    }));
+  }
+
+  outdated(current: string, after: string | undefined, limit: number): Promise<string[]> {
+    return this.idsIn(({ program = current }) => program !== current, after ?? '', limit);
+  }
+
+  protected async groups(): Promise<Group[]> {
+    const record = await this.storage.get(this.groupsKey);
+    return record === undefined ? [] : groupsIn(this.groupsKey, record).groups;
+  }
+
+  protected rowKey(id: string): string {
+    return `${this.prefix}row:${escapedId(id)}`;
+  }
+
+  protected groupKey({ status, label, program = '' }: Omit<Group, 'count'>, id = ''): string {
+    return `${this.prefix}group:${status}:${escapedName(label)}:${program}:${escapedId(id)}`;
+  }
+
+  protected timeKey(status: InstanceStatus, { time, id }: TimedId): string {
+    return `${this.prefix}time:${status}:${String(time).padStart(timeDigits, '0')}:${escapedId(id)}`;
+  }
+
+  private async idsIn(fits: (group: Group) => boolean, after: string, limit: number): Promise<string[]> {
+    const pages = (await this.groups()).filter(fits).map(async (group) => {
+      const prefix = this.groupKey(group);
+      const entries = await this.storage.page(prefix, this.groupKey(group, after), limit);
+      return entries.map(([key]) => unescapedId(key.slice(prefix.length)));
+    });
+    return [...new Set((await Promise.all(pages)).flat())].sort().slice(0, limit);
+  }
+}
+
+/** One process has the storage, so its share is everything. All stays use its store. */
+export class EntryTable extends EntryReader implements InstanceTable {
+  private readonly store: DurableStore;
+  private readonly name: string;
+  /** As of the last change that was collected. */
+  private readonly sizes = new Map<string, Group>();
+  private isCounting = false;
+
+  private constructor(store: DurableStore, name: string) {
+    super(store.storage, name);
+    this.store = store;
+    this.name = name;
+  }
+
+  static async open(store: DurableStore, name: string): Promise<EntryTable> {
+    const table = new EntryTable(store, name);
+    for (const group of await table.groups()) table.sizes.set(table.groupKey(group), group);
+    return table;
+  }
+
+  storeFor(): DurableStore {
+    return this.store;
+  }
+
+  collect(
+    batch: WriteBatch,
+    before: InstanceRow | undefined,
+    after: InstanceRow | undefined,
+  ): void | Iterator<void, void> {
+    const [old, now] = [this.indexKeys(before), this.indexKeys(after)];
+    for (const key of old) if (!now.includes(key)) batch.delete(key);
+    for (const key of now) if (!old.includes(key)) batch.put(key, nothing);
+    const key = this.rowKey(((before ?? after) as InstanceRow).id);
+    if (after === undefined) batch.delete(key);
+    else batch.put(key, sealBytes(key, encodeRow(after)));
+    if (old[0] === now[0]) return undefined;
+    if (before !== undefined) this.count(before, -1);
+    if (after !== undefined) this.count(after, 1);
+    if (this.isCounting) return undefined;
+    this.isCounting = true;
+    return this.addSizes(batch);
+  }
+
+  owns(): boolean {
+    return true;
+  }
+
+  forward(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  private indexKeys(row: InstanceRow | undefined): string[] {
+    if (row === undefined) return [];
+    const { id, status, time } = row;
+    return [this.groupKey(row, id), ...(time === undefined ? [] : [this.timeKey(status, { time, id })])];
+  }
+
+  private count({ status, label, program }: InstanceRow, change: number): void {
+    const key = this.groupKey({ status, label, program });
+    const group = this.sizes.get(key) ?? { status, label, program, count: 0 };
+    group.count += change;
+    if (group.count === 0) this.sizes.delete(key);
+    else this.sizes.set(key, group);
+  }
+
+  /** The store runs an iterator after all participants have been collected. */
+  private addSizes(batch: WriteBatch): Iterator<void, void> {
+    return {
+      next: () => {
+        const sizes = withHeader({ name: this.name, groups: [...this.sizes.values()] });
+        batch.put(this.groupsKey, sealBytes(this.groupsKey, sizes));
+        this.isCounting = false;
+        return { done: true, value: undefined };
+      },
+    };
+  }
+}

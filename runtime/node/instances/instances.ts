@@ -1,0 +1,292 @@
+/** `node.instances`: many durable processes of one archetype, each under its own id. */
+import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
+import { errorOf } from '../../kernel/errors.ts';
+import { ContextConfigError } from '../../kernel/index.ts';
+import type { Clock, DurableStore, MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
+import { unknownFault } from '../../option-faults.ts';
+import { closedError, hasCode, requireNumber, ResourceError } from '../../resources/errors.ts';
+import type { CallOptions, ClockResource, Endpoint } from '../../resources/index.ts';
+import { Census } from './census.ts';
+import { EntryTable } from './entry-table.ts';
+import { Program } from './program.ts';
+import type { Factory, ProgramOptions } from './program.ts';
+import {
+  decodeReply,
+  decodeRequest,
+  encodeFailure,
+  encodeReply,
+  encodeRequest,
+  Moved,
+  titleOf,
+} from './requests.ts';
+import type { Request } from './requests.ts';
+import { instanceOf, textOf } from './rows.ts';
+import type { Instance, InstanceId } from './rows.ts';
+import { Share } from './share.ts';
+import { instanceStatuses } from './table.ts';
+import type { InstanceHost, InstanceRow, InstanceStatus, InstanceTable, SharedStorage } from './table.ts';
+
+type ParamsOf<Bindings> = Bindings extends { readonly params?: infer Params } ? NonNullable<Params> : unknown;
+type RefNames<Params> = {
+  [Name in keyof Params]: Params[Name] extends Resource ? Name : never;
+}[keyof Params];
+export type RefParamsOf<Bindings> = Pick<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
+export type InputOf<Bindings> = Omit<ParamsOf<Bindings>, RefNames<ParamsOf<Bindings>>>;
+export type IdOf<Bindings> = Bindings extends { readonly self: infer Self }
+  ? Extract<Self, InstanceId>
+  : never;
+
+type RequestOf<Param> = Param extends Endpoint<infer Given, infer _> ? Given : never;
+type ReplyOf<Param> = Param extends Endpoint<infer _, infer Reply> ? Reply : never;
+type EndpointNames<Params> = {
+  [Name in keyof Params & string]: Params[Name] extends {
+    readonly capacity: number;
+    readonly replies: object;
+  }
+    ? Name
+    : never;
+}[keyof Params & string];
+
+export interface InstancesOptions<Id, Params> extends DurableStateOptions {
+  /**
+   * Binds the `ref` parameters, each time that an instance enters memory. The resources that it creates are the
+   * instance's own, and all others are shared.
+   */
+  readonly params: (self: Id) => Params;
+  /** A finished instance is deleted after this time. Default: never. */
+  readonly retentionMilliseconds?: number;
+  /** Called when an instance has been parked. Default: a warning. */
+  readonly onFailure?: (id: Id, error: Error) => unknown;
+}
+
+export interface InstanceQuery<Id = InstanceId> {
+  readonly status?: InstanceStatus | undefined;
+  readonly label?: string | undefined;
+  /** The last id of the previous page. */
+  readonly after?: Id | undefined;
+  /** Default: 100. */
+  readonly limit?: number | undefined;
+}
+
+/** The parts of a node that its instances use. */
+export interface InstancesHome {
+  readonly store: DurableStore;
+  readonly scheduler: Scheduler;
+  readonly clock: ClockResource;
+  readonly keep: (resource: Resource) => void;
+}
+
+type Options = ProgramOptions & Omit<InstancesOptions<never, object>, 'params'>;
+
+const optionNames = ['constants', 'params', 'version', 'migrate', 'retentionMilliseconds', 'onFailure'];
+
+/** An option such as `timeout` would be ignored, and the request could then wait for ever. */
+function signalOf(method: string, options: CallOptions | undefined): AbortSignal | undefined {
+  const fault = unknownFault(options, ['signal']);
+  if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', `${method}: ${fault}`);
+  return options?.signal;
+}
+
+/** Each method resolves once its change is on disk. Any process that shares the storage can call it for any id. */
+export class Instances<Id = InstanceId, Input = object, Params = object> {
+  readonly name: string;
+  /** Resolves when the node has closed. Rejects if its disk has failed, which ends all its instances. */
+  readonly closed: Promise<void>;
+  /** Node only. */
+  readonly census: Census;
+  private readonly program: Program;
+  private readonly table: InstanceTable;
+  private readonly share: Share;
+  private readonly closing = new AbortController();
+  private ending: Promise<void> | undefined = undefined;
+  private settle: (failure: Error | undefined) => void = () => {};
+
+  private constructor(name: string, program: Program, table: InstanceTable, share: Share, clock: Clock) {
+    this.census = new Census(() => this.counts(), clock);
+    [this.name, this.program, this.table, this.share] = [name, program, table, share];
+    this.closed = new Promise((resolve, reject) => {
+      this.settle = (failure) => (failure === undefined ? resolve() : reject(failure));
+    });
+    this.closed.catch(() => {});
+  }
+
+  /** Node only. */
+  static async open(
+    name: string,
+    factory: Factory,
+    options: Options,
+    home: InstancesHome,
+  ): Promise<Instances> {
+    const { retentionMilliseconds = Infinity, version = 1, onFailure } = options;
+    const { store, scheduler } = home;
+    const fault = unknownFault(options, optionNames);
+    if (fault !== undefined) throw new ContextConfigError(`instances: ${fault}`);
+    requireNumber('retentionMilliseconds', retentionMilliseconds, 0, false);
+    requireNumber('the version of instances', version, 0, true);
+    const isShared = 'openInstances' in store.storage;
+    const program = new Program(factory, options, isShared);
+    const warn = (error: unknown): void => scheduler.environment.warn?.(errorOf(error));
+    const warnOf = (id: InstanceId, cause: Error): void => {
+      const message = `${titleOf(name, id)} has failed: ${cause.message}`;
+      warn(new ResourceError('INSTANCE_ENDED', message, { cause }));
+    };
+    const failed = (id: InstanceId, error: Error): void =>
+      void Promise.resolve()
+        .then(() => (onFailure ?? warnOf)(id as never, error))
+        .catch(warn);
+    // A table may call its host before it is open.
+    let instances: Instances | undefined = undefined;
+    const host: InstanceHost = {
+      scheduler,
+      serve: async (...request) => instances?.serve(...request),
+      gained: () => instances?.share.gained(),
+      release: async (isLost) => instances?.share.release(isLost),
+    };
+    const table = isShared
+      ? await (store.storage as SharedStorage).openInstances(name, host)
+      : await EntryTable.open(store, name);
+    const share = new Share({ ...home, name, program, table, retentionMilliseconds, failed });
+    const opened = (instances = new Instances(name, program, table, share, scheduler.environment.clock));
+    share.gained();
+    if (!isShared)
+      store.onFailure((failure) => {
+        warn(failure);
+        opened.close(failure).catch(warn);
+      });
+    return opened;
+  }
+
+  /**
+   * Starts an instance, whose `self` is `id`. Resolves to false, and changes nothing, if it exists.
+   * @param input The value parameters of the archetype. They are stored.
+   */
+  async start(id: Id, ...[input]: object extends Input ? [input?: Input] : [input: Input]): Promise<boolean> {
+    const [text, self] = [textOf(id), id as InstanceId];
+    return (await this.route(text, {
+      op: 'start',
+      self,
+      input: this.program.inputOf(self, input),
+    })) as boolean;
+  }
+
+  /** Calls one of the instance's endpoints, and resolves to the spec's answer. */
+  async call<Name extends EndpointNames<Params>>(
+    id: Id,
+    endpoint: Name,
+    request: RequestOf<Params[Name]>,
+    options?: CallOptions,
+  ): Promise<ReplyOf<Params[Name]>> {
+    const [text, self] = [textOf(id), id as InstanceId];
+    const value = this.program.typesOf(endpoint, self).requests.toValue(request as never, 'the request');
+    return (await this.route(
+      text,
+      { op: 'call', self, endpoint, value },
+      signalOf('call', options),
+    )) as never;
+  }
+
+  /** Resolves once the instance has finished, has failed or was stopped. */
+  async wait(id: Id, options?: CallOptions): Promise<Instance<Id>> {
+    return this.instanceOf((await this.ask(id, 'wait', signalOf('wait', options))) as InstanceRow);
+  }
+
+  /** Parks an instance between two sections, and aborts its tasks. Resolves to false if it had ended. */
+  async stop(id: Id): Promise<boolean> {
+    return (await this.ask(id, 'stop')) as boolean;
+  }
+
+  /** Resumes a failed or stopped instance from its last commit. Resolves to false for any other. */
+  async retry(id: Id): Promise<boolean> {
+    return (await this.ask(id, 'retry')) as boolean;
+  }
+
+  /** Stops an instance and forgets it, so that its id can start again. Resolves to false if there was none. */
+  async delete(id: Id): Promise<boolean> {
+    return (await this.ask(id, 'delete')) as boolean;
+  }
+
+  async get(id: Id): Promise<Instance<Id> | undefined> {
+    this.closing.signal.throwIfAborted();
+    const row = await this.table.get(textOf(id));
+    return row && this.instanceOf(row);
+  }
+
+  /** A page of instances, in the order of their ids as text. */
+  async list(query: InstanceQuery<Id> = {}): Promise<Instance<Id>[]> {
+    const { status, label, after, limit = 100 } = query;
+    const fault =
+      unknownFault(query, ['status', 'label', 'after', 'limit']) ??
+      (status === undefined || instanceStatuses.includes(status)
+        ? undefined
+        : `the status is ${String(status)}, but must be one of ${instanceStatuses.join(', ')}`);
+    if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', `list: ${fault}`);
+    requireNumber('the limit of a list', limit, 1, true);
+    this.closing.signal.throwIfAborted();
+    const rows = await this.table.list({
+      status,
+      label: label === undefined ? label : this.program.labelOf(textOf(label, 'the label')),
+      after: after === undefined ? undefined : textOf(after),
+      limit: Math.min(limit, 2 ** 31 - 1),
+    });
+    return rows.map((row) => this.instanceOf(row));
+  }
+
+  /** The number of instances with each status. */
+  async counts(): Promise<Record<InstanceStatus, number>> {
+    this.closing.signal.throwIfAborted();
+    return this.table.counts();
+  }
+
+  /** Node only: the instances that are in memory. */
+  get contexts(): MPCalContext[] {
+    return this.share.contexts;
+  }
+
+  /** Node only: its grace period begins. */
+  hold(): void {
+    this.share.hold();
+  }
+
+  /** Node only. */
+  close(failure?: Error): Promise<void> {
+    const closure = failure ?? closedError('node');
+    this.closing.abort(closure);
+    return (this.ending ??= this.share
+      .close(closure)
+      .finally(() => this.table.close())
+      .finally(() => this.settle(failure)));
+  }
+
+  private instanceOf(row: InstanceRow): Instance<Id> {
+    return instanceOf(row, this.program.schemas) as Instance<Id>;
+  }
+
+  private ask(id: Id, op: 'wait' | 'stop' | 'retry' | 'delete', signal?: AbortSignal): Promise<unknown> {
+    return this.route(textOf(id), { op, self: id as InstanceId }, signal);
+  }
+
+  /** Passes a request to the owner of the instance, again and again while it has had no effect. */
+  private async route(id: string, request: Request, signal?: AbortSignal): Promise<unknown> {
+    for (;;) {
+      this.closing.signal.throwIfAborted();
+      signal?.throwIfAborted();
+      try {
+        if (this.table.owns(id)) return await this.share.perform(id, request, signal);
+        const reply = await this.table.forward(id, encodeRequest(request), signal);
+        if (reply !== undefined) return decodeReply(request, reply, this.program);
+      } catch (error) {
+        const isInDoubt = hasCode(error, 'INSTANCE_IN_DOUBT');
+        if (!(error instanceof Moved) && !(isInDoubt && request.op === 'wait')) throw error;
+      }
+    }
+  }
+
+  private async serve(id: string, bytes: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    try {
+      const request = decodeRequest(bytes);
+      return encodeReply(request, await this.share.perform(id, request, signal), this.program);
+    } catch (error) {
+      return error instanceof Moved ? undefined : encodeFailure(error);
+    }
+  }
+}

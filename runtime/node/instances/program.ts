@@ -1,0 +1,212 @@
+/** What all instances of one name have in common: the archetype, its constants and types, and the way to bind it. */
+import { createHash } from 'node:crypto';
+import { bindConstants, shortName } from '../../kernel/binding.ts';
+import { settingsOf } from '../../kernel/config.ts';
+import type { DurableStateOptions } from '../../kernel/durable-state/migration.ts';
+import { ContextConfigError, Interruptible, Resource, VariableResource } from '../../kernel/index.ts';
+import type { MPCalArchetype, MPCalContext, MPCalContextConfig } from '../../kernel/index.ts';
+import { archetypeOf } from '../../kernel/new-context.ts';
+import { partsOf } from '../../kernel/owned-resources.ts';
+import { createdBy } from '../../kernel/resource.ts';
+import { constantConfigs, withConstants } from '../../kernel/typed-bindings.ts';
+import { nearestWord } from '../../option-faults.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import { Endpoint, LocalSharedVariable } from '../../resources/index.ts';
+import { anyValue } from '../../schema/index.ts';
+import type { Schema } from '../../schema/index.ts';
+import { asString, asTuple, fieldOf, isRecord, toTlaString, TlaValueError } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import type { InstanceId } from './rows.ts';
+import type { InstanceRow } from './table.ts';
+
+export type Factory = (bindings: never, ...configs: MPCalContextConfig[]) => MPCalContext;
+
+export interface ProgramOptions extends DurableStateOptions {
+  readonly constants?: object | undefined;
+  readonly params?: ((self: never) => object) | undefined;
+}
+
+/** The resources of one stay. */
+export interface Bound {
+  readonly params: Readonly<Record<string, Resource>>;
+  readonly created: readonly Resource[];
+  /** The parts that existed before, and outlive the stay. */
+  readonly shared: ReadonlySet<Resource>;
+  readonly endpoints: ReadonlyMap<string, Endpoint>;
+}
+
+export type Types = Pick<Endpoint, 'requests' | 'replies'>;
+
+export class Program {
+  readonly archetype: MPCalArchetype;
+  readonly schemas: Readonly<Record<string, Schema<unknown>>>;
+  /** Changes with whatever can change the condition of a wait. */
+  readonly digest: string;
+  readonly options: ProgramOptions;
+  /** The line of each label. */
+  readonly places: ReadonlyMap<string, string | undefined>;
+  private readonly factory: Factory;
+  private readonly isShared: boolean;
+  private endpointTypes: ReadonlyMap<string, Types> | undefined = undefined;
+
+  /** @param isShared Other processes may run the instances too. */
+  constructor(factory: Factory, options: ProgramOptions, isShared: boolean) {
+    const archetype = archetypeOf(factory);
+    const { name, module, jumpTable } = archetype;
+    const { constants = {}, params = () => ({}), version = 1 } = options;
+    if (typeof params !== 'function')
+      throw new ContextConfigError(
+        `${name}: params must be a function, since each instance has its own endpoints and tasks: params: (self) => ({ ... })`,
+      );
+    this.factory = factory;
+    this.archetype = archetype;
+    this.options = options;
+    this.isShared = isShared;
+    const scope = withConstants(module, constants, archetype.schemas);
+    this.schemas = archetype.schemas?.(scope) ?? {};
+    const given = settingsOf(constantConfigs(constants));
+    const texts = module.constantNames.map((constant, position) => {
+      if (!given.constants.has(constant)) return '';
+      const value = scope.constants[position] as Value;
+      given.constants.set(constant, value);
+      return toTlaString(value);
+    });
+    bindConstants(archetype, given);
+    const operators = [...given.constantOperators.values()].map(String);
+    const code = module.digest ?? jumpTable.map(({ body }) => String(body));
+    const whole = JSON.stringify([code, version, texts, operators]);
+    this.digest = createHash('sha256').update(whole).digest('hex').slice(0, 12);
+    this.places = new Map(jumpTable.map((section) => [this.labelOf(section.name), section.place]));
+  }
+
+  /** `AOrder.wait` becomes `wait`, and a procedure's label stays. */
+  labelOf(section: string): string {
+    return section.startsWith(`${this.archetype.name}.`) ? shortName(section) : section;
+  }
+
+  /**
+   * The label and the line of a stored state. A procedure's first `ref` argument tells its calls apart, as in
+   * `Retry(charge).retryPause`. The line of a library says little, so its caller's next line is given instead.
+   */
+  positionOf(state: Value): Pick<InstanceRow, 'label' | 'place'> {
+    const own = asString(fieldOf(state, 'label'));
+    const calls = [...asTuple(fieldOf(state, 'calls'))];
+    const top = calls.at(-1);
+    if (top === undefined) return { label: own, place: this.places.get(own) ?? '' };
+    const namesOf = (call: Value) => ['procedure', 'label'].map((field) => asString(fieldOf(call, field)));
+    const [procedure, label] = namesOf(top);
+    const first = this.archetype.procTable.find(({ name }) => name === procedure)?.refParams[0];
+    const references = fieldOf(top, 'references');
+    const target = first !== undefined && isRecord(references) ? references.get(first) : undefined;
+    const argument = typeof target === 'string' ? `(${target.replace(/^\d+\.&?/, '')})` : '';
+    const file = this.places.get(this.labelOf(this.archetype.label))?.replace(/\d+$/, '') ?? '';
+    const places = [own, ...calls.map((call) => namesOf(call).join('.'))].map((one) => this.places.get(one));
+    const place = places.findLast((one) => one?.startsWith(file)) ?? places.at(-1) ?? '';
+    return { label: `${procedure}${argument}.${label}`, place };
+  }
+
+  /** Checks the arguments of `start`. Throws a TlaValueError. */
+  inputOf(id: InstanceId, input: unknown = {}): Record<string, Value> {
+    const { name, requiredValParams } = this.archetype;
+    const place = `the start of ${name}`;
+    const names = requiredValParams.map(shortName);
+    const listed = names.join(', ') || 'none';
+    this.schemaOf('self').toValue(id, `the id of ${name}`);
+    if (typeof input !== 'object' || input === null || Array.isArray(input))
+      throw new TlaValueError(place, '', `must be an object with the value parameters (${listed}).`);
+    const unknown = Object.keys(input).find((key) => !names.includes(key));
+    if (unknown !== undefined)
+      throw new TlaValueError(place, `.${unknown}`, `is no value parameter. ${choiceAmong(unknown, names)}`);
+    const valueOf = (parameter: string): Value => {
+      const given = Object.hasOwn(input, parameter) ? (input as Record<string, Plain>)[parameter] : undefined;
+      if (given === undefined) throw new TlaValueError(place, `.${parameter}`, 'is missing.');
+      try {
+        return this.schemaOf(parameter).toValue(given);
+      } catch (error) {
+        if (!(error instanceof TlaValueError)) throw error;
+        throw new TlaValueError(place, `.${parameter}${error.path}`, error.problem);
+      }
+    };
+    return Object.fromEntries(names.map((parameter) => [parameter, valueOf(parameter)]));
+  }
+
+  /** Calls the host's `params`. Throws a ContextConfigError if instances could not work with its resources. */
+  bind(self: InstanceId): Bound {
+    const { result, created } = createdBy(() => this.options.params?.(self as never) ?? {});
+    const shared = new Set<Resource>();
+    const endpoints = new Map<string, Endpoint>();
+    const refuse = (problem: string): never => {
+      discard(created);
+      throw new ContextConfigError(`${this.archetype.name}: ${problem}`);
+    };
+    if (result instanceof Promise) refuse('params must not be async. Open shared resources beforehand.');
+    for (const [name, resource] of Object.entries(result) as [string, unknown][]) {
+      if (!(resource instanceof Resource))
+        return refuse(`params gives ${name}, which is no resource. ${this.remedyFor(name, resource)}`);
+      if (resource instanceof Endpoint && created.includes(resource)) endpoints.set(name, resource);
+      for (const part of partsOf(resource)) {
+        const isOwn = created.includes(part);
+        const fault = this.faultOf(part, isOwn);
+        if (fault !== undefined) refuse(`the parameter ${name} ${fault}`);
+        if (!isOwn) shared.add(part);
+      }
+    }
+    this.endpointTypes ??= new Map(
+      [...endpoints].map(([name, { requests, replies }]) => [name, { requests, replies }]),
+    );
+    return { params: result as Bound['params'], created, shared, endpoints };
+  }
+
+  /** The schemas of an endpoint, even if no instance has been in memory. */
+  typesOf(name: string, id: InstanceId): Types {
+    if (this.endpointTypes === undefined) discard(this.bind(id).created);
+    const types = this.endpointTypes?.get(name);
+    if (types === undefined) throw this.noEndpoint(name, this.endpointTypes ?? new Map());
+    return types;
+  }
+
+  noEndpoint(name: unknown, endpoints: ReadonlyMap<string, unknown>): ResourceError {
+    const choice = choiceAmong(name, [...endpoints.keys()]);
+    return new ResourceError(
+      'RESOURCE_BAD_OPTION',
+      `params creates no endpoint ${typeof name === 'string' ? name : 'of that name'} for ${this.archetype.name}. ${choice} The arguments of call are the id, the parameter and the request.`,
+    );
+  }
+
+  newContext(self: InstanceId, params: object, ...configs: MPCalContextConfig[]): MPCalContext {
+    return this.factory({ self, constants: this.options.constants, params } as never, ...configs);
+  }
+
+  private schemaOf(variable: string): Schema<unknown> {
+    return this.schemas[`${this.archetype.name}.${variable}`] ?? anyValue;
+  }
+
+  private remedyFor(parameter: string, given: unknown): string {
+    if (typeof given === 'function') return 'Wrap a function in node.task.';
+    if (given instanceof Promise) return 'Await it beforehand, outside params.';
+    return this.archetype.requiredRefParams.map(shortName).includes(parameter)
+      ? 'A ref parameter needs one, such as a task or an endpoint.'
+      : 'Give a value parameter to start, or make it a constant.';
+  }
+
+  private faultOf(part: Resource, isOwn: boolean): string | undefined {
+    if (isOwn) return undefined;
+    if (part instanceof Interruptible)
+      return "is a task that all instances would share, so they would take each other's results. Create it inside params.";
+    const isVariable =
+      part instanceof VariableResource || part instanceof LocalSharedVariable || part.durableStorage;
+    if (!this.isShared || !isVariable) return undefined;
+    return 'is a variable of this process, but the instances move between processes. Keep shared data in a table of your own, and reach it with a task or statements.';
+  }
+}
+
+/** Closes resources that no context has used. A map would close its elements, which may be shared. */
+export function discard(created: readonly Resource[]): void {
+  for (const resource of created) if (partsOf(resource).length === 1) resource.close().catch(() => {});
+}
+
+function choiceAmong(wrong: unknown, names: readonly string[]): string {
+  const near = typeof wrong === 'string' ? nearestWord(wrong, names) : undefined;
+  if (near !== undefined) return `Did you mean ${near}?`;
+  return names.length === 0 ? 'There is none.' : `Use ${names.join(', ')}.`;
+}

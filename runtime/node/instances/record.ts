@@ -1,0 +1,108 @@
+import { Resource } from '../../kernel/index.ts';
+import type { DurableParticipant, DurableStore, Storage, WriteBatch } from '../../kernel/index.ts';
+import { asTuple, encodeValue, fieldOf } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { Program } from './program.ts';
+import { stateOf } from './rows.ts';
+import type { InstanceRow, InstanceTable } from './table.ts';
+
+/** The part of a row that its state does not determine. */
+export type Standing = Pick<InstanceRow, 'status' | 'time' | 'error' | 'program'>;
+
+export const running: Standing = { status: 'running', time: 0, error: undefined, program: undefined };
+
+export interface RecordHome {
+  readonly table: InstanceTable;
+  readonly program: Program;
+  now(): number;
+  /** A row has reached the disk with which the instance does not go on by itself. */
+  ended(row: InstanceRow): void;
+}
+
+/** The row of one instance while its owner works on it. To the kernel, it is the variable that holds the state. */
+export class InstanceRecord extends Resource implements DurableParticipant {
+  readonly id: string;
+  readonly store: DurableStore;
+  override readonly wasOnDisk: boolean;
+  /** Undefined if there is no such instance. */
+  standing: Standing | undefined;
+  private readonly home: RecordHome;
+  /** As last read or collected. */
+  private stored: InstanceRow | undefined;
+  private state: Value | undefined = undefined;
+  /** `state` is newer than `stored`. */
+  private isChanged = false;
+
+  constructor(id: string, home: RecordHome, store: DurableStore, row: InstanceRow | undefined) {
+    super();
+    this.id = id;
+    this.home = home;
+    this.store = store;
+    this.standing = this.stored = row;
+    this.wasOnDisk = row !== undefined;
+  }
+
+  /** The state, or FALSE. */
+  get value(): Value {
+    return this.stored === undefined ? (this.state ?? false) : (this.state ??= stateOf(this.stored));
+  }
+
+  /** Complete once `synced` has resolved. */
+  get row(): InstanceRow | undefined {
+    return this.stored;
+  }
+
+  override get durableStorage(): Storage {
+    return this.store.storage;
+  }
+
+  /** Changes the row, or deletes it. Unless the state has changed too, the same standing costs no write. */
+  update(standing: Standing | undefined): void {
+    const before = this.standing;
+    const fields = ['status', 'time', 'error', 'program'] as const;
+    if (!this.isChanged && fields.every((field) => before?.[field] === standing?.[field])) return;
+    this.standing = standing;
+    this.store.markDirty(this);
+    if (standing !== undefined && hasEnded(standing))
+      this.store.release(() => this.stored && hasEnded(this.stored) && this.home.ended(this.stored));
+  }
+
+  synced(): Promise<void> {
+    return new Promise((resolve, reject) => this.store.release(resolve, reject));
+  }
+
+  override commit(): void {
+    const state = this.state as Value;
+    const isDone = fieldOf(state, 'label') === 'Done' && asTuple(fieldOf(state, 'calls')).length === 0;
+    this.update(isDone ? { ...running, status: 'finished', time: this.home.now() } : running);
+  }
+
+  override abort(): void {}
+
+  collect(batch: WriteBatch): void | Iterator<void, void> {
+    const { id, standing, stored: before } = this;
+    const state = this.isChanged ? this.state : undefined;
+    this.isChanged = false;
+    if (standing === undefined) this.stored = undefined;
+    else {
+      const { status, time, error, program } = standing;
+      const position = state === undefined ? (before as InstanceRow) : this.home.program.positionOf(state);
+      const { label } = position;
+      // The spec may have been edited since the state was stored.
+      const place = this.home.program.places.get(label) ?? position.place;
+      const bytes = state === undefined ? (before as InstanceRow).state : encodeValue(state);
+      this.stored = { id, status, label, place, time, error, program, state: bytes };
+    }
+    return this.home.table.collect(batch, before, this.stored);
+  }
+
+  protected override writeValue(state: Value): boolean {
+    this.state = state;
+    this.isChanged = true;
+    return true;
+  }
+}
+
+export function hasEnded({ status }: Standing): boolean {
+  return status !== 'running' && status !== 'waiting';
+}

@@ -1,0 +1,72 @@
+/** What a host asks of an instance, and the form in which that travels to the process that owns it. */
+import { reasonOf } from '../../kernel/errors.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import type { ResourceErrorCode } from '../../resources/errors.ts';
+import { decodeValue, encodeValue, fieldOf, makeRecordFromObject } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import type { Program } from './program.ts';
+import { decodeRow, encodeRow, splitHeader, withHeader } from './rows.ts';
+import type { InstanceId } from './rows.ts';
+import type { InstanceRow } from './table.ts';
+
+export type Request = { readonly self: InstanceId } & (
+  | { readonly op: 'start'; readonly input: Record<string, Value> }
+  | { readonly op: 'call'; readonly endpoint: string; readonly value: Value }
+  | { readonly op: 'wait' | 'stop' | 'retry' | 'delete' }
+);
+
+/** The request has had no effect, and the owner of the instance must get it again. It never reaches the host. */
+export class Moved extends Error {}
+
+/** Names an instance in a message. */
+export function titleOf(name: string, id: InstanceId): string {
+  return `the instance ${JSON.stringify(id)} of ${name}`;
+}
+
+export function inDoubt(name: string, id: string, why: string, options?: ErrorOptions): ResourceError {
+  const message = `${titleOf(name, id)} gave no answer, because ${why}. The request may have taken effect.`;
+  return new ResourceError('INSTANCE_IN_DOUBT', message, options);
+}
+
+export function encodeRequest(request: Request): Uint8Array {
+  if (request.op === 'call') return withHeader({ ...request, value: undefined }, encodeValue(request.value));
+  if (request.op !== 'start') return withHeader(request);
+  const { input } = request;
+  return withHeader({ ...request, input: Object.keys(input) }, encodeValue(makeRecordFromObject(input)));
+}
+
+export function decodeRequest(bytes: Uint8Array): Request {
+  const [header, body] = splitHeader(bytes);
+  const request = header as Request;
+  if (request.op === 'call') return { ...request, value: decodeValue(body) };
+  if (request.op !== 'start') return request;
+  const [names, values] = [request.input as unknown as string[], decodeValue(body)];
+  return { ...request, input: Object.fromEntries(names.map((name) => [name, fieldOf(values, name)])) };
+}
+
+interface ReplyHeader {
+  readonly result?: boolean;
+  readonly error?: { readonly code: ResourceErrorCode; readonly message: string };
+}
+
+export function encodeReply(request: Request, reply: unknown, program: Program): Uint8Array {
+  if (request.op === 'wait') return withHeader({}, encodeRow(reply as InstanceRow));
+  if (request.op !== 'call') return withHeader({ result: reply });
+  const { replies } = program.typesOf(request.endpoint, request.self);
+  return withHeader({}, encodeValue(replies.toValue(reply as never)));
+}
+
+export function encodeFailure(error: unknown): Uint8Array {
+  const { code = 'INSTANCE_IN_DOUBT' } = Object(error) as { code?: unknown };
+  return withHeader({ error: { code, message: reasonOf(error) } });
+}
+
+/** Throws the owner's error, with its code and message. */
+export function decodeReply(request: Request, bytes: Uint8Array, program: Program): unknown {
+  const [header, body] = splitHeader(bytes);
+  const { result, error } = header as ReplyHeader;
+  if (error !== undefined) throw new ResourceError(error.code, error.message);
+  if (request.op === 'wait') return decodeRow(body);
+  if (request.op !== 'call') return result;
+  return program.typesOf(request.endpoint, request.self).replies.fromValue(decodeValue(body), 'the reply');
+}

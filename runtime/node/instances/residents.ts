@@ -1,0 +1,221 @@
+/** The instances that are in memory: how they come, and how they leave. */
+import { errorOf, reasonOf } from '../../kernel/errors.ts';
+import { DeadlockError } from '../../kernel/index.ts';
+import type { Resource, Scheduler } from '../../kernel/index.ts';
+import { Alarm } from '../../resources/channels/alarm.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import type { ClockResource } from '../../resources/index.ts';
+import { fieldOf } from '../../tla/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { drain } from '../grace.ts';
+import type { Program } from './program.ts';
+import { hasEnded, InstanceRecord, running } from './record.ts';
+import type { RecordHome, Standing } from './record.ts';
+import { inDoubt, Moved, titleOf } from './requests.ts';
+import { storableError } from './rows.ts';
+import type { InstanceId } from './rows.ts';
+import { Stay } from './stay.ts';
+import type { StayHome } from './stay.ts';
+import { InstanceFault } from './table.ts';
+import type { InstanceRow, InstanceTable } from './table.ts';
+
+export interface ResidentsOptions {
+  readonly name: string;
+  readonly program: Program;
+  readonly table: InstanceTable;
+  readonly scheduler: Scheduler;
+  readonly clock: ClockResource;
+  readonly keep: (resource: Resource) => void;
+  /** See `RecordHome.ended`. */
+  readonly ended: (row: InstanceRow) => void;
+  /** An instance was parked. */
+  readonly failed: (self: InstanceId, error: Error) => void;
+  /** An instance has left memory. Its standing is undefined if the stay's store has failed. */
+  readonly left: (id: string, standing: Standing | undefined, error: Error | undefined) => void;
+}
+
+/** An idle instance stays this long, and only this many stay, in case another call follows. */
+const [idleMilliseconds, mostIdle] = [1000, 256];
+
+/** The `program` of an instance that the last one could not resume. It is no digest, so every start tries again. */
+export const unfit = 'unfit';
+
+export const stopped: Standing = { ...running, status: 'stopped', time: undefined };
+
+export class Residents implements RecordHome, StayHome {
+  readonly stays = new Map<string, Stay>();
+  readonly program: Program;
+  readonly table: InstanceTable;
+  readonly scheduler: Scheduler;
+  readonly keep: ResidentsOptions['keep'];
+  /** Set during the grace period of the node, in which no stay may start a task. */
+  isHeld = false;
+  private readonly options: ResidentsOptions;
+  /** The time since which each has rested, the longest first. */
+  private readonly resting = new Map<Stay, number>();
+  private readonly alarm: Alarm;
+
+  constructor(options: ResidentsOptions) {
+    this.options = options;
+    ({ program: this.program, table: this.table, scheduler: this.scheduler, keep: this.keep } = options);
+    this.alarm = new Alarm(this.scheduler.environment.clock, () => this.evict());
+  }
+
+  now(): number {
+    return this.options.clock.now();
+  }
+
+  ended(row: InstanceRow): void {
+    // The last task of a finished instance may keep it in memory.
+    const stay = this.stays.get(row.id);
+    if (stay?.hasCalls === true) stay.rejectCalls(this.endError(row.id, row));
+    this.options.ended(row);
+  }
+
+  rested(stay: Stay): void {
+    if (!stay.isIdle) return;
+    this.resting.delete(stay);
+    this.resting.set(stay, this.scheduler.environment.clock.nowMilliseconds());
+    this.evict();
+  }
+
+  endError(id: string, { status, error }: Standing): ResourceError {
+    const what = status === 'stopped' ? 'was stopped' : `has ${status}`;
+    const message = `${this.titleOf(id)} ${what}${error === undefined ? '' : `: ${error}`}`;
+    return new ResourceError('INSTANCE_ENDED', message);
+  }
+
+  doubt(id: string, why: string, cause?: unknown): ResourceError {
+    return inDoubt(this.options.name, id, why, { cause });
+  }
+
+  titleOf(id: string): string {
+    return titleOf(this.options.name, id);
+  }
+
+  /** Reads the row of an instance that is not in memory. */
+  async read(id: string): Promise<InstanceRecord> {
+    const store = this.table.storeFor(id);
+    return new InstanceRecord(id, this, store, await this.table.get(id));
+  }
+
+  /** Starts a new instance. Rejects, and stores nothing, if its bindings or its initial values fail. */
+  async start(record: InstanceRecord, self: InstanceId, input: Record<string, Value>): Promise<void> {
+    const stay = new Stay(self, input, record, this);
+    const run = this.run(stay);
+    if (record.standing === undefined) await run.finally(() => stay.leaving);
+  }
+
+  /** Resumes a stored instance. If that is impossible, parks it and returns the reason. */
+  async resume(record: InstanceRecord): Promise<Error | undefined> {
+    const self = fieldOf(record.value, 'self') as InstanceId;
+    try {
+      const stay = new Stay(self, {}, record, this);
+      if (record.standing?.status !== 'waiting') record.update(running);
+      void this.run(stay);
+      return undefined;
+    } catch (thrown) {
+      await this.park(record, self, errorOf(thrown), unfit);
+      return errorOf(thrown);
+    }
+  }
+
+  /**
+   * Ends a stay between two sections, and resolves once its changes are on disk or lost.
+   * @param why The standing that it gets, the error that has ended it, or undefined if it only leaves memory.
+   * @param closed The error for its calls if the node is closing.
+   */
+  leave(stay: Stay, why?: Standing | Error, closed?: Error): Promise<void> {
+    this.resting.delete(stay);
+    if (this.resting.size === 0) this.alarm.disarm();
+    return (stay.leaving ??= this.end(stay, why, closed));
+  }
+
+  private run(stay: Stay): Promise<void> {
+    this.stays.set(stay.record.id, stay);
+    if (this.isHeld) void drain([stay.context], this.scheduler.environment.clock, 0);
+    const run = stay.context.run();
+    void run.then(
+      () => this.leave(stay),
+      (error: unknown) => this.leave(stay, errorOf(error)),
+    );
+    return run;
+  }
+
+  private evict(): void {
+    const now = this.scheduler.environment.clock.nowMilliseconds();
+    for (const [stay, since] of this.resting) {
+      if (this.resting.size <= mostIdle && now < since + idleMilliseconds) {
+        this.alarm.arm(since + idleMilliseconds);
+        return;
+      }
+      if (stay.isIdle) void this.leave(stay);
+      else this.resting.delete(stay);
+    }
+  }
+
+  private async end(stay: Stay, why: Standing | Error | undefined, closed: Error | undefined): Promise<void> {
+    const { record, context, self } = stay;
+    const { id, store } = record;
+    let error = why instanceof Error ? why : undefined;
+    let standing: Standing | undefined;
+    await context.stop();
+    try {
+      // The process has nothing left to do, which is no fault of this instance.
+      const hasFailed = error !== undefined && !(error instanceof DeadlockError) && !store.failure;
+      if (hasFailed) await this.park(record, self, error as Error, undefined);
+      else if (why !== undefined && !(why instanceof Error) && record.standing?.status !== 'finished')
+        record.update(why);
+      await record.synced();
+      standing = record.standing;
+    } catch (lost) {
+      error = errorOf(lost);
+      if (error.cause instanceof InstanceFault) standing = await this.parkStored(id, self, error.cause);
+    }
+    if (stay.hasCalls) stay.rejectCalls(...this.errorsOfCalls(id, standing, error, closed));
+    await stay.close().catch((problem: unknown) => this.scheduler.environment.warn?.(errorOf(problem)));
+    this.stays.delete(id);
+    this.options.left(id, standing, error);
+  }
+
+  /** The error for a call that the spec has read, and for one that it has not. */
+  private errorsOfCalls(
+    id: string,
+    standing: Standing | undefined,
+    error: Error | undefined,
+    closed: Error | undefined,
+  ): [read: Error, unread?: Error] {
+    if (standing !== undefined && hasEnded(standing)) return [this.endError(id, standing)];
+    if (error instanceof DeadlockError) return [error];
+    const reason = error === undefined ? 'it has moved to another process' : reasonOf(error.cause ?? error);
+    return [this.doubt(id, closed === undefined ? reason : reasonOf(closed), error), new Moved()];
+  }
+
+  /** A finished instance stays finished, and one that was never stored stays so too. */
+  private async park(
+    record: InstanceRecord,
+    self: InstanceId,
+    cause: Error,
+    program: string | undefined,
+  ): Promise<void> {
+    const before = record.standing;
+    const error = storableError(cause.message);
+    if (before === undefined) return;
+    if (before.status !== 'finished') record.update({ status: 'failed', time: undefined, error, program });
+    await record.synced();
+    if (before.error !== error) this.options.failed(self, cause);
+  }
+
+  /** The stay's own store is gone, and its last commits with it. */
+  private async parkStored(id: string, self: InstanceId, fault: Error): Promise<Standing | undefined> {
+    try {
+      const record = await this.read(id);
+      if (!this.table.owns(id)) return undefined;
+      await this.park(record, self, fault, undefined);
+      return record.standing;
+    } catch {
+      // Its next stay meets the same fault.
+      return undefined;
+    }
+  }
+}

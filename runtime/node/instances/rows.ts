@@ -1,0 +1,99 @@
+/** The forms of a stored instance: as bytes, and as the host sees it. */
+import { plainStateOf } from '../../kernel/durable-state/migration.ts';
+import { reasonOf } from '../../kernel/errors.ts';
+import type { Schema } from '../../schema/index.ts';
+import { corrupt } from '../../resources/durable/durable-record.ts';
+import { ResourceError } from '../../resources/errors.ts';
+import { decodeValue, defaultInitValue, fieldOf } from '../../tla/index.ts';
+import type { Plain, Value } from '../../tla/index.ts';
+import type { InstanceRow, InstanceStatus } from './table.ts';
+
+export type InstanceId = string | number;
+
+/** An instance as of its last commit that is on disk. */
+export interface Instance<Id = InstanceId> {
+  readonly id: Id;
+  readonly status: InstanceStatus;
+  /** The label of the section that runs next: `wait`, `Retry(pay).retryPause` in a procedure, or `Done`. */
+  readonly label: string;
+  /** The line of that label, such as `orders.tla:12`. Inside `Retry`, the line at which its caller goes on. */
+  readonly place: string | undefined;
+  /** The parameters from `start`, and the archetype's variables that have a value. */
+  readonly variables: Readonly<Record<string, Plain>>;
+  /** The Unix time in milliseconds at which a waiting instance goes on without a call. */
+  readonly deadline: number | undefined;
+  /** The reason why it has failed. */
+  readonly error: string | undefined;
+}
+
+/** @param schemas The types of the variables, if the spec is at hand. */
+export function instanceOf(
+  row: InstanceRow,
+  schemas: Readonly<Record<string, Schema<unknown>>> = {},
+): Instance {
+  const { status, label, place, time, error } = row;
+  const state = stateOf(row);
+  const { self, variables: all } = plainStateOf(state, schemas);
+  const isSet = ([name]: [string, Plain]) => fieldOf(fieldOf(state, 'variables'), name) !== defaultInitValue;
+  const variables = Object.fromEntries(Object.entries(all).filter(isSet));
+  const deadline = status === 'waiting' ? time : undefined;
+  return { id: self as InstanceId, status, label, place: place || undefined, variables, deadline, error };
+}
+
+/** Throws STORAGE_CORRUPT. A database checks nothing that SQL has written there. */
+export function stateOf({ id, state }: InstanceRow): Value {
+  try {
+    return decodeValue(state);
+  } catch (cause) {
+    throw corrupt(`the state of the instance ${JSON.stringify(id)} is no value: ${reasonOf(cause)}`, {
+      cause,
+    });
+  }
+}
+
+const longestTextBytes = 512;
+/** No database stores these in a text. */
+const forbidden = /[\0\p{Surrogate}]/gu;
+
+/** The text under which an id or a name is stored. So `1` and `"1"` are the same instance. */
+export function textOf(id: unknown, what = 'the id of an instance'): string {
+  const text = Number.isSafeInteger(id) ? String(id) : id;
+  const refuse = (problem: string): never => {
+    throw new ResourceError('RESOURCE_BAD_VALUE', `${what} ${problem}`);
+  };
+  if (typeof text !== 'string')
+    return refuse(
+      `is ${typeof id === 'object' && id ? 'an object' : String(id)}, but must be a string or an integer`,
+    );
+  if (text === '' || Buffer.byteLength(text) > longestTextBytes)
+    return refuse(`has ${Buffer.byteLength(text)} bytes, but must have from 1 to ${longestTextBytes}`);
+  return text.search(forbidden) < 0 ? text : refuse('must not contain NUL or half a surrogate pair');
+}
+
+const longestError = 4000;
+
+export function storableError(message: string): string {
+  const short = message.length > longestError ? `${message.slice(0, longestError)}...` : message;
+  return short.replace(forbidden, '\uFFFD');
+}
+
+/** A line of JSON, followed by bytes. */
+export function withHeader(header: unknown, body: Uint8Array = new Uint8Array()): Uint8Array {
+  return Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), body]);
+}
+
+export function splitHeader(bytes: Uint8Array): readonly [header: unknown, body: Uint8Array] {
+  const end = bytes.indexOf(0x0a);
+  const header: unknown = JSON.parse(Buffer.from(bytes.buffer, bytes.byteOffset, end).toString());
+  return [header, bytes.subarray(end + 1)];
+}
+
+export function encodeRow({ state, ...header }: InstanceRow): Uint8Array {
+  return withHeader(header, state);
+}
+
+export function decodeRow(bytes: Uint8Array): InstanceRow {
+  const [header, state] = splitHeader(bytes);
+  const { id, status, label, place, time, error, program } = header as InstanceRow;
+  return { id, status, label, place, time, error, program, state };
+}

@@ -1,0 +1,129 @@
+import { Interruptible, withDurability, withScheduler } from '../../kernel/index.ts';
+import type { MPCalContext, Resource, Scheduler } from '../../kernel/index.ts';
+import { FrameVariable } from '../../kernel/variable-resource.ts';
+import { withStateHome } from '../../resources/durable/durable-state.ts';
+import { ClockResource, Endpoint } from '../../resources/index.ts';
+import type { Value } from '../../tla/index.ts';
+import { discard } from './program.ts';
+import type { Bound, Program } from './program.ts';
+import { running } from './record.ts';
+import type { InstanceRecord } from './record.ts';
+import type { InstanceId } from './rows.ts';
+
+export interface StayHome {
+  readonly program: Program;
+  readonly scheduler: Scheduler;
+  /** Keeps a resource open until the node closes. */
+  keep(resource: Resource): void;
+  /** The stay may have become idle. */
+  rested(stay: Stay): void;
+}
+
+/** One period that an instance spends in memory: a context, its own resources, and its row. */
+export class Stay {
+  readonly self: InstanceId;
+  readonly record: InstanceRecord;
+  readonly context: MPCalContext;
+  /** Set once it has begun to leave. Never rejects. */
+  leaving: Promise<void> | undefined = undefined;
+  private readonly home: StayHome;
+  private readonly bound: Bound;
+
+  /** Throws if the bindings are wrong, or the stored state does not fit. */
+  constructor(self: InstanceId, input: Record<string, Value>, record: InstanceRecord, home: StayHome) {
+    const { program } = home;
+    const { version = 1, migrate } = program.options;
+    this.self = self;
+    this.record = record;
+    this.home = home;
+    this.bound = program.bind(self);
+    for (const resource of this.bound.shared) home.keep(resource);
+    const instance = { onParked: (resources: readonly Resource[]) => this.onParked(resources) };
+    try {
+      this.context = program.newContext(
+        self,
+        { ...this.bound.params, ...input },
+        withScheduler(home.scheduler),
+        withDurability(record.store),
+        withStateHome({ version, ...(migrate && { migrate }), variable: record, instance }),
+      );
+    } catch (error) {
+      discard(this.bound.created);
+      throw error;
+    }
+  }
+
+  get hasCalls(): boolean {
+    for (const endpoint of this.bound.endpoints.values()) if (endpoint.pending > 0) return true;
+    return false;
+  }
+
+  /** True if it would lose nothing by leaving. */
+  get isIdle(): boolean {
+    return this.leaving === undefined && this.record.standing?.status === 'waiting' && !this.hasCalls;
+  }
+
+  call(name: string, request: Value, signal: AbortSignal | undefined): Promise<unknown> {
+    const endpoint = this.bound.endpoints.get(name);
+    if (endpoint === undefined) throw this.home.program.noEndpoint(name, this.bound.endpoints);
+    return endpoint.call(request, { signal }).finally(() => this.home.rested(this));
+  }
+
+  /** Rejects the calls without an answer. Those that the spec has not read get `unread`. */
+  rejectCalls(error: Error, unread = error): void {
+    for (const endpoint of this.bound.endpoints.values()) endpoint.rejectCalls(error, unread);
+  }
+
+  /** Closes its own resources, also those that no parameter leads to. */
+  async close(): Promise<void> {
+    const bound = this.ownParts();
+    try {
+      await this.context.close();
+    } finally {
+      discard(this.bound.created.filter((resource) => !bound.includes(resource)));
+    }
+  }
+
+  /** A map may grow, and the new elements of a shared one are shared too. */
+  private ownParts(resources: Iterable<Resource> = Object.values(this.bound.params)): Resource[] {
+    return [...resources].flatMap((resource) =>
+      this.bound.shared.has(resource) ? [] : [resource, ...this.ownParts(resource.innerResources())],
+    );
+  }
+
+  private onParked(resources: readonly Resource[]): void {
+    const deadline = this.deadlineOf(resources);
+    if (deadline === undefined) {
+      this.record.update(running);
+      return;
+    }
+    const time = deadline > Number.MAX_SAFE_INTEGER ? undefined : Math.max(0, Math.ceil(deadline));
+    this.record.update({ status: 'waiting', time, error: undefined, program: this.home.program.digest });
+    this.home.rested(this);
+  }
+
+  /** Undefined if anything but a call or a deadline could wake the section, or if new resources would differ from its own. */
+  private deadlineOf(parkedOn: readonly Resource[]): number | undefined {
+    const { endpoints } = this.bound;
+    const own = this.ownParts();
+    const isRenewable = (part: Resource): boolean => {
+      if (part instanceof Interruptible) return !part.isUnderWay;
+      if (part instanceof Endpoint) return [...endpoints.values()].includes(part);
+      return part instanceof ClockResource || part.isStateless === true;
+    };
+    if (!own.every(isRenewable)) return undefined;
+    let deadline = Infinity;
+    for (const resource of parkedOn) {
+      // An idle task is not among them: it blocks a section only during a grace period.
+      const isPatient =
+        resource.isStateless === true ||
+        resource instanceof FrameVariable ||
+        (resource instanceof Endpoint && own.includes(resource));
+      if (isPatient) continue;
+      const bound = resource instanceof ClockResource ? resource.deadlineOf(this.context) : undefined;
+      if (bound === undefined) return undefined;
+      deadline = Math.min(deadline, bound);
+    }
+    return deadline;
+  }
+}

@@ -1,0 +1,103 @@
+/** What `node.instances` needs from the place that keeps its instances. */
+import type { DurableStore, Scheduler, Storage, WriteBatch } from '../../kernel/index.ts';
+
+/**
+ * - `running`: it computes, or waits for something that only memory holds, such as a task. It resumes at each start.
+ * - `waiting`: only a call or its deadline can wake it.
+ * - `failed`, `stopped`: it stays at its last commit until `retry`.
+ * - `finished`: it has reached `Done`.
+ */
+export const instanceStatuses = ['running', 'waiting', 'failed', 'stopped', 'finished'] as const;
+export type InstanceStatus = (typeof instanceStatuses)[number];
+
+/** One instance as it is stored. No text has a NUL or half a surrogate pair, and an id has at most 512 bytes. */
+export interface InstanceRow {
+  readonly id: string;
+  readonly status: InstanceStatus;
+  /** The label of the section that runs next: `wait`, `Retry(pay).retryPause` in a procedure, or `Done`. */
+  readonly label: string;
+  /** The line of the section that runs next, such as `orders.tla:12`. Empty if there is none. */
+  readonly place: string;
+  /** In Unix milliseconds: the deadline of a waiting instance, and the end of a finished one. 0 for a running one. */
+  readonly time: number | undefined;
+  readonly error: string | undefined;
+  /** Set if another program must look at the instance again. It is a digest of the program that did so last. */
+  readonly program: string | undefined;
+  /** The encoded value of a `StoredState`. */
+  readonly state: Uint8Array;
+}
+
+export interface InstanceFilter {
+  readonly status?: InstanceStatus | undefined;
+  readonly label?: string | undefined;
+  /** Only greater ids. */
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+/** A place in the order by time, then by id. */
+export interface TimedId {
+  readonly time: number;
+  readonly id: string;
+}
+
+/** Reads the instances of one name, whichever process has them. Each read sees every write that was acknowledged. */
+export interface InstanceReader {
+  get(id: string): Promise<InstanceRow | undefined>;
+  /** In the order of the ids. */
+  list(filter: InstanceFilter): Promise<InstanceRow[]>;
+  counts(): Promise<Record<InstanceStatus, number>>;
+}
+
+/** The instances of one name. Each belongs to the share of at most one process, and only that process writes it. */
+export interface InstanceTable extends InstanceReader {
+  /** The first instances of this process's share that have the status and a time, and that come after `after`. */
+  timed(status: InstanceStatus, after: TimedId | undefined, limit: number): Promise<TimedId[]>;
+  /** The first ids of this process's share that are greater than `after`, and whose `program` is set and differs. */
+  outdated(program: string, after: string | undefined, limit: number): Promise<string[]>;
+  /**
+   * The store for one stay of an instance in memory. Ask for it before reading the row. If it fails, the stay ends. A
+   * failure whose cause is an `InstanceFault` also parks the instance at its stored row.
+   */
+  storeFor(id: string): DurableStore;
+  /** Adds a change to a batch of that store. `before` is the row as last read or collected. */
+  collect(
+    batch: WriteBatch,
+    before: InstanceRow | undefined,
+    after: InstanceRow | undefined,
+  ): void | Iterator<void, void>;
+  /** True if the instance is in this process's share. */
+  owns(id: string): boolean;
+  /**
+   * Has the owner `serve` a request, and resolves with its reply. Waits while there is no owner. Resolves with undefined
+   * if nobody has served the request and this process has become the owner. Rejects with INSTANCE_IN_DOUBT if an owner
+   * may have served it, but no reply will come.
+   */
+  forward(id: string, request: Uint8Array, signal: AbortSignal | undefined): Promise<Uint8Array | undefined>;
+  /** Gives up the share. All stays have ended. */
+  close(): Promise<void>;
+}
+
+/** The process that runs the instances of a table. */
+export interface InstanceHost {
+  readonly scheduler: Scheduler;
+  /** Never rejects. Resolves with undefined if the request had no effect, because the instance has left the share. */
+  serve(id: string, request: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined>;
+  /** The share has grown. */
+  gained(): void;
+  /**
+   * The share has shrunk, and `owns` says so already. Resolves when the instances outside it have left memory. Their
+   * stores must work until then, unless the share was lost. Their tasks then get no time to end.
+   */
+  release(isLost: boolean): Promise<void>;
+}
+
+/** A storage that keeps instances itself, and may share them among processes. Others keep them as plain entries. */
+export interface SharedStorage extends Storage {
+  openInstances(name: string, host: InstanceHost): Promise<InstanceTable>;
+}
+
+/** The storage has refused the changes of one instance, and would refuse them again. It has stored none of them. */
+export class InstanceFault extends Error {
+  readonly code = 'INSTANCE_FAULT';
+}

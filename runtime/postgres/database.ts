@@ -1,0 +1,103 @@
+import type { Client, ClientConfig } from 'pg';
+import { reasonOf } from '../kernel/errors.ts';
+import { numberFault, unknownFault } from '../option-faults.ts';
+import { ResourceError } from '../resources/errors.ts';
+import type { ResourceErrorCode } from '../resources/errors.ts';
+import type { PostgresConfig, PostgresOptions } from './api.ts';
+
+/** PostgreSQL's settings and Node's timers hold 31 bits, and we add two of these times. */
+const longestMilliseconds = 1e9;
+
+/** The way to one schema of one database. This is the only file that loads `pg`. */
+export class Database {
+  /** Names the database in messages. It never has the password. */
+  readonly description: string;
+  /** Quoted for SQL. */
+  readonly schema: string;
+  readonly timeoutMilliseconds: number;
+  readonly silenceMilliseconds: number | undefined;
+  readonly newClient: () => Client;
+
+  private constructor(newClient: () => Client, options: PostgresOptions) {
+    const { database, host, port } = newClient();
+    this.description = `the PostgreSQL database ${database} at ${host}:${port}`;
+    this.schema = `"${(options.schema ?? 'mpcal_ts').replaceAll('"', '""')}"`;
+    this.timeoutMilliseconds = options.timeoutMilliseconds ?? 10_000;
+    this.silenceMilliseconds = options.silenceMilliseconds;
+    this.newClient = newClient;
+  }
+
+  /** Loads `pg`, but does not connect yet. */
+  static async at(target: string | PostgresConfig, options: PostgresOptions): Promise<Database> {
+    requireOptions(target, options);
+    const pg = await import('pg').catch((cause: unknown) => {
+      const message = `the package pg cannot be loaded: ${reasonOf(cause).split('\n')[0]}. Run \`npm install pg\`.`;
+      throw new ResourceError('STORAGE_UNUSABLE', message, { cause });
+    });
+    const config = {
+      fallback_application_name: 'mpcal-ts',
+      ...(typeof target === 'string' ? { connectionString: target } : target),
+      binary: false,
+    } as ClientConfig;
+    try {
+      return new Database(() => new pg.default.Client(config), options);
+    } catch (error) {
+      // The error may hold the whole URL, so it is no cause.
+      throw new ResourceError(
+        'RESOURCE_BAD_OPTION',
+        `pg refuses the database's settings: ${reasonOf(error)}`,
+      );
+    }
+  }
+
+  /** @param problem Continues a sentence that begins with the database. */
+  error(code: ResourceErrorCode, problem: string, cause?: unknown): ResourceError {
+    if (cause instanceof ResourceError) return cause;
+    if (cause === undefined) return new ResourceError(code, `${this.description} ${problem}`);
+    // Node tries each address of a host, and reports their failures without a message of its own.
+    const reason = reasonOf(cause instanceof AggregateError ? cause.errors[0] : cause);
+    return new ResourceError(code, `${this.description} ${problem}: ${reason}`, { cause });
+  }
+}
+
+export function requireOptions(target: unknown, options: PostgresOptions): void {
+  const { name, schema, timeoutMilliseconds, silenceMilliseconds } = options;
+  const fault =
+    targetFault(target) ??
+    unknownFault(options, ['name', 'schema', 'signal', 'timeoutMilliseconds', 'silenceMilliseconds']) ??
+    textFault('name', name, 512) ??
+    // PostgreSQL would cut a longer one, so two schemas could become one.
+    textFault('schema', schema, 63) ??
+    timeFault('timeoutMilliseconds', timeoutMilliseconds, 1) ??
+    timeFault('silenceMilliseconds', silenceMilliseconds, 1000);
+  if (fault !== undefined) throw new ResourceError('RESOURCE_BAD_OPTION', fault);
+}
+
+/** Given nothing, pg would connect to a default database. An unset variable must not lead there. */
+function targetFault(target: unknown): string | undefined {
+  const remedy = 'Give a URL such as postgres://user@host/database, or the settings of a pg client.';
+  // Parts of such a password would count as the host and the database, which messages name.
+  if (typeof target === 'string' && /^\w+:\/\/[^/?#:]*:[^/?#]*[/?#].*@/su.test(target))
+    return 'the URL has an @ after its host. In a password or a parameter, write / as %2F, ? as %3F, # as %23 and @ as %40.';
+  if (typeof target === 'string')
+    return /^(postgres(ql)?:\/\/|socket:|\/)/u.test(target) ? undefined : `the database is no URL. ${remedy}`;
+  if (typeof target !== 'object' || target === null) return `the database is ${String(target)}. ${remedy}`;
+  if ('query' in target) return `the storage needs connections of its own, not a client or a pool. ${remedy}`;
+  return 'connectionString' in target && !('host' in target)
+    ? targetFault(target.connectionString)
+    : undefined;
+}
+
+export function textFault(option: string, text: unknown, mostBytes: number): string | undefined {
+  if (text === undefined) return undefined;
+  const isText = typeof text === 'string' && /^[^\0]+$/u.test(text) && text.isWellFormed();
+  return isText && Buffer.byteLength(text) <= mostBytes
+    ? undefined
+    : `${option} is ${JSON.stringify(text)}, but must be Unicode text of 1 to ${mostBytes} bytes, without NUL`;
+}
+
+function timeFault(option: string, time: number | undefined, least: number): string | undefined {
+  if (time === undefined) return undefined;
+  if (time > longestMilliseconds) return `${option} is ${time}, but must be at most ${longestMilliseconds}`;
+  return numberFault(option, time, least, true);
+}

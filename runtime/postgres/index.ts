@@ -1,0 +1,11 @@
+/**
+ * `mpcal-ts/postgres`: a node's storage in PostgreSQL, and instances that several processes share.
+ *
+ * - database.ts loads `pg`, session.ts is one connection with its lease, and tables.ts creates the tables.
+ * - locks.ts takes and gives up the locks that specs/handover models.
+ * - named-storage.ts and entries.ts keep a node's own state. statements.ts adds the host's SQL to a commit.
+ * - instance-table.ts gives `node.instances` its table. member.ts balances the shards, rows.ts reads, and writer.ts writes.
+ * - requests.ts forwards requests to their owners, over the notifications of post.ts.
+ */
+export type { PostgresConfig, PostgresOptions, PostgresStorage, Statements, Transaction } from './api.ts';
+export { openPostgresStorage } from './storage.ts';

@@ -1,0 +1,246 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errorOf } from '../kernel/errors.ts';
+import { DurableStore } from '../kernel/index.ts';
+import type { Storage, WriteBatch } from '../kernel/index.ts';
+import { InstanceFault } from '../node/instances/table.ts';
+import type { InstanceFilter, InstanceHost, InstanceRow, InstanceStatus } from '../node/instances/table.ts';
+import type { InstanceTable, TimedId } from '../node/instances/table.ts';
+import { onAbort } from '../abort.ts';
+import { closedError, ResourceError } from '../resources/errors.ts';
+import type { Database } from './database.ts';
+import { Member } from './member.ts';
+import type { MemberHome } from './member.ts';
+import { RowReader } from './rows.ts';
+import { ignore } from './session.ts';
+import type { Row } from './session.ts';
+import { shardOf } from './shards.ts';
+import type { Tenure } from './shards.ts';
+import type { HostWork } from './statements.ts';
+import type { RowChange } from './writer.ts';
+
+const [firstPauseMilliseconds, longestPauseMilliseconds] = [50, 500];
+const onlyRows =
+  'an instance in PostgreSQL stores only its own variables and statements. Bind no other durable resource to it.';
+
+/** The storage of one stay. It works only during the tenure in which the stay began. */
+export class StayStorage implements Storage {
+  readonly database: Database;
+  private readonly id: string;
+  private readonly member: Member | undefined;
+  private readonly tenure: Tenure | undefined;
+
+  constructor(database: Database, id: string, member: Member | undefined) {
+    this.database = database;
+    this.id = id;
+    this.member = member;
+    const tenure = member?.tenures.get(shardOf(id));
+    this.tenure = tenure?.phase === 'waiting' ? undefined : tenure;
+  }
+
+  isLeased(): boolean {
+    return (
+      this.tenure !== undefined && this.tenure.end === undefined && this.member?.session.isLeased === true
+    );
+  }
+
+  entries(): ReturnType<Storage['entries']> {
+    return Promise.resolve([]);
+  }
+
+  write(batch: Parameters<Storage['write']>[0], attached: readonly object[] = []): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const { id, member, tenure } = this;
+      if (batch.length > 0) throw new InstanceFault(onlyRows);
+      if (member === undefined || tenure === undefined)
+        throw new ResourceError('STORAGE_WRITE_FAILED', 'the instance belongs to another process');
+      const changes = attached.filter((change): change is RowChange => typeof change !== 'function');
+      const works = attached.filter((change): change is HostWork => typeof change === 'function');
+      member.writer.add({
+        id,
+        tenure,
+        before: changes[0]?.before,
+        after: changes.at(-1)?.after,
+        works,
+        resolve,
+        reject,
+      });
+    });
+  }
+
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+}
+
+/** The instances of one name. It outlives its sessions: after losing one, it joins again as a new member. */
+export class PostgresTable implements InstanceTable, MemberHome {
+  readonly database: Database;
+  readonly name: string;
+  readonly host: InstanceHost;
+  private member: Member | undefined = undefined;
+  private rows!: RowReader;
+  /** The reason why there is no member. */
+  private outage: Error | undefined = undefined;
+  private isReleasing = false;
+  private pauseMilliseconds = firstPauseMilliseconds;
+  private rejoinedAt = -Infinity;
+  private rejoining: Promise<void> = Promise.resolve();
+  private readonly waiters = new Set<() => void>();
+  private closing: Promise<void> | undefined = undefined;
+
+  private constructor(database: Database, name: string, host: InstanceHost) {
+    this.database = database;
+    this.name = name;
+    this.host = host;
+  }
+
+  static async open(database: Database, name: string, host: InstanceHost): Promise<PostgresTable> {
+    const table = new PostgresTable(database, name, host);
+    await table.join();
+    return table;
+  }
+
+  get(id: string): Promise<InstanceRow | undefined> {
+    return this.rows.get(id);
+  }
+
+  list(filter: InstanceFilter): Promise<InstanceRow[]> {
+    return this.rows.list(filter);
+  }
+
+  counts(): Promise<Record<InstanceStatus, number>> {
+    return this.rows.counts();
+  }
+
+  timed(status: InstanceStatus, after: TimedId | undefined, limit: number): Promise<TimedId[]> {
+    return this.rows.timedIn(this.member?.ownShards ?? [], status, after, limit);
+  }
+
+  outdated(program: string, after: string | undefined, limit: number): Promise<string[]> {
+    return this.rows.outdatedIn(this.member?.ownShards ?? [], program, after, limit);
+  }
+
+  storeFor(id: string): DurableStore {
+    return new DurableStore(new StayStorage(this.database, id, this.member), this.host.scheduler);
+  }
+
+  collect(batch: WriteBatch, before: InstanceRow | undefined, after: InstanceRow | undefined): void {
+    batch.attach?.({ before, after } satisfies RowChange);
+  }
+
+  owns(id: string): boolean {
+    return this.member?.owns(id) === true;
+  }
+
+  async forward(
+    id: string,
+    request: Uint8Array,
+    signal: AbortSignal | undefined,
+  ): Promise<Uint8Array | undefined> {
+    // The time with an owner does not count, because a request may wait there for days.
+    for (let waited = 0; !this.owns(id); waited += await this.change(waited, signal)) {
+      if (this.closing !== undefined) throw closedError('storage');
+      signal?.throwIfAborted();
+      const started = performance.now();
+      const reply = await this.member?.ask(id, request, signal);
+      if (reply !== undefined || this.owns(id)) return reply;
+      if (performance.now() - started > this.database.timeoutMilliseconds) waited = 0;
+    }
+    return undefined;
+  }
+
+  close(): Promise<void> {
+    // The host may close the storage before its node, and then has stays left.
+    this.closing ??= this.rejoining.then(() => this.member?.close()).then(() => this.host.release(true));
+    this.changed();
+    return this.closing;
+  }
+
+  mayTake(): boolean {
+    return !this.isReleasing;
+  }
+
+  changed(): void {
+    for (const waiter of [...this.waiters]) waiter();
+  }
+
+  private async join(): Promise<void> {
+    const member = await Member.join(this);
+    this.member = member;
+    this.outage = undefined;
+    this.rows = new RowReader((text, values) => this.read(text, values), this.database.schema, member.number);
+    await member.look();
+    member.session.lost.onFailure((error) => {
+      if (this.closing === undefined) this.rejoining = this.rejoining.then(() => this.rejoin(error));
+    });
+  }
+
+  private async rejoin(loss: Error): Promise<void> {
+    const warn = (error: unknown): void => this.host.scheduler.environment.warn?.(errorOf(error));
+    this.member = undefined;
+    this.outage = loss;
+    this.isReleasing = true;
+    const released = this.host.release(true).catch(warn);
+    // A server that refuses all writes ends each new session at once. That is one outage.
+    if (performance.now() - this.rejoinedAt > longestPauseMilliseconds) {
+      this.pauseMilliseconds = firstPauseMilliseconds;
+      const message = `${loss.message}. The instances of ${this.name} rejoin by themselves.`;
+      warn(new ResourceError('STORAGE_UNUSABLE', message));
+    }
+    while (this.outage !== undefined && this.closing === undefined) {
+      await sleep(this.pauseMilliseconds);
+      this.pauseMilliseconds = Math.min(2 * this.pauseMilliseconds, longestPauseMilliseconds);
+      if (this.closing === undefined)
+        await this.join().catch((error: unknown) => (this.outage = errorOf(error)));
+    }
+    this.rejoinedAt = performance.now();
+    const member = this.member as Member | undefined;
+    void released.then(() => {
+      // A later loss has a release of its own.
+      if (member !== this.member) return;
+      this.isReleasing = false;
+      void member?.look();
+    });
+  }
+
+  /** A read that a lost session has cut off is repeated on the next one. */
+  private async read(text: string, values: readonly unknown[]): Promise<Row[]> {
+    for (let waited = 0; ; waited += await this.change(waited, undefined)) {
+      if (this.closing !== undefined) throw closedError('storage');
+      const session = this.member?.session;
+      const started = performance.now();
+      const rows = await session?.read(text, values).catch((error: unknown) => {
+        if (!session.isLost) throw error;
+      });
+      if (rows !== undefined) return rows;
+      waited += performance.now() - started;
+    }
+  }
+
+  /** Waits until trying again may help, and returns the time that took. Throws if the request has waited long enough. */
+  private async change(waitedMilliseconds: number, signal: AbortSignal | undefined): Promise<number> {
+    const { timeoutMilliseconds } = this.database;
+    const started = performance.now();
+    if (waitedMilliseconds >= timeoutMilliseconds) {
+      const waited = `The request has waited ${timeoutMilliseconds} ms, and has had no effect.`;
+      if (this.outage !== undefined)
+        throw new ResourceError('STORAGE_UNUSABLE', `${this.outage.message}. ${waited}`, {
+          cause: this.outage,
+        });
+      throw this.database.error(
+        'STORAGE_UNUSABLE',
+        `has no process that serves this instance of ${this.name}. ${waited}`,
+      );
+    }
+    if (this.closing !== undefined || signal?.aborted === true) return 0;
+    let wake = ignore;
+    const changed = new Promise<void>((resolve) => this.waiters.add((wake = resolve)));
+    const timer = setTimeout(wake, Math.ceil(timeoutMilliseconds - waitedMilliseconds));
+    const stopListening = signal && onAbort(signal, wake);
+    await changed;
+    this.waiters.delete(wake);
+    clearTimeout(timer);
+    stopListening?.();
+    return performance.now() - started;
+  }
+}

@@ -1,0 +1,51 @@
+import { leaseMilliseconds } from './session.ts';
+import type { Session } from './session.ts';
+
+/** The margin allows for clocks that run at different rates. */
+const takeoverMilliseconds = 1.1 * leaseMilliseconds;
+
+/**
+ * The session locks of one name, as specs/handover models them. Only the session that holds a shard's lock writes its
+ * rows, so PostgreSQL fences a replaced process. A row in `holders` stays behind if a session ends without giving up its
+ * lock. That process may still trust its lease, so the next one waits.
+ */
+export class Locks {
+  private readonly session: Session;
+  private readonly number: number;
+  private readonly lockClass: number;
+
+  constructor(session: Session, number: number, lockClass: number) {
+    this.session = session;
+    this.number = number;
+    this.lockClass = lockClass;
+  }
+
+  /** Takes those of the locks that are free. They may be used from `readyAt`, on the monotonic clock. */
+  take(shards: readonly number[]): Promise<{ readonly taken: number[]; readonly readyAt: number }> {
+    const { session } = this;
+    return session.turn(async () => {
+      const text = 'select shard from unnest($2::integer[]) shard where pg_try_advisory_lock($1, shard)';
+      const taken = (await session.rows(text, [this.lockClass, shards])).map(([shard]) => Number(shard));
+      if (taken.length === 0) return { taken, readyAt: 0 };
+      const takenAt = performance.now();
+      // The last holder may have ended between a commit and its replication. A write of ours waits for both.
+      const marks = await session.rows(
+        `insert into ${session.database.schema}.holders select $1, unnest($2::integer[]), 0
+          on conflict (number, shard) do update set takeovers = holders.takeovers + 1 returning takeovers`,
+        [this.number, taken],
+      );
+      return { taken, readyAt: marks.every(([count]) => count === '0') ? 0 : takenAt + takeoverMilliseconds };
+    });
+  }
+
+  /** The caller must have reached `readyAt`, and must acknowledge nothing further for these shards. */
+  giveUp(shards: readonly number[]): Promise<void> {
+    const { session } = this;
+    return session.turn(async () => {
+      const text = `delete from ${session.database.schema}.holders where number = $1 and shard = any($2)`;
+      await session.rows(text, [this.number, shards]);
+      const unlock = 'select pg_advisory_unlock($1, shard) from unnest($2::integer[]) shard';
+      await session.rows(unlock, [this.lockClass, shards]);
+    });
+  }
+}

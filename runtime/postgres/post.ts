@@ -1,0 +1,93 @@
+import type { Session } from './session.ts';
+
+/** The address of all members. */
+export const everyone = 0;
+
+/** The payload of a notification is shorter than 8,000 bytes. */
+const pieceLength = 7900;
+
+export interface Recipient {
+  receive(from: number, words: readonly string[]): void;
+  /** These lines were not sent, because the member's session had ended. */
+  undelivered(member: number, lines: readonly string[]): void;
+}
+
+/**
+ * Carries lines of ASCII words between the members, as notifications. A line of any length arrives whole and in order
+ * while both sessions last. Each member listens on a channel of its own.
+ */
+export class Post {
+  private readonly session: Session;
+  private readonly self: number;
+  private readonly lockClass: number;
+  private readonly channel: string;
+  private readonly recipient: Recipient;
+  private outgoing = new Map<number, string[]>();
+  /** The start of a line whose other pieces are still to come, by sender. */
+  private readonly begun = new Map<number, string>();
+  private sending: Promise<unknown> = Promise.resolve();
+
+  constructor(session: Session, self: number, lockClass: number, secret: string, recipient: Recipient) {
+    this.session = session;
+    this.self = self;
+    this.lockClass = lockClass;
+    // Any role may use any channel, but only those that can read our tables learn the secret.
+    this.channel = `mpcal_${secret}_${lockClass >>> 0}_`;
+    this.recipient = recipient;
+    session.onNotification((payload) => this.take(payload));
+  }
+
+  async listen(): Promise<void> {
+    await this.session.rows(`listen ${this.channel}${everyone}; listen ${this.channel}${this.self}`);
+  }
+
+  send(member: number, line: string): void {
+    if (this.outgoing.size === 0)
+      this.sending = new Promise(setImmediate)
+        .then(() => this.session.turn(() => this.flush()))
+        .catch((error: unknown) => this.session.lose(error, 'has refused a notification'));
+    const lines = this.outgoing.get(member);
+    if (lines === undefined) this.outgoing.set(member, [line]);
+    else lines.push(line);
+  }
+
+  /** Resolves once the lines so far are sent, or the session is lost. */
+  async sent(): Promise<void> {
+    await this.sending;
+  }
+
+  private async flush(): Promise<void> {
+    const { outgoing } = this;
+    this.outgoing = new Map();
+    const members: number[] = [];
+    const payloads: string[] = [];
+    for (const [member, lines] of outgoing) {
+      const text = `${lines.join('\n')}\n`;
+      for (let start = 0; start < text.length; start += pieceLength) {
+        members.push(member);
+        // PostgreSQL would drop a piece that equals an earlier one.
+        payloads.push(`${this.self} ${start}:${text.slice(start, start + pieceLength)}`);
+      }
+    }
+    // A member holds the lock with its number, so getting that lock shows that it has gone.
+    const rows = await this.session.rows(
+      `select case when member <> ${everyone} and pg_try_advisory_xact_lock_shared($1, member) then member::text
+        else pg_notify($2 || member, payload)::text end
+        from unnest($3::integer[], $4::text[]) as pieces (member, payload)`,
+      [this.lockClass, this.channel, members, payloads],
+    );
+    for (const gone of new Set(rows.map(([member]) => member)))
+      if (gone) this.recipient.undelivered(Number(gone), outgoing.get(Number(gone)) ?? []);
+  }
+
+  private take(payload: string): void {
+    const from = parseInt(payload, 10);
+    if (from === this.self) return;
+    const lines = payload.slice(payload.indexOf(':') + 1).split('\n');
+    lines[0] = (this.begun.get(from) ?? '') + lines[0];
+    const rest = lines.pop();
+    if (rest) this.begun.set(from, rest);
+    else this.begun.delete(from);
+    for (const line of lines) this.recipient.receive(from, line.split(' '));
+  }
+}
