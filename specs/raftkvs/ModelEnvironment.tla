@@ -1,6 +1,6 @@
 -------------------------------------------- MODULE ModelEnvironment ---------------------------------------------
 (* What only models need: bounds, initial states, scenarios, and stand-ins for the host's operators and resources. *)
-EXTENDS RaftLevels, RaftReceipts
+EXTENDS RaftLevels, RaftSnapshots
 
 CONSTANTS
   PerfectDetector,    \* TRUE: failure detectors suspect exactly the crashed servers
@@ -41,6 +41,9 @@ OutdatedServers == {}
 
 \* The servers whose level the others may not know at any time, as after a restart.
 SilentServers == {}
+
+\* The last time that the servers' clocks reach.
+MaxTime == 0
 
 InitialTerm == 0
 InitialLogs == PerServer(EmptyLog)
@@ -118,6 +121,7 @@ ModelPart(xsm, after) ==
   THEN [data |-> xsm.data, sessions |-> <<>>, last |-> <<"data">>, isLast |-> FALSE]
   ELSE [data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, isLast |-> TRUE]
        @@ (IF HasReceipts(xsm) THEN [receipts |-> xsm.receipts] ELSE <<>>)
+       @@ (IF HasRevisions(xsm) THEN [store |-> StoreOf(xsm)] ELSE <<>>)
 
 \* Models list only with the empty prefix.
 ModelListing(cmd, data, xsmDomain) ==
@@ -125,6 +129,12 @@ ModelListing(cmd, data, xsmDomain) ==
   IN [k \in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]
 
 ModelWithoutKey(f, key) == Without(f, key)
+
+\* In mpcal-ts, CHOOSE takes the least element. That is the servers' order of keys.
+ModelRank(set, key) == Cardinality({e \in set \ {key} : (CHOOSE least \in {e, key} : TRUE) = e})
+
+RECURSIVE ModelKeyAt(_, _)
+ModelKeyAt(set, n) == LET least == CHOOSE e \in set : TRUE IN IF n = 1 THEN least ELSE ModelKeyAt(set \ {least}, n - 1)
 
 (* Scenarios, for InitialTerm and InitialLogs. A search from empty servers would take too long to reach them. *)
 

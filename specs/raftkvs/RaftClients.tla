@@ -1,12 +1,11 @@
 ----------------------------------------------- MODULE RaftClients -----------------------------------------------
 (* The requests of clients, the responses of servers, and the answers that clients give their users. *)
-EXTENDS RaftMessages, RaftLevels, RaftReceipts
+EXTENDS RaftMessages, RaftLevels, RaftReceipts, RaftWatches
 
 (* The causes of a failed request. *)
 
 StoreFull    == "full"
-KeyReused    == "reused"    \* the idempotency key belongs to another request
-NotUpgraded  == "outdated"  \* a member may not know idempotency keys
+NotUpgraded  == "outdated"  \* a member may not know the command
 SessionEnded == "ended"
 Abandoned    == "abandoned"
 
@@ -34,11 +33,16 @@ ClientResponse(cmd, success, value, ok, hint, source, dest) ==
 
 FailureResponse(cmd, cause, source, dest) == ClientResponse(cmd, FALSE, cause, FALSE, Nil, source, dest)
 
-\* The response to Get or List.
+ResultsResponse(cmd, results, source, dest) ==
+  [ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEPT !.mresponse = @ @@ [results |-> results]]
+
+\* The response to a command that only reads.
 ReadResponse(cmd, xsm, xsmDomain, source, dest) ==
   LET found    == cmd.type = Get /\ cmd.key \in DOMAIN xsm.data
       response == ClientResponse(cmd, TRUE, IF found THEN xsm.data[cmd.key] ELSE NoValue, found, source, source, dest)
-  IN IF cmd.type = List THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]]
+  IN IF cmd.type = Query THEN ResultsResponse(cmd, ExecutedAll(cmd.ops, xsm)[2], source, dest)
+     ELSE IF cmd.type = Watch THEN ResultsResponse(cmd, <<WatchResult(cmd, xsm)>>, source, dest)
+     ELSE IF cmd.type = List THEN [response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]]
      ELSE response
 
 \* The response to OpenSession. `session` is Nil if the cluster cannot open sessions yet.
@@ -60,6 +64,9 @@ AppliedResponse(entry, xsm, xsmDomain, source) ==
           IN IF cmd.type = OpenSession THEN <<OpenedResponse(cmd, last.session, source, client)>>
              ELSE IF last.session # cmd.session THEN (IF xsm.opened > 0 THEN Ended ELSE <<>>)
              ELSE IF last.idx # cmd.idx THEN <<>>
+             ELSE IF cmd.type = Batch
+             THEN LET results == ResultsFor(client, xsm)
+                  IN IF results = <<>> THEN Ended ELSE <<ResultsResponse(cmd, results, source, client)>>
              \* A write that is not ok has changed nothing. Its receipt says why, unless that has expired.
              ELSE IF ~last.ok /\ IsReused(cmd, xsm) THEN <<FailureResponse(cmd, KeyReused, source, client)>>
              ELSE IF ~last.ok /\ IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN Ended
@@ -82,7 +89,8 @@ Answer(client, req, response) ==
       common == [client |-> client, session |-> result.session, idx |-> result.idx,
                  type |-> req.type, key |-> req.key, ok |-> result.ok,
                  value |-> IF req.type = Put THEN req.value ELSE result.value]
-  IN IF req.type = List THEN common @@ [found |-> result.found] ELSE common
+  IN IF req.type = List THEN common @@ [found |-> result.found]
+     ELSE IF "results" \in DOMAIN result THEN common @@ [results |-> result.results] ELSE common
 
 \* The answer after a failure. Unless the client is in doubt, the request never takes effect.
 Failure(client, idx, cause, isInDoubt) == [client |-> client, idx |-> idx, failure |-> cause, isInDoubt |-> isInDoubt]

@@ -27,7 +27,9 @@ CONSTANTS
   Fitting(_),          \* (entries): how many of them, from the first, fit into one message
   SnapshotPart(_, _),  \* (state machine, cursor): the next part that fits into one message
   Listing(_, _, _),    \* (command, data, keys): the pairs that a List command finds
-  WithoutKey(_, _)     \* (function, key): the same as Without
+  WithoutKey(_, _),    \* (function, key): the same as Without
+  Rank(_, _),          \* (set, key): the number of elements that precede the key
+  KeyAt(_, _)          \* (set, n): the element that n - 1 others precede
 
 ASSUME NumServers \in Nat /\ NumServers > 0
 ASSUME NumClients \in Nat
@@ -48,6 +50,7 @@ GuestSet                    == (6 * NumServers + NumClients + 1)..(6 * NumServer
 ServerReconfigureSet        == (-NumServers)..(-1)
 ServerTakeSnapshotSet       == (-2 * NumServers)..(-NumServers - 1)
 ServerJoinSet               == (-3 * NumServers)..(-2 * NumServers - 1)
+ServerExpireLeasesSet       == (-4 * NumServers)..(-3 * NumServers - 1)
 
 \* The servers that found the cluster. A model may override this, and add the others later.
 Founders == ServerSet

@@ -7,9 +7,10 @@
    passes the session on in snapshots, even if it knows nothing of levels. *)
 EXTENDS RaftMembership
 
-FirstLevel    == 2  \* configurations, sessions and snapshots; the level of a cluster that has logged none
-KeysLevel     == 4  \* idempotency keys
-HandOverLevel == 4  \* TimeoutNow
+FirstLevel     == 2  \* configurations, sessions and snapshots; the level of a cluster that has logged none
+KeysLevel      == 4  \* idempotency keys
+HandOverLevel  == 4  \* TimeoutNow
+RevisionsLevel == 5  \* revisions, batches, leases and watches
 
 \* The holder of that session. No process has this id.
 ClusterClient == 2147483647
@@ -19,9 +20,14 @@ LevelCommand(level, index) == [Command(Members) EXCEPT !.session = index, !.idx 
 
 LevelOf(xsm) == IF ClusterClient \in DOMAIN xsm.sessions THEN xsm.sessions[ClusterClient].idx ELSE FirstLevel
 
-\* versions.levels has the level of each server that has announced one.
+\* The level came with the first entry of the log, and has not changed since.
+HasFoundingLevel(xsm) == ClusterClient \in DOMAIN xsm.sessions /\ xsm.sessions[ClusterClient].session = 1
+
+\* The level of each server that has announced one. Earlier host programs give only the set of those with KeysLevel.
+LevelsIn(versions) == IF "levels" \in DOMAIN versions THEN versions.levels ELSE [j \in versions.current |-> KeysLevel]
+
 AnnouncedLevel(versions, server, assumed) ==
-  IF server \in DOMAIN versions.levels THEN versions.levels[server] ELSE assumed
+  IF server \in DOMAIN LevelsIn(versions) THEN LevelsIn(versions)[server] ELSE assumed
 
 \* The lowest level of all members, if the silent ones have the level `assumed`.
 CommonLevel(versions, members, assumed) ==

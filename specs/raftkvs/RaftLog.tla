@@ -11,17 +11,23 @@ CompareAndSet == "cas"      \* .expected: <<the value that the key must have>>, 
 List          == "list"     \* the first .limit keys that have the prefix .key, starting at .from
 OpenSession   == "open"     \* .idx: a nonce that differs each time the client starts
 ChangeServer  == "server"   \* .server: its id; .value: its address, or Removed
+Batch         == "batch"    \* .ops: see RaftOperations
+Query         == "query"    \* the same, with operations that only read
+Watch         == "watch"    \* the changes of the range [.key, .end], from the revision .start on
 
 (* The leader creates these itself: *)
 
 Members     == "members"    \* .members: a configuration
 NoOperation == "noop"
 EndSessions == "end"        \* .unused: the idle clients, each with the idx of its last request
+Revisions   == "revisions"  \* the store has revisions from here on
+Expire      == "expire"     \* .stamps: those of overdue leases
 
 \* A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
 IsKeyed(cmd) == "once" \in DOMAIN cmd
 
-IsRead(cmd)            == cmd.type = Get \/ cmd.type = List
+IsRead(cmd)            == cmd.type = Get \/ cmd.type = List \/ cmd.type = Query \/ cmd.type = Watch
+NeedsRevisions(cmd)    == cmd.type \in {Batch, Query, Watch, Revisions, Expire}
 IsVersion1Command(cmd) == cmd.type = Get \/ (cmd.type = Put /\ ~IsKeyed(cmd))
 
 Command(type) == [session |-> 0, idx |-> 0, type |-> type, key |-> NoValue, value |-> NoValue]

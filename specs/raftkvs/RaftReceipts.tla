@@ -4,7 +4,7 @@
    write: the digest of the request, and its result.
 
    A state machine has no field `receipts` before the first keyed write, because older servers do not know it. *)
-EXTENDS RaftLog
+EXTENDS RaftLog, RaftRevisions
 
 \* A receipt outlasts this many later ones, and is gone after twice as many. No clock is involved.
 MaxReceipts == 100000
@@ -26,10 +26,20 @@ IsRepeated(cmd, xsm) == IsKeyed(cmd) /\ ReceiptFor(cmd, xsm) # <<>>
 \* The key belongs to another request.
 IsReused(cmd, xsm) == IsRepeated(cmd, xsm) /\ ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest
 
+KeyReused == "reused"
+
+\* The result of a keyed batch that is repeated. The revision is 0 if the first write had none.
+RepeatedResult(cmd, xsm) ==
+  LET receipt == ReceiptFor(cmd, xsm)[1]
+  IN IF IsReused(cmd, xsm) THEN [kind |-> "error", revision |-> xsm.revision, error |-> KeyReused]
+     ELSE [kind |-> "repeated", ok |-> receipt.ok,
+           revision |-> IF "revision" \in DOMAIN receipt THEN receipt.revision ELSE 0]
+
 \* Records the result of a keyed write. A full generation first replaces the earlier one.
 WithReceipt(cmd, ok, xsm) ==
   LET had     == ReceiptsOf(xsm)
       kept    == IF had.count < MaxReceipts THEN had ELSE [count |-> 0, recent |-> <<>>, earlier |-> had.recent]
       receipt == [digest |-> cmd.once.digest, ok |-> ok]
+                 @@ IF HasRevisions(xsm) THEN [revision |-> xsm.revision] ELSE <<>>
   IN [receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]] @@ xsm
 ==================================================================================================================

@@ -16,8 +16,14 @@ IsPending(request, xlog, committed, term) ==
   \E k \in (committed + 1)..LastIndex(xlog) :
     EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-> request.mcmd]
 
-\* From this length of a value on, checking IsPending costs less than logging a retry.
-LongValue == 10000
+\* Checking IsPending costs less than logging a retry of this command.
+IsLong(cmd) ==
+  LET IsLongWrite(write) == Len(write.value) >= 10000
+  IN IF cmd.type # Batch THEN IsLongWrite(cmd)
+     ELSE Len(cmd.ops) > 1 \/ cmd.ops[1].op = "txn" \/ (cmd.ops[1].op = "put" /\ IsLongWrite(cmd.ops[1]))
+
+\* The last index up to `last` that one step should apply after index `from`. Batches make some entries much slower.
+Affordable(xlog, from, last) == IF from < last THEN from + Fitting(EntriesFrom(xlog, from + 1, last)) ELSE last
 
 \* The last index up to which the log already has `entries`, which follow index `prev`. The first `known` of them
 \* have been compared. An index and a term identify an entry (section 5.3).

@@ -11,10 +11,15 @@ NewSnapshot(xlog, index, start, members, xsm) ==
 EmptySnapshot ==
   [index |-> 0, term |-> 0, start |-> [index |-> 0, term |-> 0], members |-> InitialMembers, sm |-> EmptyStateMachine]
 
-\* The first snapshot of a new cluster with this name and these data. It stands for one entry, of term 1.
-RestoredSnapshot(name, data) ==
+\* A backup has the fields data, revision, created, updated and leases. The history starts after its revision.
+RestoredStateMachine(saved) ==
+  LET xsm == WithRevisions([EmptyStateMachine EXCEPT !.data = saved.data])
+  IN saved @@ [xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE saved.revision + 1]
+
+\* The first snapshot of a new cluster with this name and this backup. It stands for one entry, of term 1.
+RestoredSnapshot(name, saved) ==
   NewSnapshot([EmptyLog EXCEPT !.index = 1, !.term = 1], 1, 1,
-              [InitialMembers EXCEPT !.index = 1, !.cluster = name], [EmptyStateMachine EXCEPT !.data = data])
+              [InitialMembers EXCEPT !.index = 1, !.cluster = name], RestoredStateMachine(saved))
 
 (* The leader's side. *)
 
@@ -41,10 +46,32 @@ PartsSoFar(incoming, request) ==
   IF incoming.index = request.mindex /\ incoming.term = request.mterm THEN incoming
   ELSE NoParts(request.mindex, request.mterm)
 
-\* The state machine that consists of the parts so far and one more. If it has receipts, so has its last part.
+\* The fields of RaftRevisions. A part has them as `store`, with some of the rows of each table.
+StoreOf(xsm) == [field \in {"revision", "created", "updated", "history", "leases", "results"} |-> xsm[field]]
+
+WithRowsOf(old, store) ==
+  [store EXCEPT !.created = old.created @@ @, !.updated = old.updated @@ @,
+                !.history.changes = old.history.changes @@ @,
+                !.leases.granted = old.leases.granted @@ @, !.leases.renewals = old.leases.renewals @@ @,
+                !.results.recent = old.results.recent @@ @, !.results.earlier = old.results.earlier @@ @]
+
+\* The state machine that consists of the parts so far and one more. The last part has all of its fields.
 WithPart(had, content, opened) ==
   LET xsm == [data |-> had.data @@ content.data, sessions |-> had.sessions @@ content.sessions, opened |-> opened]
+             @@ IF "store" \in DOMAIN content THEN WithRowsOf(WithRevisions(had), content.store) ELSE <<>>
       old == ReceiptsOf(had)
   IN IF ~HasReceipts(content) THEN xsm
      ELSE xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old.earlier @@ @]]
+
+\* The tables refer only to rows that exist. The types of messages cannot say that, and operations rely on it.
+IsCoherent(xsm) ==
+  HasRevisions(xsm) =>
+    LET history == xsm.history
+        leases  == xsm.leases
+    IN /\ history.first <= history.next /\ Cardinality(DOMAIN history.changes) = history.next - history.first
+       /\ \A n \in DOMAIN history.changes : history.first <= n /\ n < history.next
+       /\ \A key \in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \/ HasLease(xsm, xsm.updated[key].lease)
+       /\ \A stamp \in DOMAIN leases.renewals :
+            HasLease(xsm, leases.renewals[stamp]) /\ leases.granted[leases.renewals[stamp]].stamp = stamp
+       /\ \A id \in DOMAIN leases.granted : \A key \in leases.granted[id].keys : PairAt(xsm, key).lease = id
 ==================================================================================================================

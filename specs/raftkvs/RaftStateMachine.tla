@@ -4,7 +4,7 @@
    A session holds its client's last request and result. The cluster opens sessions. Those of a configured client
    count upwards and never expire. Those of guests are negative, and expire when there are too many. A version 1
    client picks its own number. xsmDomain is the set of keys that have a value. *)
-EXTENDS RaftConstants, RaftReceipts
+EXTENDS RaftReceipts, RaftBatches
 
 \* `opened` counts the sessions that the cluster has opened.
 EmptyStateMachine == [data |-> <<>>, sessions |-> <<>>, opened |-> 0]
@@ -39,41 +39,68 @@ WithoutSessions(unused, xsm) ==
   LET kept == {c \in DOMAIN xsm.sessions : c \in DOMAIN unused => xsm.sessions[c].idx # unused[c]}
   IN [xsm EXCEPT !.sessions = [c \in kept |-> xsm.sessions[c]]]
 
-\* Sets the data, and records the request and its result in the client's session, and in a receipt if one is due.
-AfterRequest(xentry, xsm, data, ok) ==
+\* Records the request and its result in the client's session.
+InSession(xentry, xsm, ok) ==
   LET client  == xentry.client
       cmd     == xentry.cmd
       nonce   == IF client \in DOMAIN xsm.sessions THEN xsm.sessions[client].nonce ELSE Nil
       session == [session |-> cmd.session, idx |-> cmd.idx, ok |-> ok, nonce |-> nonce]
-      after   == [xsm EXCEPT !.data = data, !.sessions = (client :> session) @@ @]
-  IN IF IsKeyed(cmd) /\ ~IsRepeated(cmd, xsm) THEN WithReceipt(cmd, ok, after) ELSE after
+  IN [xsm EXCEPT !.sessions = (client :> session) @@ @]
+
+\* The same, with a receipt if one is due.
+AfterRequest(xentry, xsm, ok) ==
+  LET after == InSession(xentry, xsm, ok)
+  IN IF IsKeyed(xentry.cmd) /\ ~IsRepeated(xentry.cmd, xsm) THEN WithReceipt(xentry.cmd, ok, after) ELSE after
+
+\* A keyed batch has one operation. It is ok like the command of that name, and gets no receipt if it fails.
+AfterBatch(xentry, xsm) ==
+  LET cmd      == xentry.cmd
+      executed == IF IsRepeated(cmd, xsm) THEN <<xsm, <<RepeatedResult(cmd, xsm)>>, PairWeight>>
+                  ELSE ExecutedAll(cmd.ops, xsm)
+      after    == WithResults(executed[1], xentry.client, executed[2], executed[3])
+      result   == executed[2][1]
+      ok       == IF result.kind = "txn" THEN result.ok
+                  ELSE result.kind = "pairs" /\ cmd.ops[1].op = "delete" => result.count > 0
+  IN IF IsKeyed(cmd) /\ result.kind # "error" THEN AfterRequest(xentry, after, ok) ELSE InSession(xentry, after, TRUE)
+
+WithValue(xsm, key, value) ==
+  IF HasRevisions(xsm) THEN Stored(xsm, PairAt(xsm, key), key, value, NoLease, xsm.revision + 1)
+  ELSE [xsm EXCEPT !.data = (key :> value) @@ @]
+
+WithoutValue(xsm, key) ==
+  IF HasRevisions(xsm) THEN Deleted(xsm, <<key>>, xsm.revision + 1) ELSE [xsm EXCEPT !.data = WithoutKey(@, key)]
 
 IsAsExpected(cmd, data) == cmd.expected = (IF cmd.key \in DOMAIN data THEN <<data[cmd.key]>> ELSE <<>>)
 
 \* The request would make the data larger.
 NeedsRoom(cmd, client, xsm) ==
-  /\ cmd.type = Put \/ cmd.type = CompareAndSet
-  /\ cmd.key \in DOMAIN xsm.data => Len(cmd.value) > Len(xsm.data[cmd.key])
+  /\ IF cmd.type = Batch THEN \E n \in 1..Len(cmd.ops) : MayGrow(cmd.ops[n], xsm.data)
+     ELSE /\ cmd.type = Put \/ cmd.type = CompareAndSet
+          /\ cmd.key \in DOMAIN xsm.data => Len(cmd.value) > Len(xsm.data[cmd.key])
   /\ IsNewRequest(cmd, client, xsm.sessions) \/ client \notin DOMAIN xsm.sessions
   /\ ~IsRepeated(cmd, xsm)
 
-\* Applies one entry. Returns <<the state machine, its keys>>.
-ApplyLogEntry(xentry, xsm, xsmDomain) ==
+AfterEntry(xentry, xsm) ==
   LET cmd == xentry.cmd
   IN IF xentry.client = Nil
-     THEN <<IF cmd.type = EndSessions THEN WithoutSessions(cmd.unused, xsm) ELSE xsm, xsmDomain>>
-     ELSE IF cmd.type = OpenSession
-     THEN <<WithSession(cmd, xentry.client, xsm), xsmDomain>>
-     ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions)
-     THEN <<xsm, xsmDomain>>
-     ELSE IF IsRepeated(cmd, xsm)
-     THEN <<AfterRequest(xentry, xsm, xsm.data, ReceiptFor(cmd, xsm)[1].ok /\ ~IsReused(cmd, xsm)), xsmDomain>>
+     THEN CASE cmd.type = EndSessions -> WithoutSessions(cmd.unused, xsm)
+            [] cmd.type = Expire -> Expired(xsm, cmd.stamps)
+            [] OTHER -> xsm
+     ELSE IF cmd.type = OpenSession THEN WithSession(cmd, xentry.client, xsm)
+     ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions) THEN xsm
+     ELSE IF cmd.type = Batch THEN AfterBatch(xentry, xsm)
+     ELSE IF IsRepeated(cmd, xsm) THEN AfterRequest(xentry, xsm, ReceiptFor(cmd, xsm)[1].ok /\ ~IsReused(cmd, xsm))
      ELSE IF cmd.type = Put \/ (cmd.type = CompareAndSet /\ IsAsExpected(cmd, xsm.data))
-     THEN <<AfterRequest(xentry, xsm, (cmd.key :> cmd.value) @@ xsm.data, TRUE),
-            IF cmd.key \in DOMAIN xsm.data THEN xsmDomain ELSE xsmDomain \cup {cmd.key}>>
-     ELSE IF cmd.type = Delete /\ cmd.key \in xsmDomain
-     THEN <<AfterRequest(xentry, xsm, WithoutKey(xsm.data, cmd.key), TRUE), xsmDomain \ {cmd.key}>>
-     ELSE <<AfterRequest(xentry, xsm, xsm.data, cmd.type = ChangeServer /\ cmd.refusal = NoValue), xsmDomain>>
+     THEN AfterRequest(xentry, WithValue(xsm, cmd.key, cmd.value), TRUE)
+     ELSE IF cmd.type = Delete /\ cmd.key \in DOMAIN xsm.data
+     THEN AfterRequest(xentry, WithoutValue(xsm, cmd.key), TRUE)
+     ELSE AfterRequest(xentry, xsm, cmd.type = ChangeServer /\ cmd.refusal = NoValue)
+
+\* Applies one entry. Returns <<the state machine, its keys>>. The first command that needs revisions starts them,
+\* because no server of an earlier version gets past that entry.
+ApplyLogEntry(xentry, xsm, xsmDomain) ==
+  LET after == AfterEntry(xentry, IF ~HasRevisions(xsm) /\ NeedsRevisions(xentry.cmd) THEN WithRevisions(xsm) ELSE xsm)
+  IN <<after, DOMAIN after.data>>
 
 \* Applies the entries from index `start` to index `end`. Returns <<the state machine, its keys>>.
 RECURSIVE ApplyLog(_, _, _, _, _)

@@ -19,6 +19,7 @@
                       Leaders: commit, in their own term only (5.4.2)    AServerAdvanceCommitIndex
                       All servers: apply committed entries               ApplyCommitted, applyLoop
     5 Clients         Redirects and reads (8; thesis 6.2, 6.4)           OnClientRequest, AClient, askLoop
+                      Not in the paper: watches, and the end of leases   OnWatch, AServerExpireLeases
     6 Snapshots       Log compaction, InstallSnapshot RPC (7)            AServerTakeSnapshot, OnInstallSnapshotRequest
     7 Membership      One server at a time (thesis 4)                    AServerReconfigure
                       Not in the paper: the level of features            ReviewLevel, RaftLevels
@@ -27,7 +28,7 @@
    10 Environment     The network, timers and disk of models             mapping macros, instances
    11 Safety          Figure 3                                           ElectionSafety, ...
 
-   An archetype is a thread. A server has eight, which share its variables; srvId is the server's id. The code from
+   An archetype is a thread. A server has nine, which share its variables; srvId is the server's id. The code from
    one label to the next is one atomic step, and a step whose `await` fails does not happen. A macro is inlined, and
    sees the variables of its caller. Handlers use those of AServer: they read the message `m`, and may set `reply`.
    A timer reads TRUE once it has expired, and writing LeaderTimeoutReset restarts it. A pulse is a small message
@@ -84,7 +85,7 @@ variables
   network = [n \in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]];  fd = [n \in NodeSet |-> FALSE];
   elections = 0;  leaseTimeout = TRUE;  quorumTimeout = TRUE;  bulkTimeout = TRUE;  joinTimeout = TRUE;
   askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isVouchedFor = PerServer(FALSE);
-  isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;
+  isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
   requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;
 
 \* ============================================ 2. Messages and terms =============================================
@@ -124,8 +125,9 @@ macro UpdateTerm(term) {
         if (written < LastIndex(xlog)) { plog[srvId] := PersistAfter(xlog, written); };
       };
       \* Pending reads will be redirected to the next leader.
-      waiting := waiting \cup {reads[k] : k \in 1..Len(reads)} \cup {asked[k] : k \in 1..Len(asked)};
-      reads := <<>>;  asked := <<>>;  transfers[srvId] := <<>>;
+      waiting := waiting \cup {reads[k] : k \in 1..Len(reads)} \cup {asked[k] : k \in 1..Len(asked)}
+                         \cup {watchers[c] : c \in DOMAIN watchers};
+      reads := <<>>;  asked := <<>>;  watchers := <<>>;  transfers[srvId] := <<>>;
       debug(<<"stepping down", srvId, term>>);
     };
     currentTerm[srvId] := term;
@@ -359,6 +361,11 @@ macro AppendCommand(config, xlog, term) {
   };
 }
 
+macro AppendInternal(command) {
+  log[srvId] := AppendToLog(log[srvId], InternalEntry(currentTerm[srvId], command));
+  appendEntriesCh[srvId] := FALSE;
+}
+
 \* Figure 2, leaders: send follower j the entries from nextIndex on, or a heartbeat (section 5.3).
 macro Replicate(j) {
   with (config = members[srvId], name = cluster[srvId], term = currentTerm[srvId], xlog = log[srvId],
@@ -541,7 +548,8 @@ serverAdvanceCommitIndexLoop:
       StopIfCrashed();
       \* Entries of earlier terms are applied in bulk and get no reply. Their clients ask again.
       with (xlog = log[srvId], ownTerm = TermAt(xlog, newCommitIndex), from = commitIndex[srvId],
-            far = Lesser(newCommitIndex, from + MaxApply), to = IF TermAt(xlog, far) < ownTerm THEN far ELSE from + 1,
+            far = Lesser(newCommitIndex, from + MaxApply),
+            to = IF TermAt(xlog, far) < ownTerm THEN Affordable(xlog, from, far) ELSE from + 1,
             applied = ApplyLog(xlog, from + 1, to, sm[srvId], smDomain[srvId]), entry = EntryAt(xlog, to)) {
         SetApplied(applied, to);
         if (entry.term = ownTerm) with (answer = AppliedResponse(entry, applied[1], applied[2], srvId)) {
@@ -564,8 +572,8 @@ serverAdvanceCommitIndexLoop:
 \* Figure 2, all servers: a follower applies the committed entries, which are those below idx, MaxApply at a time.
 macro ApplyCommitted() {
   await idx > 1;
-  with (from = commitIndex[srvId], to = Lesser(idx - 1, from + MaxApply)) {
-    if (from < to) with (applied = ApplyLog(log[srvId], from + 1, to, sm[srvId], smDomain[srvId])) {
+  with (from = commitIndex[srvId], xlog = log[srvId], to = Affordable(xlog, from, Lesser(idx - 1, from + MaxApply))) {
+    if (from < to) with (applied = ApplyLog(xlog, from + 1, to, sm[srvId], smDomain[srvId])) {
       SetApplied(applied, to);
     };
     if (to = idx - 1) { idx := 1; };
@@ -584,6 +592,41 @@ macro AppendAtLevel(level, config, xlog, term) {
   };
 }
 
+\* Passes the held watch requests of these clients on to ServeWatchers.
+macro Release(clients) {
+  due := due \cup {QuietUpTo(watchers[c], watched) : c \in clients};
+  watchers := [c \in DOMAIN watchers \ clients |-> watchers[c]];
+}
+
+\* Answers a watch request, or holds it until there is a change. A client that asks again learns that there was none.
+macro OnWatch(xsm) {
+  with (from = m.msource, isHeld = from \in DOMAIN watchers, result = WatchResult(m.mcmd, xsm)) {
+    if (isHeld /\ watchers[from].mcmd.session = m.mcmd.session /\ watchers[from].mcmd.idx = m.mcmd.idx) {
+      Release({from});
+    } else if (~IsNothingNew(result, xsm) \/ IsUrgent(m.mcmd, xsm)) {
+      net[from] := ResultsResponse(m.mcmd, <<result>>, srvId, from);
+    } else {
+      if (Cardinality(DOMAIN watchers) > MaxSessions) { Release(DOMAIN watchers); };  \* Some clients must be gone.
+      if (DOMAIN watchers = {}) { watched := xsm.revision; };
+      watchers := (from :> QuietUpTo(m, xsm.revision)) @@ watchers;
+    };
+  };
+}
+
+macro ServeWatchers() {
+  if (due # {}) with (request = CHOOSE r \in due : TRUE) {
+    net[request.msource] := ReadResponse(request.mcmd, sm[srvId], {}, srvId, request.msource);
+    due := due \ {request};
+  } else {
+    await DOMAIN watchers # {};
+    with (xsm = sm[srvId]) {
+      await xsm.revision > watched;
+      with (woken = DueWatchers(watchers, watched, xsm)) { if (woken # {}) { Release(woken); }; };
+      watched := xsm.revision;
+    };
+  };
+}
+
 \* Section 8. A command that is logged twice takes effect once: see the sessions in RaftStateMachine.
 macro OnClientRequest(config) {
   if (state[srvId] # Leader \/ isHandingOver[srvId]) {
@@ -599,18 +642,22 @@ macro OnClientRequest(config) {
     };
   } else if (m.mcmd.type = ChangeServer) {
     changesCh[srvId] := m;
-  } else with (xlog = log[srvId], committed = commitIndex[srvId], term = currentTerm[srvId]) {
-    if (IsRead(m.mcmd) /\ TermAt(xlog, committed) = term) {
+  } else with (xlog = log[srvId], committed = commitIndex[srvId], term = currentTerm[srvId], xsm = sm[srvId],
+               isFirst = ~HasRevisions(xsm) /\ NeedsRevisions(m.mcmd)) {
+    if (m.mcmd.type = Watch /\ ~isFirst) {
+      OnWatch(xsm);
+    } else if (IsRead(m.mcmd) /\ ~isFirst /\ TermAt(xlog, committed) = term) {
       \* Thesis 6.4: once the leader has committed an entry of its term, reads bypass the log. See askLoop.
       reads := Append(reads, m);
-    } else if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, sm[srvId])) {
+    } else if (isFull[srvId] /\ NeedsRoom(m.mcmd, m.msource, xsm)) {
       \* A version 1 client, which picks its own session, would not understand the refusal. It asks again.
-      if (ClusterOf(m) # Unknown \/ m.mcmd.session <= sm[srvId].opened) {
+      if (ClusterOf(m) # Unknown \/ m.mcmd.session <= xsm.opened) {
         net[m.msource] := FailureResponse(m.mcmd, StoreFull, srvId, m.msource);
       };
-    } else if (IsKeyed(m.mcmd) /\ ~HasReceipts(sm[srvId])) {
-      AppendAtLevel(KeysLevel, config, xlog, term);  \* After the first one, an older server cannot follow anyway.
-    } else if (Len(m.mcmd.value) < LongValue \/ ~IsPending(m, xlog, committed, term)) {
+    } else if (isFirst \/ (IsKeyed(m.mcmd) /\ ~HasReceipts(xsm))) {
+      \* After the first such command, an older server cannot follow anyway.
+      AppendAtLevel(IF isFirst THEN RevisionsLevel ELSE KeysLevel, config, xlog, term);
+    } else if (~IsLong(m.mcmd) \/ ~IsPending(m, xlog, committed, term)) {
       AppendCommand(config, xlog, term);
     };
   };
@@ -699,6 +746,37 @@ clientLoop:
   };
 }
 
+\* The leader ends the leases that were not renewed in time (RaftLeases). A new leader gives each its whole time again.
+\* `clock` must never run fast. Its origin does not matter.
+archetype AServerExpireLeases(
+  srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref sm[_], ref appendEntriesCh[_],
+  ref isHandingOver[_], ref clock)
+variables term = 0, timed = 0, deadlines = {};  \* in this term, the stamps up to `timed` have had deadlines
+{
+serverExpireLeasesLoop:
+  while (TRUE) {
+    StopIfCrashed();
+    await state[srvId] = Leader;
+    with (leases = LeasesOf(sm[srvId]), ownTerm = currentTerm[srvId], known = IF term = ownTerm THEN timed ELSE 0) {
+      either {
+        await leases.stamp > known;
+        deadlines := WithDeadlines(IF term = ownTerm THEN deadlines ELSE {}, leases, known, clock);
+        term := ownTerm;  timed := leases.stamp;
+      } or {
+        await term = ownTerm /\ deadlines # {};
+        await ~isHandingOver[srvId];
+        with (now = clock) {
+          await now > KeyAt(deadlines, 1)[1];
+          with (overdue = Overdue(deadlines, now), stamps = CurrentStamps(overdue, leases)) {
+            deadlines := deadlines \ {overdue[n] : n \in 1..Len(overdue)};
+            if (stamps # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> stamps]); };
+          };
+        };
+      };
+    };
+  };
+}
+
 \* ================================================= 6. Snapshots =================================================
 
 \* Section 7: snapshot the applied state, and discard the log up to the index that `compaction` suggests.
@@ -751,7 +829,7 @@ macro OnInstallSnapshotRequest() {
       if (~content.isLast) {
         incoming := new @@ [had EXCEPT !.part = m.mpart];
         reply := <<InstallSnapshotReply(m.mterm, m, m.mpart)>>;
-      } else {
+      } else if (IsCoherent(new)) {
         Restore(last, m.mmembers, new);
         idx := 1;  incoming := NoParts(0, 0);
         reply := <<done>>;
@@ -801,13 +879,18 @@ macro AppendLevel(config, level) {
 
 \* The level rises when all members have announced a higher one, and falls when one announces a lower one. The leader
 \* looks once after each change, so that writes do not wake this step.
+\* A new cluster starts its revisions unasked. An upgraded one waits for a command, so that it can be rolled back.
 macro ReviewLevel(config) {
-  with (known = versions, situation = <<currentTerm[srvId], config.index, known.levels>>) {
+  with (known = versions, situation = <<currentTerm[srvId], config.index, LevelsIn(known)>>) {
     await LevelMayChange /\ reviewed # situation;
     AwaitNoPendingChange(config);
     reviewed := situation;
-    with (logged = LevelOf(sm[srvId]), level = CommonLevel(known, config, logged)) {
-      if (level # logged) { AppendLevel(config, level); };
+    with (xsm = sm[srvId], logged = LevelOf(xsm), level = CommonLevel(known, config, logged)) {
+      if (level # logged) { AppendLevel(config, level); }
+      else if (HasFoundingLevel(xsm) /\ ~HasRevisions(xsm)
+               /\ CommonLevel(known, config, FirstLevel) >= RevisionsLevel) {
+        AppendInternal(Command(Revisions));
+      };
     };
   };
 }
@@ -946,11 +1029,11 @@ macro ContinueAlone(config) {
 
 \* Fills the empty directory of one founder with the data of a backup. The server then starts as a learner whose log is
 \* the most recent, so it wins the unanimous election among the founders, and sends them this snapshot.
-archetype ARestore(name, data, ref currentTerm, ref plog, ref snapshot, ref cluster) {
+archetype ARestore(name, saved, ref currentTerm, ref plog, ref snapshot, ref cluster) {
   restore:
     currentTerm := 1;  cluster := name;
     plog := [cmd |-> LogReset, dropped |-> 1];
-    snapshot := RestoredSnapshot(name, data);
+    snapshot := RestoredSnapshot(name, saved);
 }
 
 \* Decides when a learner becomes a full member.
@@ -1067,6 +1150,8 @@ variables
   asked = <<>>, round = 0,   \* the reads of the round in progress, and its number
   confirmed = {}, next,      \* the servers that have confirmed that round, and the next one to ask
   unasked = {},              \* the voters that the last round did not need
+  watchers = <<>>,           \* the watch request that is held for each client
+  watched = 0, due = {},     \* the revision up to which those have no changes, and the requests to answer
   successor = Nil,           \* the follower to which this server hands over
   incoming = NoParts(0, 0);  \* the snapshot being received
 {
@@ -1118,6 +1203,8 @@ serverLoop:
       };
     } or {
       ApplyCommitted();
+    } or {
+      ServeWatchers();
     };
   };
 }
@@ -1160,6 +1247,11 @@ mapping macro ClientTimeout {
   write { yield $variable; }
 }
 mapping macro Timer { read { with (isDue \in {FALSE, $variable}) { yield isDue; }; } write { yield $variable; } }
+\* Any time may pass between two readings.
+mapping macro Stopwatch {
+  read { with (now \in $variable..MaxTime) { $variable := now;  yield now; }; }
+  write { assert FALSE; }
+}
 \* A condition that comes and goes if its variable is TRUE.
 mapping macro Sometimes { read { with (holds \in {FALSE, $variable}) { yield holds; }; } write { assert FALSE; } }
 mapping macro Channel {
@@ -1286,6 +1378,11 @@ fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerT
   ref compaction[_], ref isHandingOver[_])
   mapping network[_] via NetworkToggle  mapping plog[_] via PersistentLog
   mapping appendEntriesCh[_] via Channel  mapping compaction[_] via Compaction;
+
+fair process (serverExpireLeases \in ServerExpireLeasesSet) == instance AServerExpireLeases(
+  -serverExpireLeases - 3 * NumServers, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref sm[_],
+  ref appendEntriesCh[_], ref isHandingOver[_], ref clock)
+  mapping network[_] via NetworkToggle  mapping appendEntriesCh[_] via Channel  mapping clock via Stopwatch;
 
 process (crasher \in ServerCrasherSet) == instance AServerCrasher(crasher - 5 * NumServers, ref network[_], ref fd[_])
   mapping network[_] via NetworkToggle  mapping fd[_] via PerfectFD;

@@ -12,9 +12,11 @@ FirstOf(s, count) == IF s = {} \/ count = 0 THEN <<>> ELSE <<Least(s)>> \o First
 
 \* These two match the servers while a snapshot or a list fits into one message of 1 MiB.
 WholeSnapshot(xsm, after) ==
-    Without(xsm, "opened") @@
+    [field \in DOMAIN xsm \cap {"data", "sessions", "receipts"} |-> xsm[field]] @@
+    (IF HasRevisions(xsm) THEN [store |-> StoreOf(xsm)] ELSE <<>>) @@
     [isLast |-> TRUE,
-     last |-> CASE HasReceipts(xsm) -> <<"recent", Greatest(DOMAIN xsm.receipts.recent)>>
+     last |-> CASE HasRevisions(xsm) -> <<>>
+                [] HasReceipts(xsm) -> <<"recent", Greatest(DOMAIN xsm.receipts.recent)>>
                 [] DOMAIN xsm.sessions # {} -> <<"sessions", Greatest(DOMAIN xsm.sessions)>>
                 [] DOMAIN xsm.data # {} -> <<"data", Greatest(DOMAIN xsm.data)>>
                 [] OTHER -> after]

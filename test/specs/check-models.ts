@@ -93,8 +93,9 @@ async function reportOf(args: readonly string[]): Promise<Report> {
     color: false,
     workingDirectory: root,
   });
-  if (out.length === 0) throw new Error(error.join(''));
-  return JSON.parse(out.join('')) as Report;
+  const report = JSON.parse(out.join('') || '{}') as Report;
+  if (!('result' in report)) throw new Error([...out, ...error].join(''));
+  return report;
 }
 
 const [kind = 'models', only = ''] = process.argv.slice(2);

@@ -3584,7 +3584,7 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AServerBecomeLeader.serverBecomeLeaderLoop', fairness: 'none', body: AServerBecomeLeader_serverBecomeLeaderLoop, place: 'raftkvs1.tla:876' },
   { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs1.tla:895' },
   { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs1.tla:897' },
-  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs1.tla:908' },
+  { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs1.tla:908', timed: ['reqCh'] },
   { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs1.tla:913' },
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs1.tla:924' },
 ];

@@ -2,9 +2,11 @@ import { edited, specText, wholeSpec } from '../compiled-spec.ts';
 import { cartMutants } from './cart.ts';
 import { counterMutants } from './counter.ts';
 import { dqueueMutants } from './dqueue.ts';
+import { handoverMutants } from './handover.ts';
 import { jobqueueMutants } from './jobqueue.ts';
 import { locksvcMutants } from './locksvc.ts';
 import type { SpecMutant } from './mutant.ts';
+import { ordersMutants } from './orders.ts';
 import { pbstoreMutants } from './pbstore.ts';
 import { raftkvsMutants } from './raftkvs.ts';
 import { replicationMutants } from './replication.ts';
@@ -13,8 +15,10 @@ export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
   cart: cartMutants,
   counter: counterMutants,
   dqueue: dqueueMutants,
+  handover: handoverMutants,
   jobqueue: jobqueueMutants,
   locksvc: locksvcMutants,
+  orders: ordersMutants,
   pbstore: pbstoreMutants,
   raftkvs: raftkvsMutants,
   replication: replicationMutants,

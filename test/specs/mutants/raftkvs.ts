@@ -8,6 +8,8 @@ export interface RaftkvsMutant extends SpecMutant {
 
 export const usualTurmoil: TurmoilName = 'isolated leaders';
 
+const workload: TurmoilName = 'transactions, leases, watches and locks';
+
 /** These defects need behaviours that are too long for a search, or an outside observer. */
 const simulated = { model: 'SIM.cfg', isCaughtElsewhere: true } as const;
 
@@ -33,7 +35,10 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
   {
     name: 'merge_order',
     defect: 'a put does not replace the value of a key',
-    edits: [['(cmd.key :> cmd.value) @@ xsm.data', 'xsm.data @@ (cmd.key :> cmd.value)']],
+    edits: [
+      ['ELSE [xsm EXCEPT !.data = (key :> value) @@ @]', 'ELSE [xsm EXCEPT !.data = @ @@ (key :> value)]'],
+      ['!.data = (key :> value) @@ @,', '!.data = @ @@ (key :> value),'],
+    ],
     model: 'MC_sessions.cfg',
     caughtBy: ['LastPutWins', 'ReadsOK'],
     under: 'one server that crashes',
@@ -194,7 +199,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     name: 'read_too_early',
     isSlow: true,
     defect: 'a leader reads before it has committed an entry of its term',
-    edits: [['if (IsRead(m.mcmd) /\\ TermAt(xlog, committed) = term) {', 'if (IsRead(m.mcmd)) {']],
+    edits: [[' /\\ TermAt(xlog, committed) = term) {', ') {']],
     model: 'MC_reads.cfg',
     caughtBy: ['ReadsOK'],
   },
@@ -400,7 +405,7 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
   {
     name: 'receipt_expires_early',
     defect: 'a new generation of receipts discards the recent one',
-    edits: [['earlier |-> had.recent]', 'earlier |-> <<>>]']],
+    edits: [['recent |-> <<>>, earlier |-> had.recent]', 'recent |-> <<>>, earlier |-> <<>>]']],
     model: 'MC_keys.cfg',
     caughtBy: ['KeyedOnce'],
     under: 'one server that crashes',
@@ -473,5 +478,35 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     model: 'LIVE_handover.cfg',
     caughtBy: ['HandOverEnds'],
     under: 'hand-overs',
+  },
+  {
+    name: 'query_unconfirmed',
+    defect: 'a leader answers queries without confirming its leadership',
+    edits: [
+      [
+        'reads := Append(reads, m);',
+        `if (m.mcmd.type # Query) { reads := Append(reads, m); }
+         else { net[m.msource] := ReadResponse(m.mcmd, xsm, {}, srvId, m.msource); };`,
+      ],
+    ],
+    ...simulated,
+    caughtBy: ['Linearizability'],
+    under: workload,
+  },
+  {
+    name: 'election_counts',
+    defect: 'a new leader takes the time of the election off its leases',
+    edits: [['leases, known, clock)', 'leases, known, clock - (IF term = ownTerm THEN 0 ELSE 1500))']],
+    ...simulated,
+    caughtBy: ['NoEarlyExpiry'],
+    under: workload,
+  },
+  {
+    name: 'inherited_leases_stay',
+    defect: 'a new leader times only the latest of the leases that it inherits',
+    edits: [['IF term = ownTerm THEN timed ELSE 0', 'IF term = ownTerm THEN timed ELSE leases.stamp - 1']],
+    ...simulated,
+    caughtBy: ['Progress'],
+    under: workload,
   },
 ];

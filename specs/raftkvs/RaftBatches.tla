@@ -1,0 +1,35 @@
+----------------------------------------------- MODULE RaftBatches -----------------------------------------------
+(* Batches. One command carries the operations of several callers. Each has its own result and its own revision.
+
+   A client that repeats its last batch must get the same results, so the state machine keeps them. There are two
+   generations, which bounds their memory. `size` is the weight of the recent one. *)
+EXTENDS RaftOperations
+
+\* A batch ends with the operation at which its weight reaches this. The client sends the others again.
+MaxAnswer == 1048576
+
+\* Results outlast this weight of other clients' results.
+MaxKeptResults == 8388608
+
+\* Returns <<the state machine, the results, their weight>>.
+RECURSIVE ExecutedFrom(_, _, _, _)
+ExecutedFrom(ops, xsm, results, weight) ==
+  IF Len(results) = Len(ops) \/ weight >= MaxAnswer THEN <<xsm, results, weight>>
+  ELSE LET next == Executed(ops[Len(results) + 1], xsm)
+       IN ExecutedFrom(ops, next[1], Append(results, next[2]), weight + next[3])
+
+ExecutedAll(ops, xsm) == ExecutedFrom(ops, xsm, <<>>, 0)
+
+WithResults(xsm, client, results, weight) ==
+  LET had    == xsm.results
+      others == had.size - IF client \in DOMAIN had.recent THEN had.recent[client].size ELSE 0
+      own    == client :> [size |-> weight, results |-> results]
+  IN [xsm EXCEPT !.results = IF others < MaxKeptResults
+                             THEN [had EXCEPT !.size = others + weight, !.recent = own @@ @]
+                             ELSE [size |-> weight, recent |-> own, earlier |-> had.recent]]
+
+\* The results of a client's last batch, or <<>> if they are gone.
+ResultsFor(client, xsm) ==
+  IF client \in DOMAIN xsm.results.recent THEN xsm.results.recent[client].results
+  ELSE IF client \in DOMAIN xsm.results.earlier THEN xsm.results.earlier[client].results ELSE <<>>
+==================================================================================================================

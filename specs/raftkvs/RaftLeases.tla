@@ -1,0 +1,66 @@
+------------------------------------------------ MODULE RaftLeases -----------------------------------------------
+(* Leases. The keys of a lease are deleted when it is revoked, or when it was not renewed for `ttl` seconds.
+
+   The state machine knows no time. Each grant and each renewal gives its lease the next `stamp`. A leader measures how
+   long it has known a stamp, and then logs that the stamp has expired. That has no effect if the lease has another
+   stamp by then. So a lease never ends early, however far the servers' clocks differ, and whoever leads.
+
+   `granted` maps each id to [ttl, at, stamp, keys], and `renewals` maps these stamps back to the ids. `at` is the
+   client's time of the last renewal. It only serves to show the remaining time. *)
+EXTENDS RaftRevisions
+
+\* The unit of the leader's clock. Models use a larger one.
+TicksPerSecond == 1000
+
+LeasesOf(xsm) == IF HasRevisions(xsm) THEN xsm.leases ELSE NoLeases
+
+HasLease(xsm, id) == id \in DOMAIN xsm.leases.granted
+
+InOrder(set) == [n \in 1..Cardinality(set) |-> KeyAt(set, n)]
+
+\* The ids, by the remaining time that their leases show. In seconds, no `at` makes the sum overflow.
+ByRemainingTime(granted) ==
+  LET ends == {<<granted[id].at \div 1000 + granted[id].ttl, granted[id].at % 1000, granted[id].stamp, id>> :
+                 id \in DOMAIN granted}
+  IN [n \in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]
+
+\* Gives a lease the next stamp. A new one has the stamp 0 so far.
+Stamped(xsm, id, lease) ==
+  LET stamp == xsm.leases.stamp + 1
+  IN [xsm EXCEPT !.leases = [stamp |-> stamp, granted |-> (id :> [lease EXCEPT !.stamp = stamp]) @@ @.granted,
+                             renewals |-> (stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)]]
+
+Granted(xsm, id, ttl, at) == Stamped(xsm, id, [ttl |-> ttl, at |-> at, stamp |-> 0, keys |-> {}])
+
+Renewed(xsm, id, at) == Stamped(xsm, id, [xsm.leases.granted[id] EXCEPT !.at = at])
+
+\* All keys of the lease go at one revision.
+Revoked(xsm, id) ==
+  LET lease == xsm.leases.granted[id]
+  IN [Deleted(xsm, InOrder(lease.keys), xsm.revision + 1)
+        EXCEPT !.leases.granted = WithoutKey(@, id), !.leases.renewals = WithoutKey(@, lease.stamp)]
+
+\* Revokes the leases that still have one of a sequence of stamps.
+RECURSIVE Expired(_, _)
+Expired(xsm, stamps) ==
+  IF stamps = <<>> THEN xsm
+  ELSE LET renewals == xsm.leases.renewals
+       IN Expired(IF Head(stamps) \in DOMAIN renewals THEN Revoked(xsm, renewals[Head(stamps)]) ELSE xsm, Tail(stamps))
+
+(* The leader's deadlines are a set of <<time, stamp>>. *)
+
+\* Adds deadlines for the stamps after `timed`. Those of outdated stamps are dropped once they are the majority.
+WithDeadlines(deadlines, leases, timed, now) ==
+  LET stamps  == DOMAIN leases.renewals
+      new     == {KeyAt(stamps, n) : n \in (Rank(stamps, timed + 1) + 1)..Cardinality(stamps)}
+      current == IF Cardinality(deadlines) > 2 * Cardinality(stamps) THEN {d \in deadlines : d[2] \in stamps}
+                 ELSE deadlines
+  IN current \cup {<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>> : s \in new}
+
+\* The first deadlines that are before `now`. A clock rounds down, so one that equals `now` may not have passed.
+Overdue(deadlines, now) == [n \in 1..Lesser(MaxApply, Rank(deadlines, <<now, 0>>)) |-> KeyAt(deadlines, n)]
+
+\* The stamps of those deadlines that their leases still have.
+CurrentStamps(overdue, leases) ==
+  SelectSeq([n \in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : stamp \in DOMAIN leases.renewals)
+==================================================================================================================
