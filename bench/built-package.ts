@@ -6,7 +6,8 @@ import typescript from 'typescript';
 import type * as Compiler from '../compiler/index.ts';
 import type * as Runtime from '../runtime/index.ts';
 
-function built(dist: string, folder: string, file = 'index'): string {
+/** The URL of a built module. */
+export function built(dist: string, folder: string, file = 'index'): string {
   return pathToFileURL(resolve(dist, folder, `${file}.js`)).href;
 }
 
@@ -14,8 +15,12 @@ export async function builtRuntime(dist: string): Promise<typeof Runtime> {
   return (await import(built(dist, 'runtime'))) as typeof Runtime;
 }
 
-/** Compiles a spec under bench/ and imports its module. */
-export async function compiledSpec(dist: string, path: string): Promise<unknown> {
+export function javaScriptOf(source: string): string {
+  return typescript.transpile(source, { target: typescript.ScriptTarget.ES2022, removeComments: true });
+}
+
+/** Compiles a spec under bench/ to JavaScript. */
+export async function specCode(dist: string, path: string): Promise<string> {
   const { compile, Source } = (await import(built(dist, 'compiler'))) as typeof Compiler;
   const spec = new Source(basename(path), readFileSync(new URL(path, import.meta.url), 'utf8'));
   const { value } = compile(spec, { fileName: 'spec.ts', findModule: () => undefined });
@@ -23,6 +28,10 @@ export async function compiledSpec(dist: string, path: string): Promise<unknown>
   const linked = value.typescript.replace(/mpcal-ts\/runtime(?:\/(\w+))?/gu, (_, file?: string) =>
     built(dist, 'runtime', file),
   );
-  const code = typescript.transpile(linked, { target: typescript.ScriptTarget.ES2022, removeComments: true });
-  return import(`data:text/javascript,${encodeURIComponent(code)}`);
+  return javaScriptOf(linked);
+}
+
+/** Compiles a spec under bench/ and imports its module. */
+export async function compiledSpec(dist: string, path: string): Promise<unknown> {
+  return import(`data:text/javascript,${encodeURIComponent(await specCode(dist, path))}`);
 }

@@ -19,7 +19,7 @@ const usage = `Measures the HTTP API of raftkvs beside the JSON gateway of etcd,
 
   --clients 1,10,100   concurrent clients, spread over the three servers
   --workloads put,get  also A to F of YCSB
-  --duration 5         seconds measured per row, after a warm-up
+  --duration 6         seconds measured per row, in three rounds after a warm-up
   --warm-up 2          seconds before measuring
   --keys 10000         different keys
 

@@ -5,11 +5,15 @@ import { parseArgs } from 'node:util';
 import { Authority } from '../test/certificates.ts';
 import { endurance, enduranceText } from './raftkvs/endurance.ts';
 import { etcdVersion, startEtcd } from './raftkvs/etcd.ts';
+import type { EtcdCluster } from './raftkvs/etcd.ts';
+import { grpcClient, leaderAmong } from './raftkvs/grpc-client.ts';
+import { separately } from './raftkvs/load.ts';
 import { publish } from './page.ts';
 import type { Cluster } from './raftkvs/cluster.ts';
 import { measure, planFlags, planOf, positive } from './raftkvs/measure.ts';
 import type { Plan } from './raftkvs/measure.ts';
 import { startRaftkvs } from './raftkvs/ours.ts';
+import type { OurCluster } from './raftkvs/ours.ts';
 import { cpuSeconds } from './raftkvs/processes.ts';
 import { topOfProfiles } from './raftkvs/profile.ts';
 import { comparisonLines, ratiosOf, ratioTable, rowTable, table, tlsLines } from './raftkvs/report.ts';
@@ -21,7 +25,9 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
 
   --clients 1,10,100   concurrent clients, each in a closed loop
   --workloads put,get  also A to F of YCSB
-  --duration 5         seconds measured per row, after a warm-up
+  --ways library,separate,grpc
+                       one connection of our library, one for each client, or etcd's API
+  --duration 6         seconds measured per row, in three rounds after a warm-up
   --warm-up 2          seconds before measuring
   --keys 10000         different keys
   --value-bytes 100    bytes per value
@@ -36,7 +42,55 @@ Results go to standard output and, as JSON, to bench/results/.
 A run with etcd and without options, or with only --tls, also updates docs/reference/performance.md.`;
 
 interface Options extends Plan {
+  readonly ways: readonly WayName[];
   readonly profile: boolean;
+}
+
+/** The ways in which clients reach the stores. */
+const ways = {
+  library: {
+    section: 'raftkvs',
+    caption: 'one connection: our library, and a gRPC client for etcd',
+    ours: (cluster: OurCluster) => Promise.resolve(cluster.client),
+    etcd: grpcClient,
+  },
+  separate: {
+    section: 'raftkvs with separate connections',
+    caption: 'the same, with a connection for each client',
+    ours: (cluster: OurCluster, count: number) => separately(count, () => cluster.guest()),
+    etcd: (url: string, count: number) => separately(count, () => grpcClient(url)),
+  },
+  grpc: {
+    section: 'raftkvs over gRPC',
+    caption: 'one connection of the same gRPC client for both',
+    ours: async ({ urls }: OurCluster) => grpcClient(await leaderAmong(urls)),
+    etcd: grpcClient,
+  },
+};
+
+type WayName = keyof typeof ways;
+
+function wayNamed(name: string): WayName {
+  if (Object.hasOwn(ways, name)) return name as WayName;
+  throw new RangeError(`--ways expects some of ${Object.keys(ways).join(', ')}, but got ${name}`);
+}
+
+/** Only the library is measured with fewer than the most clients. */
+async function measureWay(
+  name: WayName,
+  ours: OurCluster,
+  etcd: EtcdCluster | undefined,
+  plan: Plan,
+): Promise<Row[]> {
+  const count = Math.max(...plan.clients);
+  const views: Cluster[] = [{ ...ours, client: await ways[name].ours(ours, count) }];
+  try {
+    if (etcd !== undefined)
+      views.push({ ...etcd, client: await ways[name].etcd(await leaderAmong(etcd.urls), count) });
+    return await measure(views, name === 'library' ? plan : { ...plan, clients: [count] });
+  } finally {
+    for (const { client } of views) if (client !== ours.client) await client.close();
+  }
 }
 
 async function compare(options: Options, withEtcd: boolean): Promise<void> {
@@ -45,23 +99,26 @@ async function compare(options: Options, withEtcd: boolean): Promise<void> {
     const profiles = join(directory, 'profiles');
     mkdirSync(profiles);
     const nodeArguments = options.profile ? ['--cpu-prof', `--cpu-prof-dir=${profiles}`] : [];
-    const etcd = withEtcd ? etcdVersion() : undefined;
-    const clusters: Cluster[] = [await startRaftkvs(Math.max(...options.clients), nodeArguments)];
-    let rows: readonly Row[];
+    const version = withEtcd ? etcdVersion() : undefined;
+    const servesEtcd = options.ways.includes('grpc');
+    const ours = await startRaftkvs(Math.max(...options.clients), { nodeArguments, servesEtcd });
+    let etcd: EtcdCluster | undefined;
+    const results = new Map<WayName, readonly Row[]>();
     try {
-      if (etcd !== undefined) clusters.push(await startEtcd(directory));
-      rows = await measure(clusters, options);
+      if (version !== undefined) etcd = await startEtcd(directory);
+      for (const name of options.ways) results.set(name, await measureWay(name, ours, etcd, options));
     } finally {
-      await Promise.all(clusters.map((cluster) => cluster.stop()));
+      await Promise.all([ours.stop(), etcd?.stop()]);
     }
-    const ratios = ratiosOf(rows, 'raftkvs', 'etcd');
-    process.stdout.write(`\n${rowTable(rows)}\n`);
-    if (etcd === undefined)
-      process.stdout.write('\nWithout etcd: it is not on the PATH, or was not asked for.\n');
-    else process.stdout.write(`\n${etcd}\n${ratioTable(ratios)}\n`);
-    if (etcd !== undefined && process.argv.length === 2) publish('raftkvs', comparisonLines(rows, etcd));
+    for (const [name, rows] of results) {
+      process.stdout.write(`\n${ways[name].caption}\n${rowTable(rows)}\n`);
+      if (version === undefined) continue;
+      process.stdout.write(`\n${ratioTable(ratiosOf(rows, 'raftkvs', 'etcd'))}\n`);
+      if (process.argv.length === 2) publish(ways[name].section, comparisonLines(rows, version));
+    }
+    process.stdout.write(`\n${version ?? 'Without etcd: it is not on the PATH, or was not asked for.'}\n`);
     if (options.profile) process.stdout.write(`\nCPU of the servers\n${topOfProfiles(profiles, 40)}\n`);
-    save('raftkvs', { options, etcd: etcd ?? null, rows, ratios });
+    save('raftkvs', { options, etcd: version ?? null, rows: Object.fromEntries(results) });
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
@@ -72,7 +129,7 @@ async function compareTls(options: Options): Promise<void> {
   const clusters: Cluster[] = [];
   try {
     for (const authority of [undefined, new Authority(directory)])
-      clusters.push(await startRaftkvs(Math.max(...options.clients), [], authority));
+      clusters.push(await startRaftkvs(Math.max(...options.clients), { authority }));
     const rows = await measure(clusters, options);
     process.stdout.write(`\n${rowTable(rows)}\n\n${tlsLines(rows).join('\n')}\n`);
     if (process.argv.length === 3) publish('tls', tlsLines(rows));
@@ -128,6 +185,7 @@ async function main(): Promise<void> {
     options: {
       ...planFlags,
       'value-bytes': { type: 'string', default: '100' },
+      ways: { type: 'string', default: Object.keys(ways).join(',') },
       'no-etcd': { type: 'boolean', default: false },
       tls: { type: 'boolean', default: false },
       idle: { type: 'boolean', default: false },
@@ -138,6 +196,7 @@ async function main(): Promise<void> {
   });
   const options: Options = {
     ...planOf(values, positive('value-bytes', values['value-bytes'])),
+    ways: values.ways.split(',').map(wayNamed),
     profile: values.profile,
   };
   if (values.help) process.stdout.write(`${usage}\n`);

@@ -13,6 +13,18 @@ export interface StoreClient {
   close(): Promise<void>;
 }
 
+/** Gives each of `count` clients a connection of its own. */
+export async function separately(count: number, open: () => Promise<StoreClient>): Promise<StoreClient> {
+  const all = await Promise.all(Array.from({ length: count }, open));
+  const of = (client: number): StoreClient => all[client] as StoreClient;
+  return {
+    put: (client, ...rest) => of(client).put(client, ...rest),
+    get: (client, key) => of(client).get(client, key),
+    list: (client, ...rest) => of(client).list(client, ...rest),
+    close: async () => void (await Promise.all(all.map((one) => one.close()))),
+  };
+}
+
 export interface LoadOptions {
   readonly workload: Workload;
   readonly clients: number;
@@ -27,8 +39,10 @@ export interface LoadResult {
   readonly p50Milliseconds: number;
   readonly p99Milliseconds: number;
   readonly maxMilliseconds: number;
-  /** Summed over the servers and the client. */
-  readonly cpuMicrosecondsPerOperation: number;
+  /** CPU time per operation, of the servers and the client. */
+  readonly cpuMicroseconds: number;
+  /** The servers' share of that. */
+  readonly serverMicroseconds: number;
 }
 
 /** Clients in a closed loop: each sends its next request as soon as it has the last answer. Runs add up to one result. */
@@ -39,19 +53,21 @@ export class Load {
   private readonly clients: readonly (() => Step)[];
   private readonly microseconds = build({ bitBucketSize: 64, numberOfSignificantValueDigits: 3 });
   private seconds = 0;
-  private cpuSeconds = 0;
+  private serverSeconds = 0;
+  private ownSeconds = 0;
 
   constructor(store: StoreClient, serverPids: readonly number[], options: LoadOptions) {
     const steps = options.workload.start(options.keyCount);
     this.store = store;
-    this.pids = [...serverPids, process.pid];
+    this.pids = serverPids;
     this.valueBytes = options.valueBytes;
     this.clients = Array.from({ length: options.clients }, (_, client) => steps(client));
   }
 
   /** Throws on any wrong answer. */
   async run(milliseconds: number): Promise<void> {
-    this.cpuSeconds -= cpuSeconds(this.pids);
+    this.serverSeconds -= cpuSeconds(this.pids);
+    this.ownSeconds -= cpuSeconds([process.pid]);
     const begin = performance.now();
     const loop = async (nextStep: () => Step, client: number): Promise<void> => {
       for (let sent = performance.now(); sent < begin + milliseconds;) {
@@ -63,13 +79,14 @@ export class Load {
     };
     await Promise.all(this.clients.map(loop));
     this.seconds += (performance.now() - begin) / 1000;
-    this.cpuSeconds += cpuSeconds(this.pids);
+    this.serverSeconds += cpuSeconds(this.pids);
+    this.ownSeconds += cpuSeconds([process.pid]);
   }
 
-  async warmUp(milliseconds: number): Promise<void> {
-    await this.run(milliseconds);
+  /** Starts a new result. */
+  reset(): void {
     this.microseconds.reset();
-    this.seconds = this.cpuSeconds = 0;
+    this.seconds = this.serverSeconds = this.ownSeconds = 0;
   }
 
   get result(): LoadResult {
@@ -82,7 +99,8 @@ export class Load {
       p50Milliseconds: microseconds.getValueAtPercentile(50) / 1000,
       p99Milliseconds: microseconds.getValueAtPercentile(99) / 1000,
       maxMilliseconds: microseconds.maxValue / 1000,
-      cpuMicrosecondsPerOperation: (this.cpuSeconds * 1e6) / operations,
+      cpuMicroseconds: ((this.serverSeconds + this.ownSeconds) * 1e6) / operations,
+      serverMicroseconds: (this.serverSeconds * 1e6) / operations,
     };
   }
 }

@@ -39,7 +39,7 @@ export function ratiosOf(rows: readonly Row[], ours: string, theirs: string): re
 
 export function rowTable(rows: readonly Row[]): string {
   return table(
-    ['store', 'load', 'clients', 'ops/s', 'p50 ms', 'p99 ms', 'max ms', 'CPU us/op'],
+    ['store', 'load', 'clients', 'ops/s', 'p50 ms', 'p99 ms', 'max ms', 'CPU us/op', 'of servers'],
     rows.map((row) => [
       row.store,
       row.workload,
@@ -48,7 +48,8 @@ export function rowTable(rows: readonly Row[]): string {
       row.p50Milliseconds.toFixed(2),
       row.p99Milliseconds.toFixed(2),
       row.maxMilliseconds.toFixed(2),
-      row.cpuMicrosecondsPerOperation.toFixed(0),
+      row.cpuMicroseconds.toFixed(0),
+      row.serverMicroseconds.toFixed(0),
     ]),
   );
 }
@@ -74,14 +75,18 @@ export function comparisonLines(rows: readonly Row[], etcdVersion: string): read
     'etcd',
     'ratio',
     'median latency, ratio',
-    'CPU, ratio',
+    "servers' CPU, µs",
+    'etcd',
   ];
   const lines = pairsOf(rows, 'raftkvs', 'etcd').map(([ours, etcd]) => {
     const rates = [ours, etcd].map(({ perSecond }) => Math.round(perSecond).toLocaleString('en'));
-    const ratios = (['perSecond', 'p50Milliseconds', 'cpuMicrosecondsPerOperation'] as const).map((name) =>
+    const ratios = (['perSecond', 'p50Milliseconds'] as const).map((name) =>
       (ours[name] / etcd[name]).toFixed(2),
     );
-    return tableRow([ours.workload, String(ours.clients), ...rates, ...ratios]);
+    const cpu = [ours, etcd].map(({ serverMicroseconds }) =>
+      Math.round(serverMicroseconds).toLocaleString('en'),
+    );
+    return tableRow([ours.workload, String(ours.clients), ...rates, ...ratios, ...cpu]);
   });
   return [...tableHead(heads), ...lines, '', `The peer is ${etcdVersion.replace(' Version:', '')}.`];
 }
@@ -89,7 +94,7 @@ export function comparisonLines(rows: readonly Row[], etcdVersion: string): read
 /** The table for the manual that compares TLS with plain TCP. */
 export function tlsLines(rows: readonly Row[]): readonly string[] {
   const lines = pairsOf(rows, 'TLS', 'raftkvs').map(([tls, plain]) => {
-    const ratios = (['perSecond', 'cpuMicrosecondsPerOperation'] as const).map((name) =>
+    const ratios = (['perSecond', 'cpuMicroseconds'] as const).map((name) =>
       (tls[name] / plain[name]).toFixed(2),
     );
     return tableRow([tls.workload, String(tls.clients), ...ratios]);

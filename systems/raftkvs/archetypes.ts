@@ -2,21 +2,25 @@
  * `mpcal-ts/raftkvs/archetypes`: the protocol that the server and the client run, for programs that bind it themselves.
  * Of the spec's operators, only those that PGo's raftkvs has are public.
  */
+import type { MPCalArchetype, MPCalContext, MPCalContextConfig, Plain, Value } from 'mpcal-ts/runtime';
+import { newBoundContext } from 'mpcal-ts/runtime/generated';
+import type { MPCalModule } from 'mpcal-ts/runtime/generated';
+import * as spec from '../../generated/raftkvs/raftkvs.ts';
+import { keyAt, rank } from './protocol/key-order.ts';
+
 export {
   clusterConstants,
   LeaderTimeoutConstantDefs,
   PersistentLogConstantDefs,
 } from './protocol/constants.ts';
 export {
-  AServer, AServerRequestVote, AServerAppendEntries, AServerAdvanceCommitIndex, AServerBecomeLeader,
-  AServerReconfigure, AServerJoin, AServerTakeSnapshot, AServerCrasher, AClient, newAServer,
-  newAServerRequestVote, newAServerAppendEntries, newAServerAdvanceCommitIndex, newAServerBecomeLeader,
-  newAServerReconfigure, newAServerJoin, newAServerTakeSnapshot, newAServerCrasher, newAClient, mpcalModule,
+  AServerRequestVote, AServerAppendEntries, AServerBecomeLeader, AServerReconfigure, AServerTakeSnapshot,
+  AServerCrasher, AClient, newAServerRequestVote, newAServerAppendEntries, newAServerBecomeLeader,
+  newAServerReconfigure, newAServerTakeSnapshot, newAServerCrasher, newAClient,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export type {
-  AServerBindings, AServerRequestVoteBindings, AServerAppendEntriesBindings,
-  AServerAdvanceCommitIndexBindings, AServerBecomeLeaderBindings, AServerReconfigureBindings,
-  AServerJoinBindings, AServerTakeSnapshotBindings, AServerCrasherBindings, AClientBindings, Constants,
+  AServerRequestVoteBindings, AServerAppendEntriesBindings, AServerBecomeLeaderBindings,
+  AServerReconfigureBindings, AServerTakeSnapshotBindings, AServerCrasherBindings, AClientBindings,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
 export {
   appendEntriesRequest, appendEntriesResponse, applyLog, applyLogEntry, candidate, clientGetRequest,
@@ -25,3 +29,42 @@ export {
   requestVoteRequest, requestVoteResponse, serverAdvanceCommitIndexSet, serverAppendEntriesSet,
   serverBecomeLeaderSet, serverCrasherSet, serverRequestVoteSet, serverSet, value1,
 } from '../../generated/raftkvs/raftkvs.ts'; // prettier-ignore
+
+// Released programs do not define Rank and KeyAt, so the archetypes that use them get defaults.
+
+export const mpcalModule: MPCalModule = {
+  ...spec.mpcalModule,
+  defaultOperators: { Rank: rank, KeyAt: keyAt },
+};
+
+type Defaulted<All> = Omit<All, 'Rank' | 'KeyAt'> & Partial<All>;
+type Bindings<Of extends { readonly constants: object }> = Omit<Of, 'constants'> & {
+  readonly constants: Defaulted<Of['constants']>;
+};
+
+export type Constants<Data = Value> = Defaulted<spec.Constants<Data>>;
+export type AServerBindings<Data = Value> = Bindings<spec.AServerBindings<Data>>;
+export type AServerAdvanceCommitIndexBindings<Data = Value> = Bindings<
+  spec.AServerAdvanceCommitIndexBindings<Data>
+>;
+export type AServerJoinBindings<Data = Value> = Bindings<spec.AServerJoinBindings<Data>>;
+export type AServerExpireLeasesBindings<Data = Value> = Bindings<spec.AServerExpireLeasesBindings<Data>>;
+
+export const AServer: MPCalArchetype = { ...spec.AServer, module: mpcalModule };
+export const AServerAdvanceCommitIndex: MPCalArchetype = {
+  ...spec.AServerAdvanceCommitIndex,
+  module: mpcalModule,
+};
+export const AServerJoin: MPCalArchetype = { ...spec.AServerJoin, module: mpcalModule };
+export const AServerExpireLeases: MPCalArchetype = { ...spec.AServerExpireLeases, module: mpcalModule };
+
+function factoryOf<Given extends { readonly self: Plain }>(archetype: MPCalArchetype) {
+  return (bindings: Given, ...configs: MPCalContextConfig[]): MPCalContext =>
+    newBoundContext(archetype, bindings, configs);
+}
+
+export const newAServer = factoryOf<AServerBindings<Plain>>(AServer);
+export const newAServerAdvanceCommitIndex =
+  factoryOf<AServerAdvanceCommitIndexBindings<Plain>>(AServerAdvanceCommitIndex);
+export const newAServerJoin = factoryOf<AServerJoinBindings<Plain>>(AServerJoin);
+export const newAServerExpireLeases = factoryOf<AServerExpireLeasesBindings<Plain>>(AServerExpireLeases);

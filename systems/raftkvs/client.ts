@@ -8,11 +8,12 @@ import { exitCodes, runProgram } from '../shared/program.ts';
 import { promptWhileOpen } from '../shared/prompt.ts';
 import { messageOf } from '../shared/text.ts';
 import { connect } from './client/connect.ts';
-import type { RaftkvsClient } from './client/connect.ts';
 import type { ClientCredentials } from './client/credentials.ts';
-import { storeCommandHelp } from './client/lines.ts';
+import { lastingCommandOf, lastingFlags } from './client/lasting-commands.ts';
+import { lastingCommandHelp, storeCommandHelp } from './client/lines.ts';
 import { commandOf, reportFailure, runOneShot } from './client/one-shot.ts';
 import { runSession } from './client/session.ts';
+import type { RaftkvsStore } from './client/store.ts';
 import { exitOnLostOutput, progressReporter } from './client/terminal.ts';
 import { configOfAddresses } from './config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from './config/config.ts';
@@ -24,7 +25,7 @@ const usage = `raftkvs-client reads and writes a replicated key-value store.
 
   raftkvs-client (-c FILE | --servers LIST) [FLAGS] [COMMAND]
 
-${storeCommandHelp.replace(/^/gmu, '  ')}
+${[storeCommandHelp, lastingCommandHelp].join('\n').replace(/^/gmu, '  ')}
 
   -c, --config FILE          the configuration, in YAML
   --servers HOST:PORT,...    instead: the mailbox address of one or more servers
@@ -45,8 +46,9 @@ of - comes from standard input. Words after -- are taken as they are.
 Without a COMMAND, the client reads one per line, and answers each.
 
 Exit codes: 0 done, 1 refused, or a line failed, 2 wrong usage, 3 key not found,
-4 value not as expected, 5 no answer (a write may still take effect), 6 access
-denied, 70 internal error.
+4 value not as expected, or lock taken, 5 no answer (a write may still take
+effect), 6 access denied, 7 lock lost, 70 internal error. lock passes on the
+code of its program.
 
 Example: raftkvs-client --servers 127.0.0.1:8001 put color blue`;
 
@@ -59,6 +61,7 @@ const flags: readonly Flag[] = [
   { name: 'idempotency-key', aliases: [], kind: 'text' },
   ...['ca', 'cert', 'key', 'token-file'].map((name): Flag => ({ name, aliases: [], kind: 'text' })),
   { name: 'json', aliases: [], kind: 'switch' },
+  ...lastingFlags,
 ];
 
 /** A script must not hang. */
@@ -85,13 +88,15 @@ async function main(values: FlagValues): Promise<number> {
     throw new FlagError(`-clientId ${id}: the configuration has ${clientsInWords(config)}`);
   }
   const giveUp = durationFlag(values, 'give-up') ?? (verb === undefined ? undefined : oneShotMilliseconds);
-  const command = verb === undefined ? undefined : await commandOf(values);
+  const lasting = lastingCommandOf(values);
+  const command = verb === undefined || lasting !== undefined ? undefined : await commandOf(values);
   const store = await connect(servers === undefined ? config : { servers }, {
     ...(await credentialsOf(values, config)),
     clientIds: id === undefined ? [] : [id],
     requestTimeoutMilliseconds: giveUp,
   });
   try {
+    if (lasting !== undefined) return await lasting(store);
     if (command !== undefined) return await runOneShot(command, store, values);
     const greeting =
       servers === undefined
@@ -133,7 +138,7 @@ async function credentialsOf(values: FlagValues, config: RaftkvsConfig): Promise
 
 /** Runs the commands of the prompt, a pipe or a workload. */
 async function runLines(
-  store: RaftkvsClient,
+  store: RaftkvsStore,
   config: RaftkvsConfig,
   values: FlagValues,
   greeting: string,

@@ -6,32 +6,37 @@ import { asTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { addressExpectation, parseAddress } from '../shared/address.ts';
 import { showSize } from '../shared/size.ts';
-import { showValue } from '../shared/text.ts';
+import { codeOf, showValue } from '../shared/text.ts';
 import type { BackupOptions } from './backup/transfer.ts';
 import type { RaftkvsClient } from './client/connect.ts';
-import { errorData, pairLine, report, stored } from './client/outcome.ts';
+import { errorData, pairLine, report, shownPair, stored } from './client/outcome.ts';
 import type { Outcome } from './client/outcome.ts';
 import { statusTable } from './client/status-table.ts';
+import type { RaftkvsStore } from './client/store.ts';
 import { shorten } from './client/words.ts';
 import type { WriteOptions } from './protocol/requests.ts';
 import type { Role } from './protocol/roles.ts';
 
 /** The operations that the commands need. */
-export type KeyValueStore = Omit<RaftkvsClient, 'listPage' | 'close'>;
+export type KeyValueStore = Omit<RaftkvsClient, 'listPage' | 'close'> & Pick<RaftkvsStore, 'read'>;
 
-export interface Command<Args extends object = object> {
+/** One `type` of the spec's requests. */
+export interface RequestKind {
+  readonly role: Role;
+  /** The fields that the request has besides `key` and `value`. */
+  readonly fields?: readonly ('expected' | 'from' | 'limit' | 'server' | 'ops' | 'end' | 'start')[];
+  /** Undefined for a read. A command that `stores` needs room. It and one that `removes` take an idempotency key. */
+  readonly effect?: 'stores' | 'removes' | 'reconfigures' | 'operates';
+  /** False if a logged request would leave its key, which has the value `before`, as it is. Default: true. */
+  applies?(request: Value, before: Value | undefined): boolean;
+}
+
+export interface Command<Args extends object = object> extends RequestKind {
   /** Its arguments in raftkvs-client. Optional ones are in brackets. */
   readonly words: readonly string[];
   readonly help: string;
-  readonly role: Role;
   /** The `type` of its request in the spec. Default: its name. */
   readonly type?: string;
-  /** The fields that its request has besides `key` and `value`. */
-  readonly fields?: readonly ('expected' | 'from' | 'limit' | 'server')[];
-  /** Undefined for a read. A command that `stores` needs room. It and one that `removes` take an idempotency key. */
-  readonly effect?: 'stores' | 'removes' | 'reconfigures';
-  /** False if a logged request would leave its key, which has the value `before`, as it is. Default: true. */
-  applies?(request: Value, before: Value | undefined): boolean;
   /** Returns the arguments, or an error message. */
   readonly read: (words: readonly string[]) => Args | string;
   /** Sends it to the cluster. Rejects like the store's methods. */
@@ -56,8 +61,9 @@ export const commands = {
     role: 'read',
     read: ([key = '']) => ({ key }),
     run: async (store, { key }) => {
-      const value = await store.get(key);
-      if (value !== undefined) return { text: pairLine(key, value), bare: value, data: { key, value } };
+      const value = await store.get(key).catch(ifNotText(async () => (await store.read(key)).pairs[0]));
+      if (typeof value === 'string') return { text: pairLine(key, value), bare: value, data: { key, value } };
+      if (value !== undefined) return { ...shownPair(value), bare: value.valueBytes };
       return { ...notFound, data: errorData('RAFTKVS_KEY_NOT_FOUND', `key ${showValue(key)} not found`) };
     },
   }),
@@ -108,10 +114,13 @@ export const commands = {
         ? { prefix, limit: limit === undefined ? undefined : Number(limit), from }
         : `the limit is not a whole number: ${shorten(limit)}`,
     run: async (store, { prefix, limit, from }) => {
-      const pairs = await store.list({ prefix, limit, from });
-      const data = { pairs: pairs.map(([key, value]) => ({ key, value })) };
+      const pairs = await store.list({ prefix, limit, from }).then(
+        (found) => found.map(([key, value]) => ({ text: pairLine(key, value), data: { key, value } })),
+        ifNotText(async () => (await store.read({ prefix }, { limit, from })).pairs.map(shownPair)),
+      );
+      const data = { pairs: pairs.map((pair) => pair.data) };
       if (pairs.length === 0) return { text: 'no keys found', bare: '', data };
-      return report(pairs.map(([key, value]) => pairLine(key, value)).join('\n'), data);
+      return report(pairs.map(({ text }) => text).join('\n'), data);
     },
   }),
   status: command({
@@ -167,15 +176,18 @@ export type StoreCommand = {
 }[CommandName];
 
 /** The commands by the `type` of their requests. */
-export const commandsByType: ReadonlyMap<Value, Command> = new Map(
-  Object.entries(commands).map(([name, entry]) => [entry.type ?? name, entry]),
-);
+export const commandsByType: ReadonlyMap<Value, RequestKind> = new Map<Value, RequestKind>([
+  ...Object.entries(commands).map(([name, entry]) => [entry.type ?? name, entry] as const),
+  ['batch', { role: 'write', fields: ['ops'], effect: 'operates' }],
+  ['query', { role: 'read', fields: ['ops'] }],
+  ['watch', { role: 'read', fields: ['end', 'start'] }],
+]);
 
 export function commandNamed(name: string): Command | undefined {
   return Object.hasOwn(commands, name) ? commands[name as CommandName] : undefined;
 }
 
-export function changesData({ effect }: Command): boolean {
+export function changesData({ effect }: RequestKind): boolean {
   return effect === 'stores' || effect === 'removes';
 }
 
@@ -185,6 +197,11 @@ export function runCommand(
   options: WriteOptions & BackupOptions,
 ): Promise<Outcome> {
   return (commands[args.kind] as Command).run(store, args, options);
+}
+
+/** `read` starts the revisions of an upgraded cluster, so it is the second choice. Other bytes exist only after that start. */
+function ifNotText<Result>(read: () => Promise<Result>): (error: unknown) => Promise<Result> {
+  return (error) => (codeOf(error) === 'RAFTKVS_NOT_TEXT' ? read() : Promise.reject(error as Error));
 }
 
 function faultOfId(text: string): string | undefined {

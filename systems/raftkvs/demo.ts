@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { styleText } from 'node:util';
 import { exitCodes, runProgram } from '../shared/program.ts';
@@ -6,15 +7,16 @@ import { runSession } from './client/session.ts';
 import { RaftkvsError } from './errors.ts';
 import { explain } from './explain.ts';
 import { connect } from './index.ts';
-import type { RaftkvsClient } from './index.ts';
-import { LocalCluster } from './local-cluster.ts';
+import type { RaftkvsStore } from './index.ts';
+import { LocalCluster, programCommand } from './local-cluster.ts';
 
-/** The tour behind `make run`: three servers, a few puts and gets, a crash of the leader, its return. */
+/** The tour behind `make run`: three servers, a few puts and gets, a crash of the leader, its return, a lock. */
 
 const usage = 'The demonstration takes no arguments; see raftkvs-server --help and raftkvs-client --help.';
 
 const keysAtFirst = 5;
 const keysWithoutLeader = 5;
+const lockTtlSeconds = 3;
 
 /** Breaks a text between words, so that it fits the terminal. */
 function wrapped(text: string, indent = ''): string {
@@ -44,6 +46,7 @@ async function main(): Promise<number> {
     const store = await connect(cluster.config, { requestTimeoutMilliseconds: 30_000 });
     try {
       await tour(cluster, store);
+      await showLock(cluster, store);
       if (process.stdin.isTTY) await converse(store);
     } finally {
       await store.close();
@@ -56,7 +59,7 @@ async function main(): Promise<number> {
   return exitCodes.ok;
 }
 
-async function tour(cluster: LocalCluster, store: RaftkvsClient): Promise<void> {
+async function tour(cluster: LocalCluster, store: RaftkvsStore): Promise<void> {
   say('They elect a leader: the one that talks to clients and tells the others what to store.');
   const first = await cluster.leader();
   tell(`server ${first.id} leads in term ${first.term}; a new election begins a new term`);
@@ -91,14 +94,51 @@ async function tour(cluster: LocalCluster, store: RaftkvsClient): Promise<void> 
   }
 }
 
-async function putAll(store: RaftkvsClient, first: number, last: number): Promise<void> {
+async function showLock(cluster: LocalCluster, store: RaftkvsStore): Promise<void> {
+  const words = ['lock', 'backup', '--ttl', `${lockTtlSeconds}s`];
+  say(`Another process takes a lock, and keeps renewing its lease: raftkvs-client ${words.join(' ')}`);
+  const holder = spawn(process.execPath, [...programCommand('client'), '-c', cluster.configPath, ...words], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  const kill = (): void => void holder.kill('SIGKILL');
+  process.once('exit', kill);
+  const contender = (position: number) =>
+    cluster.waitFor('a request for the lock', 30_000, async () =>
+      (await store.read({ prefix: 'backup/' })).pairs.toSorted((a, b) => a.created - b.created).at(position),
+    );
+  try {
+    const first = await contender(0);
+    tell(`process ${holder.pid} holds the lock since revision ${first.created}`);
+    const waiting = store.lock('backup');
+    await Promise.race([waiting, contender(1)]);
+    tell('this process asks for it too, and waits');
+
+    say(`The holder crashes: kill -9 of process ${holder.pid}. Its lease expires, and the lock passes on.`);
+    kill();
+    const killedAt = performance.now();
+    const lock = await waiting;
+    tell(
+      `after ${Math.round(performance.now() - killedAt)} ms, this process holds the lock, with revision ${lock.revision}`,
+    );
+    const guards = { old: { key: first.key, created: first.created }, new: lock.guard };
+    for (const [age, guard] of Object.entries(guards)) {
+      const { ok } = await store.transaction({ if: [guard], then: [{ put: 'backup-by', value: age }] });
+      tell(`a write that the ${age} holder's lock guards: ${ok ? 'stored' : 'refused'}`);
+    }
+    await lock.release();
+  } finally {
+    kill();
+  }
+}
+
+async function putAll(store: RaftkvsStore, first: number, last: number): Promise<void> {
   for (let index = first; index <= last; index += 1) {
     await store.put(`key-${index}`, `value-${index}`);
     tell(`put key-${index} value-${index}  stored`);
   }
 }
 
-async function getAll(store: RaftkvsClient, first: number, last: number): Promise<void> {
+async function getAll(store: RaftkvsStore, first: number, last: number): Promise<void> {
   for (let index = first; index <= last; index += 1) {
     const value = await store.get(`key-${index}`);
     if (value !== `value-${index}`)
@@ -121,7 +161,7 @@ async function showCatchingUp(cluster: LocalCluster, id: number): Promise<void> 
   );
 }
 
-async function converse(store: RaftkvsClient): Promise<void> {
+async function converse(store: RaftkvsStore): Promise<void> {
   say('Your turn: get KEY, put KEY VALUE; help for more, Ctrl-D to leave.');
   const lines = createInterface({ input: process.stdin, output: process.stdout, prompt: '> ' });
   lines.on('SIGINT', () => lines.close());

@@ -5,8 +5,16 @@ export type RaftkvsErrorCode =
   | 'RAFTKVS_FULL'
   /** The idempotency key belongs to another request, and the write had no effect. */
   | 'RAFTKVS_KEY_REUSED'
-  /** The write has an idempotency key, which a member may be too old for. It had no effect. */
+  /** The request needs revisions or has an idempotency key, which a member may be too old for. It had no effect. */
   | 'RAFTKVS_NOT_UPGRADED'
+  /** The history no longer has the revision. */
+  | 'RAFTKVS_COMPACTED'
+  /** The lease was revoked, or may have expired. A write with it had no effect. */
+  | 'RAFTKVS_LEASE_ENDED'
+  /** The lock was released, its key was deleted, or its lease may have expired. */
+  | 'RAFTKVS_LOCK_LOST'
+  /** A key or value was read as text, but its bytes are not UTF-8. */
+  | 'RAFTKVS_NOT_TEXT'
   /** A certificate or token is missing or was not accepted. The write had no effect. */
   | 'RAFTKVS_UNAUTHENTICATED'
   /** The client's role is too low, and the write had no effect. */

@@ -5,7 +5,14 @@
  */
 export { connect } from './client/connect.ts';
 export type { ConnectOptions, RaftkvsClient } from './client/connect.ts';
+export type { PutOptions, RaftkvsStore } from './client/store.ts';
+export type { Bytes, Keys, Pair } from './client/pairs.ts';
+export type { ReadOptions, ReadResult } from './client/reading.ts';
+export type { Condition, Step, StepResult, Transaction, TransactionResult } from './client/transactions.ts';
+export type { Lease } from './client/leases.ts';
+export type { Lock, LockOptions } from './client/locks.ts';
 export type { ClusterStatus, MemberStatus } from './client/cluster-status.ts';
+export type { Watch, WatchedRevision, WatchEvent, WatchOptions } from './client/watch.ts';
 export type { BackupOptions, BackupProgress, BackupSummary } from './backup/transfer.ts';
 export type { ClusterAddresses } from './config/cluster-addresses.ts';
 export type { ListOptions, Page } from './protocol/listing.ts';

@@ -7,8 +7,9 @@ import { exitCodes, runProgram, stopSignal } from '../shared/program.ts';
 import { restoreBackup } from './backup/restore.ts';
 import { loadConfig, serversInWords } from './config/config.ts';
 import type { RaftkvsConfig } from './config/config.ts';
+import type { EtcdOptions } from './etcd/serve.ts';
 import { explain } from './explain.ts';
-import type { HttpOptions } from './http/serve.ts';
+import type { Api, ApiOptions } from './http/front.ts';
 import { startServer } from './server/bootstrap.ts';
 import type { RunningServer } from './server/bootstrap.ts';
 import { limitGarbage, tuneEngine } from './server/engine-settings.ts';
@@ -16,7 +17,8 @@ import { serveStatus } from './server/status.ts';
 
 const usage = `raftkvs-server runs one server of a replicated key-value store.
 
-  raftkvs-server -srvId ID -c FILE [--http HOST:PORT] [--status HOST:PORT]
+  raftkvs-server -srvId ID -c FILE [--http HOST:PORT] [--etcd HOST:PORT]
+                 [--status HOST:PORT]
   raftkvs-server -srvId ID -c FILE --restore BACKUP
 
   -srvId, --srv-id ID  this server's id in the configuration, from 1
@@ -27,6 +29,10 @@ const usage = `raftkvs-server runs one server of a replicated key-value store.
                        the same for its monitorAddr
   --http HOST:PORT     serves the store as JSON; see /v1/openapi.json there
   --http-timeout TIME  fails an HTTP request after this time; 5s by default
+  --etcd HOST:PORT     serves etcd's v3 gRPC API, for etcdctl and its clients
+  --etcd-advertise HOST:PORT
+                       the address of that API in the list of members
+  --etcd-timeout TIME  fails a call of that API after this time; 7s by default
   --status HOST:PORT   serves GET /status, /health, /ready and /metrics
   --json               logs in JSON, also on a terminal
   --restore BACKUP     fills this server's empty data directory for a new
@@ -51,6 +57,9 @@ const flags: readonly Flag[] = [
   { name: 'listen-monitor', aliases: [], kind: 'text' },
   { name: 'http', aliases: [], kind: 'text' },
   { name: 'http-timeout', aliases: [], kind: 'text' },
+  { name: 'etcd', aliases: [], kind: 'text' },
+  { name: 'etcd-advertise', aliases: [], kind: 'text' },
+  { name: 'etcd-timeout', aliases: [], kind: 'text' },
   { name: 'status', aliases: [], kind: 'text' },
   { name: 'restore', aliases: [], kind: 'text' },
   { name: 'trust-data', aliases: [], kind: 'text' },
@@ -67,10 +76,17 @@ async function main(values: FlagValues): Promise<number> {
   const backup = values.text('restore');
   if (backup !== undefined) return await restore(config, id, backup);
   const statusAddress = addressFlag(values, 'status');
-  const address = addressFlag(values, 'http');
-  const timeoutMilliseconds = durationFlag(values, 'http-timeout') ?? 5_000;
   const forPeople = process.stdout.isTTY === true && !values.isSet('json');
   const logger = makeLogger({ debug: config.debug, forPeople });
+  const apiOptions = (flag: string, usualMilliseconds: number): ApiOptions | undefined => {
+    const address = addressFlag(values, flag);
+    const timeoutMilliseconds = durationFlag(values, `${flag}-timeout`) ?? usualMilliseconds;
+    return address === undefined ? undefined : { address, timeoutMilliseconds, logger };
+  };
+  const [http, etcd] = [apiOptions('http', 5_000), apiOptions('etcd', 7_000)];
+  const advertisedAddress = addressFlag(values, 'etcd-advertise');
+  if (advertisedAddress !== undefined && etcd === undefined)
+    throw new FlagError('--etcd-advertise needs --etcd HOST:PORT, the address to listen at');
   limitGarbage();
   const server = await startServer(config, id, {
     logger,
@@ -82,12 +98,7 @@ async function main(values: FlagValues): Promise<number> {
     trustData: values.text('trust-data'),
   });
   tuneEngine();
-  return await serve(
-    config,
-    server,
-    statusAddress,
-    address === undefined ? undefined : { address, timeoutMilliseconds, logger },
-  );
+  return await serve(config, server, statusAddress, http, etcd && { ...etcd, advertisedAddress });
 }
 
 async function restore(config: RaftkvsConfig, id: number, backup: string): Promise<number> {
@@ -108,20 +119,23 @@ async function serve(
   config: RaftkvsConfig,
   server: RunningServer,
   statusAddress: string | undefined,
-  http: HttpOptions | undefined,
+  http: ApiOptions | undefined,
+  etcd: EtcdOptions | undefined,
 ): Promise<number> {
   const stopped = stopSignal();
   try {
-    // Only a server with the API pays for loading its libraries.
-    const api = http && (await (await import('./http/serve.ts')).serveApi(config, server, http));
+    const apis: Api[] = [];
     let status: MetricsPort | undefined;
     try {
-      // This port opens last, so that /ready covers the other.
+      // Only a server with an API pays for loading its libraries.
+      if (http) apis.push(await (await import('./http/serve.ts')).serveApi(config, server, http));
+      if (etcd) apis.push(await (await import('./etcd/serve.ts')).serveEtcd(config, server, etcd));
+      // This port opens last, so that /ready covers the others.
       if (statusAddress !== undefined) status = await serveStatus(statusAddress, server);
       await Promise.race([stopped, server.failed]);
       await server.handOver();
     } finally {
-      await api?.close();
+      await Promise.all(apis.map((api) => api.close()));
       await status?.close();
     }
   } finally {

@@ -2,6 +2,7 @@ import { makeTuple } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { z } from 'zod';
 import { requestLimitBytes } from '../protocol/requests.ts';
+import { leaseSchema } from './format.ts';
 
 /**
  * The messages by which a client fetches a backup. They change no state of the protocol, so they are not in the spec.
@@ -15,6 +16,8 @@ export const backupRequestSchema = z.object({
   action: z.enum(['begin', 'read', 'end']),
   node: z.int().positive(),
   from: z.int().nonnegative(),
+  /** The latest version of the file that the client can write. Earlier clients know only 1. */
+  version: z.int().optional(),
 });
 
 export type BackupRequest = z.infer<typeof backupRequestSchema>;
@@ -22,14 +25,25 @@ export type BackupRequest = z.infer<typeof backupRequestSchema>;
 const server = z.int();
 
 export const backupReplySchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('begun'), server, cluster: z.string(), index: z.int(), keys: z.int() }),
+  z.object({
+    kind: z.literal('begun'),
+    server,
+    cluster: z.string(),
+    index: z.int(),
+    keys: z.int(),
+    revision: z.int().optional(),
+    leases: z.int().optional(),
+  }),
   z.object({
     kind: z.literal('pairs'),
     server,
     from: z.int(),
-    pairs: z.array(z.tuple([z.string(), z.string()])).min(1),
+    /** The rows of the file: first the leases, if `begun` has announced any. */
+    pairs: z
+      .array(z.union([z.tuple([z.string(), z.string()], z.union([z.int(), z.string()])), leaseSchema]))
+      .min(1),
   }),
-  /** The server lacks the session, serves other backups, or does not hold data for this one. */
+  /** The server lacks the session or a format for this client, serves other backups, or does not hold data for this one. */
   z.object({ kind: z.enum(['behind', 'busy', 'unknown']), server }),
 ]);
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeFunctionFromEntries, nodeEnvironment, openNode } from 'mpcal-ts/runtime';
+import { nodeEnvironment, openNode } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
 import { newARestore } from '../../../generated/raftkvs/raftkvs.ts';
 import { showSize } from '../../shared/size.ts';
@@ -10,14 +10,15 @@ import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import { constantsOf } from '../protocol/constants.ts';
-import type { KeyValue } from '../protocol/requests.ts';
+import { noLease } from '../protocol/operations.ts';
 import { memoryBudget } from '../server/memory.ts';
 import { notePath } from '../server/note-files.ts';
-import { bytesOfPair } from '../server/quota.ts';
+import { bytesOfLeases, bytesOfPair } from '../server/quota.ts';
 import { dataDirectory, openServerNode } from '../server/storage.ts';
 import { startFailure } from '../start-failure.ts';
 import { BadBackup, decodeBackup } from './format.ts';
 import { syncFolder } from './new-file.ts';
+import { RestoredState } from './saved-state.ts';
 
 export interface Restored {
   /** The name of the new cluster. */
@@ -35,13 +36,12 @@ export async function restoreBackup(config: RaftkvsConfig, id: number, path: str
   const directory = dataDirectory(config, id);
   try {
     requireNewCluster(config, id, directory);
-    const pairs = await readPairs(config, path);
-    const [cluster, keys] = [randomBytes(8).toString('hex'), pairs.length];
-    const data = makeFunctionFromEntries(pairs.splice(0));
+    const { saved, keys } = await read(config, path);
+    const cluster = randomBytes(8).toString('hex');
     await mkdir(config.dataDir, { recursive: true });
     const draft = { ...config, dataDir: await mkdtemp(join(config.dataDir, '.restoring-')) };
     try {
-      await write(draft, id, cluster, data);
+      await write(draft, id, cluster, saved);
       await rename(dataDirectory(draft, id), directory);
       await syncFolder(config.dataDir);
     } finally {
@@ -71,33 +71,39 @@ function requireNewCluster(config: RaftkvsConfig, id: number, directory: string)
     throw refusal(`${traces[0]} belongs to another cluster. Move ${config.dataDir} away on every server`);
 }
 
-async function readPairs(config: RaftkvsConfig, path: string): Promise<KeyValue[]> {
+async function read(
+  config: RaftkvsConfig,
+  path: string,
+): Promise<{ readonly saved: Value; readonly keys: number }> {
   // The data may exceed the quota, but the server must be able to hold them twice.
   const limitBytes = 2 * Math.max(memoryBudget().quotaBytes, config.quota ?? 0);
-  const pairs: KeyValue[] = [];
+  const state = new RestoredState();
   let bytes = 0;
   try {
-    await decodeBackup(createReadStream(path, { highWaterMark: 1024 * 1024 }), (pair) => {
-      bytes += bytesOfPair(...pair);
-      if (bytes <= limitBytes) pairs.push(pair);
+    const chunks = createReadStream(path, { highWaterMark: 1024 * 1024 });
+    const { keys, revision = 1 } = await decodeBackup(chunks, (item) => {
+      if ('ttl' in item) bytes += bytesOfLeases(1, 0);
+      else bytes += bytesOfPair(item.key, item.value) + bytesOfLeases(0, item.lease === noLease ? 0 : 1);
+      if (bytes <= limitBytes) state.add(item);
     });
+    if (bytes <= limitBytes) return { saved: state.finish(revision, Date.now()), keys };
   } catch (error) {
     if (error instanceof BadBackup) throw refusal(`${path} ${error.message}`, error);
     const cause = codeOf(error) === 'ENOENT' ? 'does not exist' : `cannot be read: ${messageOf(error)}`;
     throw refusal(`${path} ${cause}`, error);
   }
-  if (bytes <= limitBytes) return pairs;
   throw refusal(
     `the data of ${path} take ${showSize(bytes)}, but the heap holds only ${showSize(limitBytes)}. ` +
       'Raise it with NODE_OPTIONS=--max-old-space-size=MEGABYTES',
   );
 }
 
-async function write(config: RaftkvsConfig, id: number, name: string, data: Value): Promise<void> {
+async function write(config: RaftkvsConfig, id: number, name: string, saved: Value): Promise<void> {
   const { node, storage } = await openServerNode(config, id, nodeEnvironment(), (disk) =>
     openNode({ self: id, storage: disk }),
   );
+  storage.revisionsMark.set();
   const { currentTerm, log: plog, snapshot, cluster } = storage;
-  const params = { name, data, currentTerm, plog, snapshot, cluster };
+  const params = { name, saved, currentTerm, plog, snapshot, cluster };
   await node.run(newARestore, { constants: constantsOf(config, []), params }).finally(() => node.close());
 }

@@ -1,23 +1,28 @@
-import { asFunction, fieldOf } from 'mpcal-ts/runtime';
-import type { ChannelOptions, Hub, PeerName, Registration, Timer, TlaFunctionLike } from 'mpcal-ts/runtime';
+import { asFunction, asSet, fieldOf } from 'mpcal-ts/runtime';
+import type { ChannelOptions, Hub, PeerName, Registration, Timer, Value } from 'mpcal-ts/runtime';
 import type { Logger } from '../../shared/log.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
+import { leasesOf, revisionOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { inWords } from '../server/access.ts';
 import type { ServerSecurity } from '../server/security.ts';
 import type { ServerStorage } from '../server/storage.ts';
+import type { BackupRow } from './format.ts';
 import { backupMailbox, backupReplyMailbox, backupRequestSchema, partCharacters } from './messages.ts';
 import type { BackupReply, BackupRequest } from './messages.ts';
+import { SavedState } from './saved-state.ts';
 
 /** A backup keeps the values alive that are overwritten while it runs. At worst, that is a copy of the data. */
 const mostBackups = 2;
 /** The data of a backup are released when its client has been silent for this long. */
 const leaseMilliseconds = 60_000;
-/** The punctuation around a pair. */
-const pairOverheadCharacters = 8;
+/** The punctuation and the numbers of a row. */
+const rowOverheadCharacters = 24;
+
+const upgrade = 'upgrade raftkvs-client to 0.2.0';
 
 interface Held {
-  readonly data: TlaFunctionLike;
+  readonly state: SavedState;
   readonly index: number;
   lease: Timer | undefined;
 }
@@ -39,6 +44,8 @@ export class BackupSource {
   private readonly held = new Map<number, Held>();
   /** The clients whose reply waits for the disk. */
   private readonly pending = new Set<number>();
+  /** A refused client asks again and again. */
+  private lastRefused: number | undefined = undefined;
 
   constructor(server: number, parts: BackupSourceParts) {
     this.server = server;
@@ -55,11 +62,11 @@ export class BackupSource {
     for (const node of this.held.keys()) this.release(node);
   }
 
-  private handle({ action, node, from }: BackupRequest, peer: PeerName | undefined): void {
+  private handle({ action, node, from, version = 1 }: BackupRequest, peer: PeerName | undefined): void {
     if (action === 'end') this.release(node);
     else if (action === 'read') this.send(node, this.read(node, from));
     else if (!this.pending.has(node)) {
-      const reply = this.begin(node, peer);
+      const reply = this.begin(node, version, peer);
       if (reply.kind !== 'begun') {
         this.send(node, reply);
         return;
@@ -73,7 +80,7 @@ export class BackupSource {
     }
   }
 
-  private begin(node: number, peer: PeerName | undefined): BackupReply {
+  private begin(node: number, version: number, peer: PeerName | undefined): BackupReply {
     const { server } = this;
     const { variables, storage, logger } = this.parts;
     const cluster = storage.cluster.value as string;
@@ -83,34 +90,41 @@ export class BackupSource {
       if (cluster === '' || asFunction(fieldOf(machine, 'sessions')).get(node) === undefined)
         return { kind: 'behind', server };
       if (this.held.size >= mostBackups) return { kind: 'busy', server };
-      const index = variables.commitIndex.value as number;
-      held = { data: asFunction(fieldOf(machine, 'data')), index, lease: undefined };
-      this.held.set(node, held);
       const taker = peer === undefined ? 'a client without credentials' : inWords(peer);
+      if (version < 2 && hasLeasedKeys(machine)) {
+        const message = `refuses a backup to ${taker}, whose version would make keys with a lease permanent: ${upgrade}`;
+        if (this.lastRefused !== node) logger.warn({ event: 'backupRefused', client: peer?.name }, message);
+        this.lastRefused = node;
+        return { kind: 'behind', server };
+      }
+      const index = variables.commitIndex.value as number;
+      held = { state: new SavedState(machine, version), index, lease: undefined };
+      this.held.set(node, held);
       logger.info(
-        { event: 'backup', index, keys: held.data.size, client: peer?.name },
+        { event: 'backup', index, keys: held.state.counts.keys, client: peer?.name },
         `supplies a backup at index ${index} to ${taker}`,
       );
+      if (version < 2 && revisionOf(machine) !== undefined)
+        logger.warn(
+          { event: 'backupWithoutRevisions' },
+          `that client's version saves no revisions: ${upgrade}`,
+        );
     }
     this.renew(node, held);
-    return { kind: 'begun', server, cluster, index: held.index, keys: held.data.size };
+    return { kind: 'begun', server, cluster, index: held.index, ...held.state.counts };
   }
 
   private read(node: number, from: number): BackupReply {
     const { server } = this;
     const held = this.held.get(node);
-    if (held === undefined || from >= held.data.size) return { kind: 'unknown', server };
+    if (held === undefined || from >= held.state.size) return { kind: 'unknown', server };
     this.renew(node, held);
-    const { data } = held;
-    const pairs: [string, string][] = [];
-    for (
-      let position = from, characters = 0;
-      position < data.size && characters < partCharacters;
-      position += 1
-    ) {
-      const [key, value] = [data.keyAt(position) as string, data.valueAt(position) as string];
-      characters += key.length + value.length + pairOverheadCharacters;
-      pairs.push([key, value]);
+    const pairs: BackupRow[] = [];
+    for (let characters = 0; from + pairs.length < held.state.size && characters < partCharacters;) {
+      const row = held.state.rowAt(from + pairs.length);
+      characters +=
+        rowOverheadCharacters + ('lease' in row ? row.lease.length : row[0].length + row[1].length);
+      pairs.push(row);
     }
     return { kind: 'pairs', server, from, pairs };
   }
@@ -130,4 +144,11 @@ export class BackupSource {
     const link: ChannelOptions = { ...this.parts.link, admits: (peer) => !security.denial(peer, 'backup') };
     if (!hub.isClosed) sendJson(hub.openRouted(backupReplyMailbox(node), link), reply);
   }
+}
+
+function hasLeasedKeys(machine: Value): boolean {
+  const leases = leasesOf(machine);
+  for (let position = 0; position < leases.size; position += 1)
+    if (asSet(fieldOf(leases.valueAt(position), 'keys')).size > 0) return true;
+  return false;
 }

@@ -3,7 +3,7 @@ import { showDuration } from '../../shared/duration.ts';
 import { pause } from '../../shared/pause.ts';
 import { RaftkvsError } from '../errors.ts';
 import { receiveJson, sendJson } from '../protocol/descriptions.ts';
-import { BackupEncoder } from './format.ts';
+import { BackupEncoder, latestVersion } from './format.ts';
 import { backupMailbox, backupReplyMailbox, backupReplySchema, longestReplyBytes } from './messages.ts';
 import type { BackupReply, BackupRequest } from './messages.ts';
 
@@ -26,6 +26,9 @@ export interface BackupSummary {
   readonly cluster: string;
   readonly index: number;
   readonly keys: number;
+  /** The revision of that state, and the number of its leases. Both are absent if the store has no revisions. */
+  readonly revision?: number | undefined;
+  readonly leases?: number | undefined;
   /** The size of the file. */
   readonly bytes: number;
   /** The checksum in the file's last line. It covers all other lines. */
@@ -82,20 +85,22 @@ export class BackupTransfer {
     try {
       const [supplier, begun] = await this.begin();
       const encoder = new BackupEncoder();
-      let [keys, bytes, part] = [0, 0, encoder.header(begun)];
+      const { cluster, index, keys, revision, leases = 0 } = begun;
+      let [rows, bytes, part] = [0, 0, encoder.header(begun)];
       for (;;) {
         await append(part);
         bytes += part.length;
-        onProgress?.({ keys, totalKeys: begun.keys, bytes });
-        if (keys >= begun.keys) break;
-        const { pairs } = await this.read(supplier, keys);
-        keys += pairs.length;
-        part = encoder.lines(pairs);
+        onProgress?.({ keys: Math.max(0, rows - leases), totalKeys: keys, bytes });
+        if (rows >= leases + keys) break;
+        const { pairs } = await this.read(supplier, rows);
+        rows += pairs.length;
+        part = encoder.rows(pairs);
       }
       this.parts.signal.throwIfAborted();
       const { sha256, bytes: last } = encoder.end();
       await append(last);
-      return { cluster: begun.cluster, index: begun.index, keys, bytes: bytes + last.length, sha256 };
+      const revised = revision === undefined ? {} : { revision, leases };
+      return { cluster, index, keys, ...revised, bytes: bytes + last.length, sha256 };
     } finally {
       for (const supplier of this.asked.values()) this.send(supplier, 'end', 0);
       this.registration.end();
@@ -166,7 +171,13 @@ export class BackupTransfer {
 
   private send({ mailboxAddr }: Supplier, action: BackupRequest['action'], from: number): void {
     const { hub, link, node } = this.parts;
-    if (!hub.isClosed) sendJson(hub.openRelaxed(mailboxAddr, backupMailbox, link), { action, node, from });
+    if (!hub.isClosed)
+      sendJson(hub.openRelaxed(mailboxAddr, backupMailbox, link), {
+        action,
+        node,
+        from,
+        version: latestVersion,
+      });
   }
 
   private now(): number {

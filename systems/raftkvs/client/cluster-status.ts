@@ -13,6 +13,8 @@ export interface MemberStatus extends ServerAddresses {
   readonly term: number | null;
   readonly commitIndex: number | null;
   readonly keys: number | null;
+  /** Also null until the store has revisions. */
+  readonly revision?: number | null;
   /** The entries of the leader that the member has not acknowledged. The leader reports it, also for silent members. */
   readonly lagEntries: number | null;
 }
@@ -56,6 +58,7 @@ export function clusterStatus(contacts: readonly Contact[], answering: readonly 
       term: progress?.term ?? null,
       commitIndex: progress?.commitIndex ?? null,
       keys: progress?.keys ?? null,
+      revision: progress?.revision ?? null,
       lagEntries: id === leader?.id ? 0 : (follower?.lagEntries ?? null),
     };
   });

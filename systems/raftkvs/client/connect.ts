@@ -1,5 +1,5 @@
 import { nodeEnvironment } from 'mpcal-ts/runtime';
-import type { Environment } from 'mpcal-ts/runtime';
+import type { Environment, TlsTransport, Transport } from 'mpcal-ts/runtime';
 import { showValue } from '../../shared/text.ts';
 import type { BackupOptions, BackupSummary } from '../backup/transfer.ts';
 import { configOfAddresses } from '../config/cluster-addresses.ts';
@@ -7,22 +7,32 @@ import type { ClusterAddresses } from '../config/cluster-addresses.ts';
 import { clientsInWords, loadConfig } from '../config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
-import type { RaftkvsErrorCode } from '../errors.ts';
+import { textOf } from '../protocol/bytes.ts';
+import type { Description } from '../protocol/descriptions.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { list, listPage } from '../protocol/listing.ts';
+import { list, listPage, notTextRemedy } from '../protocol/listing.ts';
 import type { ListOptions, Page } from '../protocol/listing.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
-import { checkRequest, isKeyed, isRead } from '../protocol/requests.ts';
+import type { Operations } from '../protocol/operations.ts';
+import { checkRequest, isRead } from '../protocol/requests.ts';
 import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
 import { backUp } from './backup.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { clientNamedBy, clientTransport } from './credentials.ts';
 import type { ClientCredentials } from './credentials.ts';
+import { Executor } from './executor.ts';
+import { requireAnswer } from './failures.ts';
+import { LongPolls } from './feed-polls.ts';
+import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
+import { Packer } from './packer.ts';
 import { RequestPool } from './request-pool.ts';
 import { changeServer } from './server-changes.ts';
+import { storeOf } from './store.ts';
+import type { RaftkvsStore } from './store.ts';
+import { UpgradeGate } from './upgrade-gate.ts';
 
 /** One connection can announce 4,096 mailboxes. */
 const mostGuests = 4_000;
@@ -38,7 +48,7 @@ export interface ConnectOptions extends ClientCredentials {
    * processes can connect. This does not work with first-version servers.
    */
   readonly clientIds?: readonly number[];
-  /** The maximum number of requests in flight when there are no client ids. Others queue. Defaults to 256. */
+  /** The maximum number of requests in flight when there are no client ids; a pack of calls is one. Others queue. Defaults to 256. */
   readonly concurrentRequests?: number;
   /** Unanswered requests reject with RAFTKVS_NO_ANSWER after this time. By default they wait indefinitely. */
   readonly requestTimeoutMilliseconds?: number | undefined;
@@ -53,7 +63,7 @@ export interface ConnectOptions extends ClientCredentials {
  * RAFTKVS_NO_ANSWER is not sent again, but may take effect once if a server has it already.
  */
 export interface RaftkvsClient {
-  /** Returns undefined if the key does not exist. */
+  /** Returns undefined if the key does not exist. Like the lists, it rejects with RAFTKVS_NOT_TEXT for other bytes. */
   get(key: string): Promise<string | undefined>;
   /** Resolves once the value is on the disks of a majority. Rejects with RAFTKVS_FULL if there is no room. */
   put(key: string, value: string, options?: WriteOptions): Promise<void>;
@@ -98,22 +108,30 @@ export interface RaftkvsClient {
 export async function connect(
   cluster: RaftkvsConfig | ClusterAddresses | string,
   options: ConnectOptions = {},
-): Promise<RaftkvsClient> {
+): Promise<RaftkvsStore> {
   return (await openConnection(cluster, options)).store;
 }
 
 export interface Connection {
-  readonly store: RaftkvsClient;
+  readonly store: RaftkvsStore;
+  readonly operations: Operations;
+  readonly feed: Feed;
   /** Aborts when the connection is closed, or has failed for good. */
   readonly ended: AbortSignal;
   /** Says why a request would get no answer now, if that is known. */
   obstacle(): string | undefined;
+  descriptions(): readonly Description[];
+}
+
+export interface InnerOptions extends ConnectOptions {
+  /** Replaces the transport, for a client inside a server. */
+  readonly reroute?: (transport: TlsTransport | undefined) => Transport | undefined;
 }
 
 /** Like `connect`, for a caller that also watches the connection. */
 export async function openConnection(
   cluster: RaftkvsConfig | ClusterAddresses | string,
-  options: ConnectOptions,
+  options: InnerOptions,
 ): Promise<Connection> {
   const config = configOf(cluster);
   const { requestTimeoutMilliseconds, environment = nodeEnvironment(), interpose } = options;
@@ -134,8 +152,14 @@ export async function openConnection(
     pool.close(error);
     ended.abort(error);
   };
-  const lanes = await ClientLanes.open(config, own, { environment, transport, interpose, onFailure });
-  const newLane = () => (lanes.length < concurrentRequests ? lanes.startGuest() : undefined);
+  const lanes = await ClientLanes.open(config, own, {
+    environment,
+    transport: options.reroute?.(transport) ?? transport,
+    interpose,
+    onFailure,
+  });
+  const newLane = () =>
+    lanes.length - polls.laneCount < concurrentRequests ? lanes.startGuest() : undefined;
   const poolOptions = {
     environment,
     requestTimeoutMilliseconds,
@@ -147,27 +171,29 @@ export async function openConnection(
     poolOptions,
     own === undefined ? newLane : undefined,
   );
+  const packer = new Packer({
+    environment,
+    send: (request) => pool.submit(request),
+    hasRevisions: () => lanes.servers.hasRevisions,
+  });
+  // A single lane keeps the order of the calls, which packs would not.
+  const sender = (own?.identities.length ?? concurrentRequests) > 1 ? packer : pool;
   // A list of addresses says nothing about ids.
   const listed =
     typeof cluster === 'string' || 'numServers' in cluster ? config.servers : new Map<number, never>();
-  const submit = (request: Request): Promise<Answer | Failure> => {
+  const send = (request: Request): Promise<Answer | Failure> => {
     const needsUpgrade = own === undefined || (request.type !== 'get' && request.type !== 'put');
-    if (!needsUpgrade || !lanes.servers.mayHaveOld) return pool.submit(request);
+    if (!needsUpgrade || !lanes.servers.mayHaveOld) return sender.submit(request);
     return lanes.servers
       .findOld()
       .then(requireUpgrade)
-      .then(() => pool.submit(request));
+      .then(() => sender.submit(request));
   };
-  // An old leader would drop a keyed write without a word. After any answer, the leader's version is known.
-  let hasMetLeader = false;
-  const submitKeyed = async (request: Request): Promise<Answer | Failure> => {
-    if (!hasMetLeader) await submit({ type: 'list', key: '', from: '', limit: 0 });
-    hasMetLeader = true;
-    return lanes.servers.hasOutdated ? { failure: 'outdated', isInDoubt: false } : submit(request);
-  };
+  const gate = new UpgradeGate(lanes.servers);
+  const submit = (request: Request): Promise<Answer | Failure> => gate.pass(request, send);
   let closing: Promise<void> | undefined;
-  const store: RaftkvsClient = {
-    ...operations(listed, (request) => (isKeyed(request) ? submitKeyed(request) : submit(request))),
+  const client: RaftkvsClient = {
+    ...methods(listed, submit),
     status: () => lanes.servers.status(ended.signal),
     backup: async (path, backupOptions) => {
       requireUpgrade(await lanes.servers.findOld());
@@ -178,7 +204,22 @@ export async function openConnection(
       return (closing ??= lanes.close());
     },
   };
-  return { store, ended: ended.signal, obstacle: () => lanes.servers.obstacle() };
+  const executor = new Executor(submit);
+  const polls = new LongPolls(lanes, gate, environment, ended.signal);
+  const operations: Operations = {
+    execute: (operation, once) => executor.execute(operation, once),
+    changes: (...poll) => polls.changes(...poll),
+  };
+  const feed = new Feed(operations, ended.signal);
+  const store = storeOf(client, { operations, feed, environment, ended: ended.signal });
+  return {
+    store,
+    operations,
+    feed,
+    ended: ended.signal,
+    obstacle: () => lanes.servers.obstacle(),
+    descriptions: () => lanes.servers.descriptions(),
+  };
 }
 
 /** Throws RAFTKVS_BAD_REQUEST if a server still runs the first version. */
@@ -189,20 +230,18 @@ function requireUpgrade(old: number | undefined): void {
 }
 
 /** Builds the client's methods on top of one function that sends requests. */
-function operations(
+function methods(
   listed: RaftkvsConfig['servers'],
   submit: (request: Request) => Promise<Answer | Failure>,
 ): Omit<RaftkvsClient, 'status' | 'backup' | 'close'> {
   const ask = async (request: Request): Promise<Answer> => {
     checkRequest(request);
-    const answer = await submit(request);
-    if ('failure' in answer) throw errorOf({ ...answer, isInDoubt: answer.isInDoubt && !isRead(request) });
-    return answer;
+    return requireAnswer(request, await submit(request));
   };
   return {
     get: async (key) => {
       const { ok, value } = await ask({ type: 'get', key });
-      return ok ? value : undefined;
+      return ok ? textOf({ key, value }, 'value', notTextRemedy) : undefined;
     },
     put: async (key, value, options) =>
       void (await ask({ type: 'put', key, value, idempotencyKey: options?.idempotencyKey })),
@@ -215,36 +254,6 @@ function operations(
     addServer: (id, addresses) => changeServer(listed, id, { ...addresses }, ask),
     removeServer: (id) => changeServer(listed, id, undefined, ask),
   };
-}
-
-/** The code, cause and remedy of each refusal by a leader. */
-const refusals: Partial<Record<Failure['failure'], readonly [RaftkvsErrorCode, string, string]>> = {
-  full: ['RAFTKVS_FULL', 'the store is full', 'delete keys, or raise the quota of the servers'],
-  reused: [
-    'RAFTKVS_KEY_REUSED',
-    'the idempotency key was used for another request',
-    'give each new write a new one',
-  ],
-  outdated: [
-    'RAFTKVS_NOT_UPGRADED',
-    'a member runs a version without idempotency keys, or has not shown its version',
-    'upgrade all members, and let them run together once',
-  ],
-};
-
-function errorOf({ failure, isInDoubt, denial }: Failure): RaftkvsError {
-  if (denial !== undefined && isInDoubt)
-    return new RaftkvsError('RAFTKVS_NO_ANSWER', `${denial.message}. A change may have taken effect before`);
-  if (denial !== undefined) return denial;
-  const [code, cause, remedy] = refusals[failure] ?? [
-    'RAFTKVS_NO_ANSWER',
-    'the session of this client has expired',
-    'try again',
-  ];
-  // The state machine finds a reused key, so its verdict covers every transmission.
-  return isInDoubt && failure !== 'reused'
-    ? new RaftkvsError('RAFTKVS_NO_ANSWER', `${cause}, but the change may have taken effect before`)
-    : new RaftkvsError(code, `${cause}: ${remedy}`);
 }
 
 function configOf(cluster: RaftkvsConfig | ClusterAddresses | string): RaftkvsConfig {

@@ -5,9 +5,9 @@ import { pause } from '../../shared/pause.ts';
 import type { Supplier } from '../backup/transfer.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { Description } from '../protocol/descriptions.ts';
 import { Inquirer } from '../protocol/inquirer.ts';
 import { addressesIn } from '../protocol/members.ts';
-import { currentFeature } from '../protocol/peer-versions.ts';
 import { chooseCluster, clusterOf } from './cluster-choice.ts';
 import type { Contact } from './cluster-choice.ts';
 import { clusterStatus } from './cluster-status.ts';
@@ -52,6 +52,8 @@ export class KnownServers extends Gauge {
   private firstNameMilliseconds = Infinity;
   /** Empty until a cluster is chosen. */
   private cluster = '';
+  private isRevised = false;
+  private recheck: Promise<unknown> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, hub: Hub, node: number, events: ServerEvents) {
     super();
@@ -94,29 +96,35 @@ export class KnownServers extends Gauge {
     return this.mayHaveOld ? this.contacts().find(({ version }) => version === 1)?.id : undefined;
   }
 
-  /** True if a member is known to run a version without idempotency keys. */
-  get hasOutdated(): boolean {
-    return this.members.some(
-      ({ mailboxAddr }) => this.hub.featuresOf(mailboxAddr)?.includes(currentFeature) === false,
-    );
+  /** True if a server of the chosen cluster has last reported a revision. Revisions never end once they have started. */
+  get hasRevisions(): boolean {
+    return this.isRevised;
+  }
+
+  /** Returns a member that is known to lack a feature, if any. It may just have been upgraded, so all are asked again. */
+  async findWithout(feature: string): Promise<number | undefined> {
+    const find = (): number | undefined =>
+      this.members.find(({ mailboxAddr }) => this.hub.featuresOf(mailboxAddr)?.includes(feature) === false)
+        ?.id;
+    if (find() === undefined || this.hub.isClosed) return find();
+    await (this.recheck ??= this.survey(recognitionMilliseconds).finally(() => (this.recheck = undefined)));
+    return find();
   }
 
   /** Asks every member for its status. Rejects with the reason of `signal`. */
   async status(signal: AbortSignal): Promise<ClusterStatus> {
     signal.throwIfAborted();
-    const hasAnswered = this.inquirer.askNow();
-    const isAnswering = ({ version = 3, mailboxAddr }: Contact): boolean =>
-      version < 3 || hasAnswered(mailboxAddr);
-    const isSettled = (contact: Contact): boolean => isAnswering(contact) || contact.refusal !== undefined;
-    const end = this.now() + surveyMilliseconds;
-    while (!this.contacts().every(isSettled) && this.now() < end)
-      await pause(this.hub.environment.clock, 2, signal);
+    const isAnswering = await this.survey(surveyMilliseconds, signal);
     const contacts = this.contacts();
     const refusal = contacts.some(isAnswering) ? undefined : contacts.find((one) => one.refusal)?.refusal;
     if (refusal !== undefined) throw new RaftkvsError('RAFTKVS_UNAUTHENTICATED', refusal);
     const name = this.cluster === '' ? chooseCluster(contacts, false).name : this.cluster;
     const own = contacts.filter((contact) => [name, ''].includes(clusterOf(contact)));
     return clusterStatus(own, own.filter(isAnswering));
+  }
+
+  descriptions(): readonly Description[] {
+    return this.contacts().flatMap(({ description }) => description ?? []);
   }
 
   /** The running members that can supply a backup. */
@@ -161,6 +169,18 @@ export class KnownServers extends Gauge {
     return this.hub.environment.clock.nowMilliseconds();
   }
 
+  /** Asks all addresses, and waits this long at most. Returns a test of whether a contact has answered. */
+  private async survey(milliseconds: number, signal?: AbortSignal): Promise<(contact: Contact) => boolean> {
+    const hasAnswered = this.inquirer.askNow();
+    const isAnswering = ({ version = 3, mailboxAddr }: Contact): boolean =>
+      version < 3 || hasAnswered(mailboxAddr);
+    const isSettled = (contact: Contact): boolean => isAnswering(contact) || contact.refusal !== undefined;
+    const end = this.now() + milliseconds;
+    while (!this.contacts().every(isSettled) && this.now() < end)
+      await pause(this.hub.environment.clock, 2, signal);
+    return isAnswering;
+  }
+
   /** The user's addresses come first. */
   private contacts(): readonly Contact[] {
     return [...this.listed, ...this.learned].map((place, position) => {
@@ -175,6 +195,11 @@ export class KnownServers extends Gauge {
     if (this.standing.update(contacts, this.now())) this.events.onStanding();
     const name = this.cluster === '' ? this.choose(contacts) : this.cluster;
     const own = contacts.filter((contact) => [name, ''].includes(clusterOf(contact)));
+    this.isRevised =
+      this.cluster !== '' &&
+      own.some(
+        ({ description }) => description?.cluster === name && description.progress?.revision !== undefined,
+      );
     const foreign = contacts.filter((contact) => contact.isCurrent && !own.includes(contact));
     const hasLeader = own.some(({ isCurrent, description }) => isCurrent && description?.hasLeader !== false);
     if (this.cluster !== '' && !hasLeader && 2 * foreign.length > contacts.length)

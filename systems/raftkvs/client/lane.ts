@@ -6,7 +6,7 @@ import type { RaftkvsConfig } from '../config/config.ts';
 import type { RaftkvsError } from '../errors.ts';
 import { interposed } from '../protocol/interpose.ts';
 import type { Interpose } from '../protocol/interpose.ts';
-import { decodeAnswer, encodeRequest } from '../protocol/requests.ts';
+import { charactersOf, decodeAnswer, encodeRequest } from '../protocol/requests.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import type { Start } from '../protocol/sessions.ts';
 import type { Lane } from './request-pool.ts';
@@ -89,7 +89,7 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
 
   private ask(pending: Pending): void {
     this.pending = pending;
-    this.backlog.bytes += sizeOf(pending.request);
+    this.backlog.bytes += charactersOf(pending.request);
     this.requests.push(encodeRequest(this.identity.start, pending.request));
   }
 
@@ -97,7 +97,7 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
     const pending = this.pending;
     this.pending = undefined;
     if (pending === undefined) return;
-    this.backlog.bytes -= sizeOf(pending.request);
+    this.backlog.bytes -= charactersOf(pending.request);
     const answer = decodeAnswer(value);
     // The request had no effect in the expired session, so the next one may repeat it.
     if ('failure' in answer && answer.failure === 'ended' && !answer.isInDoubt) this.ask(pending);
@@ -105,8 +105,4 @@ export class ClientLane implements Lane<Request, Answer | Failure> {
       pending.resolve({ ...answer, denial: pending.denial });
     else pending.resolve(answer);
   }
-}
-
-function sizeOf(request: Request): number {
-  return request.key.length + ('value' in request ? request.value.length : 0);
 }

@@ -1,6 +1,7 @@
 /** The language of raftkvs-client: one command per line. */
 import { commandNamed, commands } from '../commands.ts';
 import type { StoreCommand } from '../commands.ts';
+import { lastingCommands } from './lasting-commands.ts';
 import { shorten, splitWords } from './words.ts';
 
 export type ClientCommand =
@@ -21,6 +22,13 @@ function helpLine(usage: string, help: string): string {
 
 export const storeCommandHelp = Object.entries(commands)
   .map(([name, { words, help }]) => helpLine([name, ...words].join(' '), help))
+  .join('\n');
+
+export const lastingCommandHelp = [...lastingCommands]
+  .flatMap(([name, { words, help, flags }]) => {
+    const shown = Object.entries(flags).map(([flag, value]) => `[--${`${flag} ${value}`.trim()}]`);
+    return [helpLine([name, ...words].join(' '), help), `  ${shown.join(' ')}`];
+  })
   .join('\n');
 
 export const commandHelp = [
@@ -49,6 +57,8 @@ export function parseClientLine(line: string): ClientCommand {
 export function readCommand([verb = '', ...given]: readonly string[]): StoreCommand | string {
   const kind = verb.toLowerCase();
   const command = commandNamed(kind);
+  if (lastingCommands.has(kind))
+    return `${kind} runs until it is stopped, so give it on the command line: raftkvs-client ${kind} ...`;
   if (command === undefined) return `no such command: ${shorten(verb)}; type help for a list`;
   const { words, read } = command;
   const expected = `expected ${[kind, ...words].join(' ')}`;

@@ -53,8 +53,8 @@ export async function runOneShot(
       signal: interruption.signal,
     });
     // A pipe or a file gets a value unchanged. On a terminal, the prompt needs a line of its own.
-    const end = process.stdout.isTTY && /[^\n]$/u.test(bare) ? '\n' : '';
-    process.stdout.write(isJson ? `${JSON.stringify(data)}\n` : `${bare}${end}`);
+    const end = process.stdout.isTTY && /[^\n]$/u.test(String(bare)) ? '\n' : '';
+    for (const part of isJson ? [`${JSON.stringify(data)}\n`] : [bare, end]) process.stdout.write(part);
     if (miss !== undefined && bare === '' && !isJson) process.stderr.write(`raftkvs-client: ${text}\n`);
     return miss === undefined ? exitCodes.ok : ownCodes[miss];
   } catch (error) {

@@ -1,13 +1,15 @@
+import { isUtf8 } from 'node:buffer';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { Command } from '../commands.ts';
-import { quoteWord } from './words.ts';
+import type { Pair } from './pairs.ts';
+import { quoteBytes, quoteWord } from './words.ts';
 
 /** The answer to a command, in each form that raftkvs-client prints. */
 export interface Outcome {
   /** For the prompt and for workloads. */
   readonly text: string;
   /** For a command on the command line, where the exit code tells the rest. */
-  readonly bare: string;
+  readonly bare: string | Uint8Array;
   /** For `--json`. It has the same form as in the HTTP API. */
   readonly data: object;
   /** Set if the answer is a no. */
@@ -37,4 +39,17 @@ export function report(text: string, data: object): Outcome {
 
 export function pairLine(key: string, value: string): string {
   return `${quoteWord(key)} ${quoteWord(value)}`;
+}
+
+/** The line and the JSON form of a pair that need not be text. */
+export function shownPair({ keyBytes, valueBytes }: Pair): Pick<Outcome, 'text' | 'data'> {
+  return {
+    text: `${quoteBytes(keyBytes)} ${quoteBytes(valueBytes)}`,
+    data: { ...bytesField('key', keyBytes), ...bytesField('value', valueBytes) },
+  };
+}
+
+export function bytesField(name: string, bytes: Uint8Array): object {
+  const buffer = Buffer.from(bytes);
+  return isUtf8(buffer) ? { [name]: buffer.toString() } : { [`${name}Base64`]: buffer.toString('base64') };
 }

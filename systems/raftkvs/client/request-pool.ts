@@ -21,6 +21,8 @@ export interface RequestPoolOptions<Request = unknown> {
   readonly longestQueue?: number;
 }
 
+export const longestQueue = 100_000;
+
 /** Creates a lane when all are busy. Returns undefined once the limit is reached. */
 export type NewLane<Request, Answer> = () => Lane<Request, Answer> | undefined;
 
@@ -53,12 +55,14 @@ export class RequestPool<Request, Answer> {
     this.free = [...lanes];
     this.newLane = newLane;
     this.options = options;
-    this.longestQueue = options.longestQueue ?? 100_000;
+    this.longestQueue = options.longestQueue ?? longestQueue;
   }
 
   /** Resolves with the response. Rejects with a RaftkvsError on a timeout, a full queue or a closed pool. */
-  submit(request: Request): Promise<Answer> {
-    return new Promise((resolve, reject) => {
+  submit(request: Request, signal?: AbortSignal): Promise<Answer> {
+    let abort: (() => void) | undefined;
+    const answer = new Promise<Answer>((resolve, reject) => {
+      signal?.throwIfAborted();
       if (this.closedBy !== undefined) {
         reject(this.closedBy);
         return;
@@ -70,9 +74,13 @@ export class RequestPool<Request, Answer> {
         return;
       }
       this.setTimer(waiting);
+      signal?.addEventListener('abort', (abort = () => this.fail(waiting, signal.reason)));
       if (lane === undefined) this.queue.push(waiting);
       else this.start(lane, waiting);
     });
+    return signal === undefined
+      ? answer
+      : answer.finally(() => abort && signal.removeEventListener('abort', abort));
   }
 
   /** Rejects all pending and future requests. */

@@ -16,8 +16,13 @@ export function statusTable({ cluster, leader, members }: ClusterStatus): string
     const line = [...cells, addresses[position]].join(gap);
     return line.length <= columns ? line : `${cells.join(gap)}\n${gap}${gap}${addresses[position]}`;
   });
-  const title = `cluster ${cluster ?? 'without a name'}, ${leader === null ? 'no leader' : `led by server ${leader}`}`;
-  return [title, ...lines].join('\n');
+  const revision = Math.max(...members.map((member) => member.revision ?? 0));
+  const title = [
+    `cluster ${cluster ?? 'without a name'}`,
+    leader === null ? 'no leader' : `led by server ${leader}`,
+    ...(revision > 0 ? [`at revision ${revision}`] : []),
+  ];
+  return [title.join(', '), ...lines].join('\n');
 }
 
 function cellsOf({

@@ -1,9 +1,18 @@
 /** The words of a line for raftkvs-client, and their quoting. */
+import { isUtf8 } from 'node:buffer';
 
 /** Writes a key or value so that `splitWords` reads it back as one word. */
 export function quoteWord(text: string): string {
   if (text !== '' && !/[\s"\\\p{Cc}]/u.test(text) && !text.startsWith('#')) return text;
   return JSON.stringify(text);
+}
+
+/** Like `quoteWord`. Bytes that are not text get `\x` escapes, which no text has, and which `splitWords` refuses. */
+export function quoteBytes(bytes: Uint8Array): string {
+  const buffer = Buffer.from(bytes);
+  if (isUtf8(buffer)) return quoteWord(buffer.toString());
+  const escaped = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  return `"${buffer.toString('latin1').replace(/[^ -~]|["\\]/gu, escaped)}"`;
 }
 
 export function shorten(word: string): string {

@@ -4,11 +4,11 @@ import { Hono } from 'hono';
 import { z } from 'zod';
 import type { Logger } from '../../shared/log.ts';
 import { messageOf, showValue } from '../../shared/text.ts';
-import type { RaftkvsClient } from '../client/connect.ts';
 import { commands } from '../commands.ts';
 import type { RunningServer } from '../server/running-server.ts';
 import { refuseWebPages } from './browsers.ts';
 import type { Capacity } from './capacity.ts';
+import type { Gateway } from './gateway.ts';
 import {
   checkBodySize,
   checked,
@@ -20,15 +20,17 @@ import {
   refuseGuards,
   splitTarget,
 } from './input.ts';
+import { Keyspace } from './keyspace.ts';
 import { describeApi, descriptionPath } from './openapi.ts';
+import { preconditionsOf, tagOf } from './preconditions.ts';
 import { Problem, problemOf } from './problems.ts';
 import { routes } from './routes.ts';
-import type { Route } from './routes.ts';
+import type { Backend, Reply, Route } from './routes.ts';
 
 export interface AppParts {
   readonly server: Pick<RunningServer, 'security' | 'recordHttpRequest'>;
   /** Runs a request on the server's connection to its cluster. */
-  readonly withStore: <T>(request: (store: RaftkvsClient) => Promise<T>) => Promise<T>;
+  readonly withStore: Gateway['run'];
   readonly capacity: Capacity;
   readonly logger: Logger;
 }
@@ -42,7 +44,8 @@ const lingerMilliseconds = 10_000;
 const noBody = z.strictObject({}).nullable();
 
 /** Builds the router of the HTTP API. */
-export function newApp(parts: AppParts): App {
+export function newApp(given: AppParts): App {
+  const parts = { ...given, keyspace: new Keyspace(given.withStore) };
   const app: App = new Hono({ getPath: (_request, options) => splitTarget(options?.env?.incoming.url)[0] });
   for (const route of routes) {
     const { method, prefix, inPath } = route;
@@ -64,15 +67,22 @@ export function newApp(parts: AppParts): App {
   return app;
 }
 
-async function answer(route: Route, bindings: HttpBindings, parts: AppParts): Promise<Response> {
+async function answer(route: Route, bindings: HttpBindings, parts: AppParts & Backend): Promise<Response> {
   const start = performance.now();
   let response: Response;
-  let status = 200;
+  let status: number;
   try {
-    const text = JSON.stringify(await execute(route, bindings, parts));
+    const { body, revision } = await execute(route, bindings, parts);
+    const text = body === undefined ? '' : JSON.stringify(body);
     // A write that has taken effect must not be reported as refused. Its response is small.
     if (route.method === 'GET') parts.capacity.hold(bindings.outgoing, text.length);
-    response = jsonResponse(200, text);
+    const tag = revision === undefined ? {} : { etag: tagOf(revision) };
+    status = body === undefined ? 304 : 200;
+    // The adapter would call a 304 without a type plain text.
+    response =
+      body === undefined
+        ? new Response(null, { status, headers: { ...jsonHeaders, ...tag } })
+        : jsonResponse(status, text, tag);
   } catch (error) {
     const problem = problemOf(error);
     if (problem.code === 'RAFTKVS_FAILED')
@@ -85,11 +95,17 @@ async function answer(route: Route, bindings: HttpBindings, parts: AppParts): Pr
 }
 
 /** Everything that the headers can decide comes before the body is read. */
-function execute(route: Route, { incoming, outgoing }: HttpBindings, parts: AppParts): Promise<unknown> {
+function execute(
+  route: Route,
+  { incoming, outgoing }: HttpBindings,
+  parts: AppParts & Backend,
+): Promise<Reply> {
   refuseWebPages(incoming);
   const { type = route.command, effect } = commands[route.command];
   parts.server.security.authorize(incoming, type);
-  refuseGuards(incoming, route.method !== 'GET');
+  const { takesTags = false } = route;
+  refuseGuards(incoming, route.method !== 'GET', takesTags);
+  const preconditions = takesTags ? preconditionsOf(incoming) : undefined;
   const parameters = checked('the URL', route.parameters, parametersOf(incoming, route.prefix, route.inPath));
   const idempotencyKey = idempotencyKeyOf(incoming);
   if (idempotencyKey !== undefined && effect === 'reconfigures')
@@ -106,7 +122,7 @@ function execute(route: Route, { incoming, outgoing }: HttpBindings, parts: AppP
       if (route.body !== undefined || bytes.length > 0)
         body = checked('the body', route.body ?? noBody, parseJson(bytes));
     }
-    return await parts.withStore((store) => route.run(store, parameters, body, { idempotencyKey }));
+    return await route.run(parts, parameters, body, { idempotencyKey, preconditions });
   });
 }
 

@@ -10,7 +10,7 @@ const smallResponseBytes = 16 * 1024;
 
 /** Bounds the memory of the requests in progress, and of the responses that their clients have not read yet. */
 export class Capacity {
-  private readonly limitBytes: number;
+  readonly limitBytes: number;
   private bytes = 0;
   private requests = 0;
   private readonly unread = new WeakMap<Duplex, { bytes: number }>();
@@ -21,18 +21,40 @@ export class Capacity {
 
   /** Runs a request, which reserves the bytes of its body. Rejects with RAFTKVS_BUSY beyond the limits. */
   async admit<T>(handle: (reserve: (bytes: number) => void) => Promise<T>): Promise<T> {
-    if (this.requests >= mostRequests) throw busy();
     let reserved = 0;
-    this.requests += 1;
+    this.enter();
     try {
       return await handle((bytes) => {
         this.take(bytes);
         reserved += bytes;
       });
     } finally {
-      this.requests -= 1;
+      this.leave();
       this.bytes -= reserved;
     }
+  }
+
+  /** Counts a request until `leave`. Throws RAFTKVS_BUSY beyond the limit. */
+  enter(): void {
+    if (this.requests >= mostRequests) throw busy();
+    this.requests += 1;
+  }
+
+  leave(): void {
+    this.requests -= 1;
+  }
+
+  /** Counts bytes, or returns them if the number is negative. Throws RAFTKVS_BUSY if there is no room. */
+  take(bytes: number): void {
+    if (bytes > 0 && this.bytes + bytes > this.limitBytes) throw busy();
+    this.bytes += bytes;
+  }
+
+  /** Counts the response to a write, which may exceed the limit by half. Returns false if even that has no room. */
+  overdraw(bytes: number): boolean {
+    const hasRoom = this.bytes + bytes <= 1.5 * this.limitBytes;
+    if (hasRoom) this.bytes += bytes;
+    return hasRoom;
   }
 
   /** Counts a response until it has left. Throws RAFTKVS_BUSY if there is no room. */
@@ -57,11 +79,6 @@ export class Capacity {
     const bytes = Math.min(held.bytes, most);
     held.bytes -= bytes;
     this.bytes -= bytes;
-  }
-
-  private take(bytes: number): void {
-    if (this.bytes + bytes > this.limitBytes) throw busy();
-    this.bytes += bytes;
   }
 }
 

@@ -1,8 +1,11 @@
 import { messageOf } from '../../shared/text.ts';
 import { openConnection } from '../client/connect.ts';
-import type { Connection, ConnectOptions, RaftkvsClient } from '../client/connect.ts';
+import type { Connection, InnerOptions, RaftkvsClient } from '../client/connect.ts';
+import type { Feed } from '../client/feed.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { isDenial, RaftkvsError } from '../errors.ts';
+import type { Description } from '../protocol/descriptions.ts';
+import type { Operations } from '../protocol/operations.ts';
 
 const connecting = 'it is connecting';
 
@@ -17,7 +20,7 @@ export class Gateway {
   private state: Connection | string = connecting;
   private isClosed = false;
 
-  constructor(config: RaftkvsConfig, id: number, options: ConnectOptions) {
+  constructor(config: RaftkvsConfig, id: number, options: InnerOptions) {
     // Starting from this server alone finds its cluster, whatever listens at the file's other addresses.
     const servers = new Map([...config.servers].filter(([other]) => other === id));
     this.open = () => openConnection({ ...config, servers }, { ...options, clientIds: [] });
@@ -33,17 +36,25 @@ export class Gateway {
     return state.ended.aborted ? messageOf(state.ended.reason) : state.obstacle();
   }
 
-  async run<T>(request: (store: RaftkvsClient) => Promise<T>): Promise<T> {
+  async run<T>(
+    request: (store: RaftkvsClient, operations: Operations, feed: Feed) => Promise<T>,
+  ): Promise<T> {
     this.repair();
-    const { store } = await this.opening;
+    const { store, operations, feed } = await this.opening;
     try {
-      return await request(store);
+      return await request(store, operations, feed);
     } catch (error) {
       // A refusal of the server's own certificate is not the caller's mistake.
       throw isDenial(error)
         ? new RaftkvsError('RAFTKVS_NO_ANSWER', `the cluster refuses this server: ${messageOf(error)}`)
         : error;
     }
+  }
+
+  /** The latest accounts that the cluster's servers have given of themselves. */
+  async descriptions(): Promise<readonly Description[]> {
+    this.repair();
+    return (await this.opening).descriptions();
   }
 
   async close(): Promise<void> {

@@ -53,15 +53,20 @@ export function parametersOf(
   return Object.fromEntries(parameters);
 }
 
-/** RFC 9110 forbids ignoring these (13.1 and 14.5). No value has a tag or a date, so no read can be cached. */
-const guardsOfReads = ['If-Match'];
-const guardsOfWrites = [...guardsOfReads, 'If-None-Match', 'If-Unmodified-Since', 'Content-Range'];
-
-/** Throws RAFTKVS_BAD_REQUEST if the request has a condition that the API cannot honour. */
-export function refuseGuards({ headers }: IncomingMessage, isWrite: boolean): void {
-  const name = (isWrite ? guardsOfWrites : guardsOfReads).find((guard) => guard.toLowerCase() in headers);
+/**
+ * Throws RAFTKVS_BAD_REQUEST if the request has a condition that its route cannot honour. Only keys have tags, and nothing
+ * has a date. A write that ignored such a header would lose the update that its sender guards against.
+ */
+export function refuseGuards({ headers }: IncomingMessage, isWrite: boolean, takesTags: boolean): void {
+  const has = (name: string): boolean => name.toLowerCase() in headers;
+  const ofTags = takesTags ? [] : ['If-Match', ...(isWrite ? ['If-None-Match'] : [])];
+  // If-Match replaces the date (RFC 9110, 13.1.4).
+  const others = isWrite ? ['Content-Range', ...(has('If-Match') ? [] : ['If-Unmodified-Since'])] : [];
+  const name = [...ofTags, ...others].find(has);
   if (name !== undefined)
-    throw badRequest(`the header ${name} is not supported; for a conditional write, use POST /v1/cas/{key}`);
+    throw badRequest(
+      `the header ${name} is not supported here; for a condition, send If-Match to /v1/keys/{key}`,
+    );
 }
 
 /** Reads the header as the text that the library would be given. The IETF's draft puts it in double quotes. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { longestIdempotencyKey } from '../protocol/requests.ts';
 import { changesData, commands } from '../commands.ts';
+import { mostTags } from './preconditions.ts';
 import { headOverflow, problems, problemSchema } from './problems.ts';
 import type { ProblemCode } from './problems.ts';
 import { problemsOf, routes } from './routes.ts';
@@ -28,6 +29,19 @@ const idempotencyHeader = {
   schema: { type: 'string', minLength: 1, maxLength: longestIdempotencyKey },
 };
 
+const preconditionHeaders = Object.entries({
+  'If-Match': `The key must have one of these ETags, up to ${mostTags}. With *, it must have a value.`,
+  'If-None-Match': `The key must have none of these ETags, up to ${mostTags}. With *, it must have no value.`,
+}).map(([name, description]) => ({ name, in: 'header', description, schema: { type: 'string' } }));
+
+const tagHeader = {
+  ETag: {
+    description:
+      "The revision of the key's last write, in double quotes. It is missing until the cluster is upgraded.",
+    schema: { type: 'string', pattern: '^"[1-9][0-9]*"$' },
+  },
+};
+
 /** The API's description in OpenAPI 3.1. */
 export function describeApi(): object {
   const paths: Record<string, Record<string, object>> = {};
@@ -50,7 +64,8 @@ export function describeApi(): object {
 }
 
 function operationOf(route: Route): object {
-  const { name, summary, body, result } = route;
+  const { name, summary, method, body, result, takesTags = false, givesTag = false } = route;
+  const headers = givesTag ? { headers: tagHeader } : {};
   const json = (schema: object): object => ({ content: { 'application/json': { schema } } });
   const meanings = new Map<number, string>();
   for (const code of [...commonProblems, ...problemsOf(route)]) {
@@ -65,10 +80,13 @@ function operationOf(route: Route): object {
     parameters: [
       ...parametersOf(route),
       ...(changesData(commands[route.command]) ? [idempotencyHeader] : []),
+      ...(takesTags ? preconditionHeaders : []),
     ],
     ...(body !== undefined && { requestBody: { required: true, ...json(schemaOf(body, 'input')) } }),
     responses: {
-      200: { description: 'Done.', ...json(schemaOf(result, 'input')) },
+      200: { description: 'Done.', ...headers, ...json(schemaOf(result, 'input')) },
+      ...(takesTags &&
+        method === 'GET' && { 304: { description: 'The key fails If-None-Match.', ...headers } }),
       ...Object.fromEntries(
         [...meanings].map(([status, description]) => [status, { description, ...problem }]),
       ),

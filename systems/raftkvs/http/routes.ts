@@ -2,14 +2,35 @@
 import { z } from 'zod';
 import { addressExpectation, parseAddress } from '../../shared/address.ts';
 import { showValue } from '../../shared/text.ts';
-import type { RaftkvsClient } from '../client/connect.ts';
 import { changesData, commands } from '../commands.ts';
 import type { CommandName } from '../commands.ts';
+import { bytesOf, textOf } from '../protocol/bytes.ts';
 import { isStorable, requestLimitBytes } from '../protocol/requests.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
 import { cursorOf, keyOfCursor } from './cursor.ts';
+import type { Gateway } from './gateway.ts';
+import type { FoundPair, Keyspace } from './keyspace.ts';
+import { conditionOf, isUnmodified } from './preconditions.ts';
+import type { Preconditions } from './preconditions.ts';
 import { Problem } from './problems.ts';
 import type { ProblemCode } from './problems.ts';
+
+/** The server's ways to its cluster. */
+export interface Backend {
+  readonly keyspace: Keyspace;
+  readonly withStore: Gateway['run'];
+}
+
+interface RequestHeaders extends WriteOptions {
+  readonly preconditions: Preconditions | undefined;
+}
+
+export interface Reply<Result = unknown> {
+  /** Undefined if the caller has this revision already. */
+  readonly body: Result | undefined;
+  /** For the header `ETag`. */
+  readonly revision?: number | undefined;
+}
 
 interface Entry<Parameters = unknown, Body = unknown, Result = unknown> {
   /** The `operationId`, and the label in metrics. */
@@ -26,7 +47,11 @@ interface Entry<Parameters = unknown, Body = unknown, Result = unknown> {
   readonly result: z.ZodType<Result>;
   /** The errors besides those that any request can get, and those that follow from its command. */
   readonly problems?: readonly ProblemCode[];
-  run(store: RaftkvsClient, parameters: Parameters, body: Body, options: WriteOptions): Promise<Result>;
+  /** It evaluates `If-Match` and `If-None-Match`. */
+  readonly takesTags?: boolean;
+  /** Its reply has a revision, once the cluster is upgraded. */
+  readonly givesTag?: boolean;
+  run(backend: Backend, parameters: Parameters, body: Body, headers: RequestHeaders): Promise<Reply<Result>>;
 }
 
 /** The path `/v1/keys/{key}` has the prefix `/v1/keys/`, and `key` in the path. */
@@ -38,13 +63,14 @@ function route<Parameters, Body, Result>(entry: Entry<Parameters, Body, Result>)
   return { ...entry, prefix, inPath };
 }
 
-export function problemsOf({ command, problems = [] }: Route): readonly ProblemCode[] {
+export function problemsOf({ command, problems = [], takesTags }: Route): readonly ProblemCode[] {
   const keyed = changesData(commands[command])
     ? (['RAFTKVS_KEY_REUSED', 'RAFTKVS_NOT_UPGRADED'] as const)
     : [];
   return [
     ...problems,
     ...keyed,
+    ...(takesTags === true ? (['RAFTKVS_PRECONDITION_FAILED'] as const) : []),
     ...(commands[command].effect === 'stores' ? (['RAFTKVS_FULL'] as const) : []),
   ];
 }
@@ -59,6 +85,19 @@ const ofKey = z.strictObject({
 });
 
 const pair = z.object({ key: z.string(), value: z.string() });
+
+const encoding = z
+  .literal('base64')
+  .optional()
+  .describe('Gives all keys and values of the answer in Base64. Those that are not UTF-8 text need this.');
+
+function shown(found: FoundPair, as: z.infer<typeof encoding>): z.infer<typeof pair> {
+  const show = (name: 'key' | 'value'): string =>
+    as === undefined
+      ? textOf(found, name, 'add encoding=base64 to the query')
+      : bytesOf(found[name]).toString(as);
+  return { key: show('key'), value: show('value') };
+}
 
 /** A whole number in a URL. */
 function wholeNumber(most: number) {
@@ -91,18 +130,26 @@ export const routes: readonly Route[] = [
       from: z.string().optional().describe('The least key. It cannot be combined with `after`.'),
       after: z.string().optional().describe('Only keys after this one. Pass `next` of the previous page.'),
       limit: wholeNumber(10_000).default(100).describe('The most pairs. A page also ends at about 1 MB.'),
+      revisions: z.enum(['true', 'false']).optional().describe('If true, each pair has its revision.'),
+      encoding,
     }),
     result: z.object({
-      pairs: z.array(pair),
+      pairs: z.array(
+        pair.extend({ revision: z.int().optional().describe('That of the last write, as in the ETag.') }),
+      ),
       next: z.string().nullable().describe('The `after` of the next page, or null on the last page.'),
     }),
-    run: async (store, options) => {
-      const after = options.after && (await keyOfCursor(store, options.after));
-      const { pairs, next } = await store.listPage({ ...options, after });
-      return {
-        pairs: pairs.map(([key, value]) => ({ key, value })),
-        next: next === undefined ? null : cursorOf(next, options.prefix),
-      };
+    problems: ['RAFTKVS_NOT_TEXT', 'RAFTKVS_NOT_UPGRADED'],
+    run: async ({ keyspace }, options) => {
+      const after = options.after && (await keyOfCursor(keyspace, options.after));
+      const hasRevisions = options.revisions === 'true';
+      const page = await keyspace.page({ ...options, after }, hasRevisions);
+      const pairs = page.pairs.map((found) => ({
+        ...shown(found, options.encoding),
+        ...(hasRevisions && { revision: found.modified }),
+      }));
+      const last = page.more ? page.pairs.at(-1) : undefined;
+      return { body: { pairs, next: last === undefined ? null : cursorOf(last.key, options.prefix) } };
     },
   }),
   route({
@@ -111,13 +158,18 @@ export const routes: readonly Route[] = [
     path: '/v1/keys/{key}',
     summary: 'Reads the value of a key.',
     command: 'get',
-    parameters: ofKey,
+    parameters: ofKey.extend({ encoding }),
     result: pair,
-    problems: ['RAFTKVS_KEY_NOT_FOUND'],
-    run: async (store, { key }) => {
-      const value = await store.get(key);
-      if (value === undefined) throw new Problem('RAFTKVS_KEY_NOT_FOUND', `key ${showValue(key)} not found`);
-      return { key, value };
+    problems: ['RAFTKVS_KEY_NOT_FOUND', 'RAFTKVS_NOT_TEXT', 'RAFTKVS_NOT_UPGRADED'],
+    takesTags: true,
+    givesTag: true,
+    run: async ({ keyspace }, { key, encoding: as }, _body, { preconditions }) => {
+      const found = await keyspace.get(key, preconditions !== undefined);
+      // Errors come before preconditions (RFC 9110, 13.2.1).
+      if (found === undefined) throw new Problem('RAFTKVS_KEY_NOT_FOUND', `key ${showValue(key)} not found`);
+      const [body, revision] = [shown(found, as), found.modified];
+      const isKnown = preconditions !== undefined && isUnmodified(preconditions, revision as number);
+      return { body: isKnown ? undefined : body, revision };
     },
   }),
   route({
@@ -129,10 +181,13 @@ export const routes: readonly Route[] = [
     parameters: ofKey,
     body: z.strictObject({ value: z.string() }),
     result: z.object({ key: z.string() }),
-    run: async (store, { key }, { value }, options) => {
+    takesTags: true,
+    givesTag: true,
+    run: async ({ keyspace }, { key }, { value }, { idempotencyKey, preconditions }) => {
       checkSize(key, value);
-      await store.put(key, value, options);
-      return { key };
+      const condition = preconditions && conditionOf(preconditions);
+      const { revision } = await keyspace.write({ type: 'put', key, value, idempotencyKey }, condition);
+      return { body: { key }, revision };
     },
   }),
   route({
@@ -143,7 +198,12 @@ export const routes: readonly Route[] = [
     command: 'delete',
     parameters: ofKey,
     result: z.object({ key: z.string(), deleted: z.boolean().describe('False if the key had no value.') }),
-    run: async (store, { key }, _body, options) => ({ key, deleted: await store.delete(key, options) }),
+    takesTags: true,
+    run: async ({ keyspace }, { key }, _body, { idempotencyKey, preconditions }) => {
+      const condition = preconditions && conditionOf(preconditions);
+      const { ok } = await keyspace.write({ type: 'delete', key, idempotencyKey }, condition);
+      return { body: { key, deleted: ok } };
+    },
   }),
   route({
     name: 'compareAndSet',
@@ -158,9 +218,12 @@ export const routes: readonly Route[] = [
     }),
     result: z.object({ key: z.string() }),
     problems: ['RAFTKVS_UNEXPECTED_VALUE'],
-    run: async (store, { key }, { expected, value }, options) => {
+    givesTag: true,
+    run: async ({ keyspace }, { key }, { expected, value }, { idempotencyKey }) => {
       for (const text of [value, expected ?? '']) checkSize(key, text);
-      if (await store.compareAndSet(key, expected ?? undefined, value, options)) return { key };
+      const write = { type: 'cas', key, expected: expected ?? undefined, value, idempotencyKey } as const;
+      const { ok, revision } = await keyspace.write(write);
+      if (ok) return { body: { key }, revision };
       throw new Problem('RAFTKVS_UNEXPECTED_VALUE', `the value of ${showValue(key)} is not as expected`);
     },
   }),
@@ -186,12 +249,13 @@ export const routes: readonly Route[] = [
             term: figure,
             commitIndex: figure,
             keys: figure,
+            revision: figure.optional(),
             lagEntries: figure.describe("The leader's entries that the member has not acknowledged."),
           }),
         )
         .readonly(),
     }),
-    run: (store) => store.status(),
+    run: async ({ withStore }) => ({ body: await withStore((store) => store.status()) }),
   }),
   route({
     name: 'addMember',
@@ -202,7 +266,8 @@ export const routes: readonly Route[] = [
     parameters: ofMember,
     body: z.strictObject({ mailboxAddr: address, monitorAddr: address }),
     result: z.object({ id: z.int() }),
-    run: (store, { id }, addresses) => store.addServer(id, addresses).then(() => ({ id })),
+    run: ({ withStore }, { id }, addresses) =>
+      withStore((store) => store.addServer(id, addresses)).then(() => ({ body: { id } })),
   }),
   route({
     name: 'removeMember',
@@ -212,6 +277,7 @@ export const routes: readonly Route[] = [
     command: 'remove-server',
     parameters: ofMember,
     result: z.object({ id: z.int() }),
-    run: (store, { id }) => store.removeServer(id).then(() => ({ id })),
+    run: ({ withStore }, { id }) =>
+      withStore((store) => store.removeServer(id)).then(() => ({ body: { id } })),
   }),
 ];

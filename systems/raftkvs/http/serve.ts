@@ -3,37 +3,18 @@ import { maxHeaderSize, STATUS_CODES } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { getRequestListener } from '@hono/node-server';
-import type { Address } from 'mpcal-ts/runtime';
-import { parseAddress } from '../../shared/address.ts';
-import type { Logger } from '../../shared/log.ts';
 import { showSize } from '../../shared/size.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
-import { memoryBudget } from '../server/memory.ts';
 import type { RunningServer } from '../server/running-server.ts';
-import { startFailure } from '../start-failure.ts';
 import { newApp, problemResponse } from './app.ts';
-import { Capacity } from './capacity.ts';
-import { Gateway } from './gateway.ts';
-import { bodyLimitBytes } from './input.ts';
+import { capacityOf, listen, mostConnections, openGateway } from './front.ts';
+import type { Api, ApiOptions } from './front.ts';
 import { headOverflow, Problem } from './problems.ts';
-
-export interface HttpOptions {
-  /** `host:port` */
-  readonly address: string;
-  /** A request fails with RAFTKVS_NO_ANSWER if the cluster takes longer. */
-  readonly timeoutMilliseconds: number;
-  readonly logger: Logger;
-}
-
-export interface HttpApi {
-  /** Answers the requests in progress, and closes the port and its connections. */
-  close(): Promise<void>;
-}
 
 /** These bound what slow or idle clients can hold. Idle connections outlast the usual minute of a load balancer. */
 const limits = {
-  maxConnections: 4_096,
+  maxConnections: mostConnections,
   headersTimeout: 10_000,
   requestTimeout: 60_000,
   keepAliveTimeout: 65_000,
@@ -43,14 +24,11 @@ const limits = {
 export async function serveApi(
   config: RaftkvsConfig,
   server: RunningServer,
-  options: HttpOptions,
-): Promise<HttpApi> {
+  options: ApiOptions,
+): Promise<Api> {
   const { address, timeoutMilliseconds, logger } = options;
-  const gateway = new Gateway(config, server.id, {
-    ...server.security.clientOptions,
-    requestTimeoutMilliseconds: timeoutMilliseconds,
-  });
-  const capacity = new Capacity(Math.max(2 * bodyLimitBytes, memoryBudget().mailboxBytes));
+  const gateway = openGateway(config, server, options);
+  const capacity = capacityOf(server);
   const app = newApp({ server, capacity, logger, withStore: (request) => gateway.run(request) });
   const handle = getRequestListener(app.fetch, { hostname: 'localhost', errorHandler: malformedUrl });
   const latest = new WeakMap<Duplex, ServerResponse>();
@@ -67,17 +45,7 @@ export async function serveApi(
   http.on('clientError', (error: Error, socket: Duplex) =>
     refuseMalformed(error, socket, latest.get(socket)),
   );
-  try {
-    await once(http.listen(parseAddress(address) as Address), 'listening');
-  } catch (error) {
-    await gateway.close();
-    throw startFailure(error, `--http ${address}`);
-  }
-  http.on('error', (error) => logger.warn({ event: 'http-accept' }, `the HTTP port: ${messageOf(error)}`));
-  server.requireForReadiness(() => {
-    const obstacle = http.listening ? gateway.obstacle() : 'its port is closed';
-    return obstacle && `the HTTP API cannot serve: ${obstacle}`;
-  });
+  await listen(http, { flag: 'http', title: 'HTTP' }, server, gateway, options);
   const url = `${config.tls === undefined ? 'http' : 'https'}://${address}/v1/`;
   logger.info({ event: 'http', url }, `serves the HTTP API at ${url}`);
   return { close: () => drain(http, timeoutMilliseconds).then(() => gateway.close()) };

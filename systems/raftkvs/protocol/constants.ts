@@ -9,6 +9,7 @@ import {
 import type { MPCalContextConfig } from 'mpcal-ts/runtime';
 import type { Constants } from '../../../generated/raftkvs/raftkvs.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
+import { keyAt, rank } from './key-order.ts';
 import { fittingEntries, listing, snapshotPart } from './portions.ts';
 
 /** Command tags of the persistent log. */
@@ -67,6 +68,8 @@ export function constantsOf(config: RaftkvsConfig, contacts: readonly number[]):
     SnapshotPart: snapshotPart,
     Listing: listing,
     WithoutKey: (data, key) => withoutKey(asFunction(data), key),
+    Rank: rank,
+    KeyAt: keyAt,
   };
 }
 

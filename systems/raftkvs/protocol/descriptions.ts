@@ -28,6 +28,8 @@ const progressSchema = z.object({
   term: z.int(),
   commitIndex: z.int(),
   keys: z.int(),
+  /** That of the applied state. Absent until the store has revisions. */
+  revision: z.int().optional(),
   followers: z.array(z.object({ id, isReachable: z.boolean(), lagEntries: z.int() })).max(1_000),
 });
 
@@ -42,6 +44,8 @@ const descriptionSchema = z.object({
   /** The log index of the membership. */
   index: z.int(),
   members: z.array(z.object({ id, mailboxAddr: address, monitorAddr: address })).max(1_000),
+  /** The URL of the server's etcd API, if it has one. */
+  etcdUrl: z.string().max(400).optional(),
   /** A server that reports this also supplies backups. */
   progress: progressSchema.optional(),
 });

@@ -1,4 +1,5 @@
 import { RaftkvsError } from '../errors.ts';
+import { textOf } from './bytes.ts';
 import { checkRequest } from './requests.ts';
 import type { Answer, KeyValue, Request } from './requests.ts';
 
@@ -25,6 +26,8 @@ export interface Page {
 export const pairsPerAnswer = 10_000;
 export const longAnswerCharacters = 1024 * 1024;
 
+export const notTextRemedy = 'use `read` of the library, or etcdctl, which return bytes';
+
 /** Lists pairs in key order, using as many requests as needed. Throws RAFTKVS_BAD_REQUEST for invalid options. */
 export async function list(
   options: ListOptions,
@@ -47,16 +50,21 @@ export async function listPage(
 ): Promise<Page> {
   const { prefix = '', limit = Infinity } = options;
   const from = firstKey(options);
+  checkRequest({ type: 'list', key: prefix, from: options.after ?? from, limit: 0 });
   if (limit === 0) return { pairs: [], next: undefined };
   // One more pair shows whether another page follows.
   const wanted = Math.min(pairsPerAnswer, limit + 1);
   const { found } = await ask({ type: 'list', key: prefix, from, limit: wanted });
   const pairs = found.slice(0, limit);
+  for (const [key, value] of pairs) {
+    for (const name of ['key', 'value'] as const) textOf({ key, value }, name, notTextRemedy);
+  }
   const isLast = found.length < wanted && lengthOf(found) < longAnswerCharacters;
   return { pairs, next: isLast ? undefined : pairs.at(-1)?.[0] };
 }
 
-function firstKey({ prefix = '', from, after, limit = Infinity }: ListOptions): string {
+/** The least key that `from` or `after` allows. Throws RAFTKVS_BAD_REQUEST for a bad limit, or for both bounds. */
+export function firstKey({ from, after, limit = Infinity }: ListOptions): string {
   if (limit !== Infinity && !(Number.isSafeInteger(limit) && limit >= 0)) {
     throw new RaftkvsError(
       'RAFTKVS_BAD_REQUEST',
@@ -66,12 +74,11 @@ function firstKey({ prefix = '', from, after, limit = Infinity }: ListOptions): 
   if (from !== undefined && after !== undefined) {
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', 'a list begins `from` a key or `after` one, not both');
   }
-  checkRequest({ type: 'list', key: prefix, from: after ?? from ?? '', limit: 0 });
   return after === undefined ? (from ?? '') : keyBehind(after);
 }
 
 /** Returns the smallest string greater than `key`. */
-function keyBehind(key: string): string {
+export function keyBehind(key: string): string {
   return `${key}\0`;
 }
 

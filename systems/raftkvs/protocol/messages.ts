@@ -1,11 +1,15 @@
 /** The checks of incoming messages. Their types come from the spec's module RaftTypes. */
-import { asFunction, asTuple, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, asTuple, fieldOf, fromValue } from 'mpcal-ts/runtime';
 import type { Schema, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import type { MessageToClient, MessageToServer } from '../../../generated/raftkvs/raftkvs.ts';
 import { mostServers } from '../config/schema.ts';
+import { byteLengthOf, isStoredForm } from './bytes.ts';
 import { lowestGuest } from './node-ids.ts';
-import { hashCharacters, isStorable } from './requests.ts';
+import { faultOf, longestTtlSeconds, partBytes, sizeOfOperation } from './operation-checks.ts';
+import { noLease } from './operations.ts';
+import type { Operation } from './operations.ts';
+import { clientFrameLimitBytes, hashCharacters, isStorable, requestLimitBytes } from './requests.ts';
 
 export function serverMessageSchema(numServers: number): Schema<MessageToServer> {
   return model({ NumServers: numServers }).schemas.MessageToServer;
@@ -26,36 +30,106 @@ export function suitsServer(id: number, message: Value): boolean {
   if (fields.get('mdest') !== id) return false;
   const command = fields.get('mcmd');
   if (command !== undefined) return isSmall(command) && isProper(asFunction(command), senderOf(message));
-  const entries = fields.get('mentries');
-  return (
-    entries === undefined ||
-    asTuple(entries)
-      .toArray()
-      .every((entry) => isSmall(fieldOf(entry, 'cmd')))
-  );
+  const [entries, content] = [fields.get('mentries'), fields.get('mcontent')];
+  if (content !== undefined) return elementsOf(content).every(isSafePart);
+  return entries === undefined || elementsOf(entries).every((entry) => isSafeEntry(fieldOf(entry, 'cmd')));
 }
 
-/** The cluster counts a session upwards, and an overflow in a committed entry would stop every server for good. */
-const highestSession = 2 ** 52;
+/** Sessions and revisions count upwards, and an overflow in a committed entry would stop every server for good. */
+const highestCount = 2 ** 52;
 
-/** Refuses requests that no client sends. Entries are not checked, since a follower must accept its leader's log. */
+/** The most operations in a batch or a query. */
+const largestBatch = 1_024;
+
+function elementsOf(tuple: Value): readonly Value[] {
+  return asTuple(tuple).toArray();
+}
+
+/** Refuses requests that no client sends. */
 function isProper(command: TlaFunctionLike, client: Value): boolean {
-  const [session, expected, from] = [
-    command.get('session') as number,
-    command.get('expected'),
-    command.get('from'),
-  ];
-  if (expected !== undefined && !isStorable('', (asTuple(expected).toArray()[0] ?? '') as string))
-    return false;
+  const [key, value] = [command.get('key') as string, command.get('value') as string];
+  if (!isStoredForm(key) || !isStoredForm(value)) return false;
+  const [expected, from] = [command.get('expected'), command.get('from')];
+  if (expected !== undefined && !isStorable('', (elementsOf(expected)[0] ?? '') as string)) return false;
   if (from !== undefined && !isStorable((from as string).slice(0, -1), '')) return false;
-  if ((client as number) < lowestGuest) return session <= highestSession;
+  const [end, operations] = [command.get('end'), command.get('ops')];
+  if (end !== undefined && !elementsOf(end).every((bound) => isBound(bound as string))) return false;
+  if (operations !== undefined && !(key === '' && value === '' && isProperBatch(elementsOf(operations))))
+    return false;
+  const session = command.get('session') as number;
+  if ((client as number) < lowestGuest) return session <= highestCount;
   // Only negative sessions expire, and a peer can make up any number of guests.
-  return command.get('type') === 'open' ? command.get('value') === 'guest' : session < 0;
+  return command.get('type') === 'open' ? value === 'guest' : session < 0;
+}
+
+/** The range of the longest key ends one byte later. */
+function isBound(key: string): boolean {
+  return isStoredForm(key) && byteLengthOf(key) <= requestLimitBytes + 1;
+}
+
+function isProperBatch(operations: readonly Value[]): boolean {
+  if (operations.length > largestBatch) return false;
+  let bytes = 0;
+  for (const operation of operations) {
+    bytes += checkedSizeOf(operation);
+    if (bytes > clientFrameLimitBytes) return false;
+  }
+  return true;
+}
+
+/** `sizeOfOperation`, or Infinity if the operation has a fault. A get or a put of text needs no conversion. */
+function checkedSizeOf(operation: Value): number {
+  const fields = asFunction(operation);
+  if (fields.get('lease') === noLease || fields.get('op') === 'get') {
+    const [key, value] = [fields.get('key') as string, (fields.get('value') ?? '') as string];
+    const bytes = Buffer.byteLength(key) + Buffer.byteLength(value);
+    if (key.isWellFormed() && value.isWellFormed() && bytes <= requestLimitBytes) return partBytes + bytes;
+  }
+  const plain = fromValue(operation) as Operation;
+  return faultOf(plain) === undefined ? sizeOfOperation(plain) : Infinity;
+}
+
+/** A follower must accept its leader's log, so it refuses only what it could not pass on or compute with. */
+function isSafeEntry(command: Value): boolean {
+  const operations = asFunction(command).get('ops');
+  return isSmall(command) && (operations === undefined || elementsOf(operations).every(hasSafeTtl));
+}
+
+function hasSafeTtl(record: Value): boolean {
+  return ((asFunction(record).get('ttl') ?? 0) as number) <= longestTtlSeconds;
+}
+
+/** The counters in a part of a snapshot leave room to count on. */
+function isSafePart(content: Value): boolean {
+  const store = asFunction(content).get('store');
+  if (store === undefined) return true;
+  const [history, leases, results] = [
+    fieldOf(store, 'history'),
+    fieldOf(store, 'leases'),
+    fieldOf(store, 'results'),
+  ];
+  const isLow = (record: Value, name: string): boolean => (fieldOf(record, name) as number) <= highestCount;
+  const everyRow = (record: Value, name: string, holds: (row: Value) => boolean): boolean => {
+    const table = asFunction(fieldOf(record, name));
+    return Array.from({ length: table.size }, (_, position) => table.valueAt(position)).every(holds);
+  };
+  return (
+    isLow(store, 'revision') &&
+    isLow(history, 'next') &&
+    isLow(history, 'size') &&
+    isLow(leases, 'stamp') &&
+    isLow(results, 'size') &&
+    everyRow(store, 'updated', (row) => isLow(row, 'version')) &&
+    everyRow(history, 'changes', (row) => isLow(row, 'offset') && isLow(row, 'revision')) &&
+    everyRow(leases, 'granted', hasSafeTtl) &&
+    everyRow(results, 'recent', (row) => isLow(row, 'size'))
+  );
 }
 
 function isSmall(command: Value): boolean {
   const once = asFunction(command).get('once');
   const isHash = (name: string): boolean => (fieldOf(once as Value, name) as string).length <= hashCharacters;
   if (once !== undefined && !(isHash('key') && isHash('digest'))) return false;
-  return isStorable(fieldOf(command, 'key') as string, fieldOf(command, 'value') as string);
+  const [key, value] = [fieldOf(command, 'key') as string, fieldOf(command, 'value') as string];
+  return isStorable(key, value) || (fieldOf(command, 'type') === 'watch' && value === '' && isBound(key));
 }

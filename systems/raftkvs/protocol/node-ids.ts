@@ -40,6 +40,10 @@ export class NodeIds {
     return -2 * this.servers - server;
   }
 
+  expireLeases(server: number): number {
+    return -3 * this.servers - server;
+  }
+
   /** The largest id that an added server can have. */
   get lastServer(): number {
     return this.client(0);

@@ -16,6 +16,9 @@ export const versionFeature = 'raftkvs/2';
 /** Announced by servers that know idempotency keys and TimeoutNow. */
 export const currentFeature = 'raftkvs/4';
 
+/** Announced by servers that know revisions, batches, leases and watches. */
+export const revisionsFeature = 'raftkvs/5';
+
 /** A server of level N announces `raftkvs/N`, besides the features of earlier levels. See RaftLevels.tla. */
 function levelOf(features: readonly string[]): number {
   return Math.max(1, ...features.map((feature) => Number(/^raftkvs\/(\d{1,6})$/u.exec(feature)?.[1] ?? 1)));

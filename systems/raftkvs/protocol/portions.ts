@@ -8,17 +8,18 @@ import {
   compare,
   emptyTuple,
   fieldOf,
-  isTuple,
+  isSet,
   makeFunctionFromEntries,
-  makeRecordFromObject,
   makeTuple,
   makeTupleFrom,
 } from 'mpcal-ts/runtime';
 import type { Value } from 'mpcal-ts/runtime';
+import { hasPrefix } from './bytes.ts';
+import { firstPosition, rank } from './key-order.ts';
 import { longAnswerCharacters, pairsPerAnswer } from './listing.ts';
 
 /**
- * Implements the spec's constant operators that depend on byte sizes and key order. They decide how much of a log,
+ * Implements the spec's constant operators that depend on byte sizes. They decide how much of a log,
  * snapshot or listing fits in one message.
  */
 
@@ -31,18 +32,29 @@ const overheadBytes = 64;
 /** Short strings are measured in characters, which is faster than counting bytes. */
 const shortTextLength = 256;
 
-/** Estimates a value's encoded size. Only strings can be large. */
+/** Estimates a value's encoded size. Numbers and names are part of the overhead. */
 function sizeOf(value: Value | undefined): number {
-  if (typeof value !== 'string') return overheadBytes;
-  return overheadBytes + (value.length <= shortTextLength ? value.length : Buffer.byteLength(value));
+  if (typeof value === 'string') return sizeOfText(value);
+  if (typeof value !== 'object') return 0;
+  let bytes = overheadBytes;
+  if (isSet(value)) for (const element of value) bytes += sizeOf(element);
+  else {
+    const fields = asFunction(value);
+    for (let position = 0; position < fields.size; position += 1) bytes += sizeOf(fields.valueAt(position));
+  }
+  return bytes;
+}
+
+function sizeOfText(text: string): number {
+  return text.length <= shortTextLength ? text.length : Buffer.byteLength(text);
 }
 
 /** Estimates a log entry's encoded size. */
 export function sizeOfEntry(entry: Value): number {
   const command = asFunction(fieldOf(entry, 'cmd'));
-  const expected = command.get('expected');
-  const bytes = sizeOf(command.get('key')) + sizeOf(command.get('value'));
-  return expected !== undefined && isTuple(expected) ? bytes + sizeOf(expected.at(0)) : bytes;
+  const [key, value] = [command.get('key') as string, command.get('value') as string];
+  const rest = command.get('ops') ?? command.get('expected') ?? command.get('stamps');
+  return 2 * overheadBytes + sizeOfText(key) + sizeOfText(value) + sizeOf(rest);
 }
 
 /** `Fitting(entries)` returns the number of leading entries that fit in one message, at least one. */
@@ -57,19 +69,38 @@ export function fittingEntries(entries: Value): Value {
   return count;
 }
 
-/** Binary search for the first index at which a monotonic condition holds. Returns `size` if there is none. */
-function firstPosition(size: number, holds: (position: number) => boolean): number {
-  let [low, high] = [0, size];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+/** The tables of a state machine by the names that cursors use, in the order of their transfer. */
+const tablePaths = Object.entries({
+  data: ['data'],
+  sessions: ['sessions'],
+  earlier: ['receipts', 'earlier'],
+  recent: ['receipts', 'recent'],
+  created: ['created'],
+  updated: ['updated'],
+  changes: ['history', 'changes'],
+  granted: ['leases', 'granted'],
+  renewals: ['leases', 'renewals'],
+  earlierResults: ['results', 'earlier'],
+  recentResults: ['results', 'recent'],
+});
+
+/** The fields of a state machine that a part has at its top. The others are its `store`. */
+const topFields: readonly Value[] = ['data', 'sessions', 'receipts'];
+
+function valueAt(value: Value, path: readonly string[]): Value | undefined {
+  return path.reduce<Value | undefined>((inner, name) => inner && asFunction(inner).get(name), value);
 }
 
-/** The tables of a state machine, in the order of their transfer. The last two are the generations of its receipts. */
-const tableNames = ['data', 'sessions', 'earlier', 'recent'] as const;
+function withValueAt(value: Value, [name, ...rest]: readonly string[], inner: Value): Value {
+  if (name === undefined) return inner;
+  const others = entriesOf(value).filter(([key]) => key !== name);
+  return makeFunctionFromEntries([...others, [name, withValueAt(fieldOf(value, name), rest, inner)]]);
+}
+
+function entriesOf(value: Value): (readonly [Value, Value])[] {
+  const fields = asFunction(value);
+  return Array.from({ length: fields.size }, (_, at) => [fields.keyAt(at), fields.valueAt(at)] as const);
+}
 
 /**
  * `SnapshotPart(sm, after)` returns the next chunk of a snapshot. The cursor `after` starts as `<<>>`, and continues as
@@ -77,21 +108,12 @@ const tableNames = ['data', 'sessions', 'earlier', 'recent'] as const;
  */
 export function snapshotPart(stateMachine: Value, after: Value): Value {
   const [kind = 'data', last] = [...asTuple(after)];
-  const receipts = asFunction(stateMachine).get('receipts');
-  const tables = { data: emptyTuple as Value, sessions: emptyTuple as Value };
-  const generations = { earlier: emptyTuple as Value, recent: emptyTuple as Value };
-  const part = (end: Value, isLast: boolean): Value => {
-    const content = { ...tables, last: end, isLast };
-    if (receipts === undefined) return makeRecordFromObject(content);
-    const count = fieldOf(receipts, 'count');
-    return makeRecordFromObject({ ...content, receipts: makeRecordFromObject({ ...generations, count }) });
-  };
-  let bytes = 0;
-  let end: Value = after;
-  for (const name of tableNames.slice(tableNames.findIndex((table) => table === kind))) {
-    const source = name in tables ? stateMachine : receipts;
-    if (source === undefined) break;
-    const whole = asFunction(fieldOf(source, name));
+  const first = tablePaths.findIndex(([name]) => name === kind);
+  let [part, end, bytes, isLast] = [stateMachine, after, 0, true];
+  for (const [index, [name, path]] of tablePaths.entries()) {
+    const table = valueAt(stateMachine, path);
+    if (table === undefined) continue;
+    const whole = asFunction(index < first || !isLast ? emptyTuple : table);
     const from =
       name === kind && last !== undefined
         ? firstPosition(whole.size, (position) => compare(whole.keyAt(position), last) > 0)
@@ -99,14 +121,21 @@ export function snapshotPart(stateMachine: Value, after: Value): Value {
     const taken: (readonly [Value, Value])[] = [];
     for (let position = from; position < whole.size && bytes < portionBytes; position += 1) {
       const [key, value] = [whole.keyAt(position), whole.valueAt(position)];
-      bytes += sizeOf(key) + sizeOf(value);
+      bytes += 2 * overheadBytes + sizeOf(key) + sizeOf(value);
       taken.push([key, value]);
       end = makeTuple(name, key);
     }
-    Object.assign(name in tables ? tables : generations, { [name]: makeFunctionFromEntries(taken) });
-    if (from + taken.length < whole.size) return part(end, false);
+    part = withValueAt(part, path, makeFunctionFromEntries(taken));
+    if (from + taken.length < whole.size) isLast = false;
   }
-  return part(end, true);
+  const fields = entriesOf(part).filter(([name]) => name !== 'opened');
+  const store = fields.filter(([name]) => !topFields.includes(name));
+  return makeFunctionFromEntries([
+    ...fields.filter(([name]) => topFields.includes(name)),
+    ...(store.length === 0 ? [] : [['store', makeFunctionFromEntries(store)] as const]),
+    ['last', isLast && store.length > 0 ? emptyTuple : end],
+    ['isLast', isLast],
+  ]);
 }
 
 /** `Listing(cmd, data, keys)` returns the pairs with the given prefix, starting at `from`, that fit in one response. */
@@ -118,10 +147,10 @@ export function listing(command: Value, data: Value, keys: Value): Value {
   const least = compare(from, prefix) < 0 ? prefix : from;
   const found: Value[] = [];
   let characters = 0;
-  let position = firstPosition(size, (at) => compare(sorted.elementAt(at), least) >= 0);
+  let position = rank(sorted, least);
   for (; position < size && found.length < limit && characters < longAnswerCharacters; position += 1) {
     const key = asString(sorted.elementAt(position));
-    if (!key.startsWith(prefix)) break;
+    if (!hasPrefix(key, prefix)) break;
     const value = asString(applyFunction(data, key));
     characters += key.length + value.length;
     found.push(makeTuple(key, value));

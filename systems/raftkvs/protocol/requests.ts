@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import { asFunction, asTuple, fieldOf, makeTuple, recordMaker } from 'mpcal-ts/runtime';
-import type { Value } from 'mpcal-ts/runtime';
+import { asFunction, asTuple, fieldOf, fromValue, makeTuple, recordMaker, toValue } from 'mpcal-ts/runtime';
+import type { Plain, Value } from 'mpcal-ts/runtime';
 import { commandsByType } from '../commands.ts';
 import { RaftkvsError } from '../errors.ts';
+import type { Comparison, KeyRange, Once, Operation, Result } from './operations.ts';
 import type { Start } from './sessions.ts';
 
 export interface WriteOptions {
@@ -13,7 +14,7 @@ export interface WriteOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-type Write =
+export type Write =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'delete'; readonly key: string }
   /** Stores `value` if the current value is `expected`, where undefined means absent. */
@@ -30,7 +31,15 @@ export type Request =
   /** Lists up to `limit` keys with the prefix `key`, starting at `from`. */
   | { readonly type: 'list'; readonly key: string; readonly from: string; readonly limit: number }
   /** Adds server `server` at `value`, or removes it if `value` is `removedServer`. */
-  | { readonly type: 'server'; readonly key: ''; readonly server: number; readonly value: string };
+  | { readonly type: 'server'; readonly key: ''; readonly server: number; readonly value: string }
+  /** A query only reads. A batch with `once` has one operation. */
+  | {
+      readonly type: 'batch' | 'query';
+      readonly key: '';
+      readonly ops: readonly Operation[];
+      readonly once?: Once | undefined;
+    }
+  | ({ readonly type: 'watch'; readonly start: number; readonly value: '' | 'urgent' } & KeyRange);
 
 /** Replaces the address in a request to remove a server. */
 export const removedServer = 'removed';
@@ -45,6 +54,8 @@ export interface Answer {
   readonly value: string;
   /** The result of a `list`, in key order. */
   readonly found: readonly KeyValue[];
+  /** One for a watch. For a batch or a query, those of its first operations; the others were not executed. */
+  readonly results: readonly Result[];
 }
 
 /** The spec's `Failure`. */
@@ -55,6 +66,8 @@ export interface Failure {
   readonly isInDoubt: boolean;
   /** The host adds this if it has abandoned the request over the client's credentials. */
   readonly denial?: RaftkvsError | undefined;
+  /** The host adds this if it knows which member is too old. */
+  readonly outdatedServer?: number | undefined;
 }
 
 /** The maximum combined size of a key and its value, in UTF-8 bytes. */
@@ -84,14 +97,7 @@ export function checkRequest(request: Request): void {
     // A listing continues at the last key with one more character.
     checkSize(request.from.slice(0, -1), '');
   }
-  if (isKeyed(request)) {
-    checkText('idempotency key', request.idempotencyKey);
-    const { length } = request.idempotencyKey;
-    if (length === 0 || length > longestIdempotencyKey) {
-      const message = `an idempotency key must have 1 to ${longestIdempotencyKey} characters, but this one has ${length}`;
-      throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
-    }
-  }
+  if (isKeyed(request)) checkIdempotencyKey(request.idempotencyKey);
   if ('server' in request && !(Number.isSafeInteger(request.server) && request.server > 0)) {
     const message = `a server id must be a positive integer, but got ${String(request.server)}`;
     throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
@@ -99,15 +105,44 @@ export function checkRequest(request: Request): void {
   checkSize(request.key, 'value' in request ? request.value : '');
 }
 
+/** The length of a request's keys and values. */
+export function charactersOf(request: Request): number {
+  if ('ops' in request) return sumOf(request.ops);
+  return request.key.length + ('value' in request ? request.value.length : 0);
+}
+
+function sumOf(parts: readonly (Operation | Comparison)[]): number {
+  let sum = 0;
+  for (const part of parts) {
+    if ('compare' in part) sum += sumOf(part.compare) + sumOf(part.success) + sumOf(part.failure);
+    if ('key' in part) sum += part.key.length;
+    if ('end' in part) sum += part.end[0]?.length ?? 0;
+    if ('value' in part) sum += part.value.length;
+    if ('operand' in part) sum += String(part.operand).length;
+  }
+  return sum;
+}
+
+function checkIdempotencyKey(key: string): void {
+  checkText('idempotency key', key);
+  if (key.length > 0 && key.length <= longestIdempotencyKey) return;
+  const message = `an idempotency key must have 1 to ${longestIdempotencyKey} characters, but this one has ${key.length}`;
+  throw new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
+}
+
 export function isRead({ type }: Request): boolean {
   return commandsByType.get(type)?.effect === undefined;
+}
+
+export function needsRevisions({ type }: Request): boolean {
+  return type === 'batch' || type === 'query' || type === 'watch';
 }
 
 export function isKeyed(request: Request): request is Write & { readonly idempotencyKey: string } {
   return 'idempotencyKey' in request && request.idempotencyKey !== undefined;
 }
 
-function checkSize(key: string, value: string): void {
+export function checkSize(key: string, value: string): void {
   if (isStorable(key, value)) return;
   const bytes = Buffer.byteLength(key) + Buffer.byteLength(value);
   throw new RaftkvsError(
@@ -142,7 +177,6 @@ const layouts = Object.fromEntries(
     return [type as string, { fields, plain: recordMaker(names), keyed: recordMaker([...names, 'once']) }];
   }),
 );
-const onceRecord = recordMaker(['key', 'digest']);
 
 /** Hashes have a fixed size, which bounds the receipts in the servers' memory. */
 export const hashCharacters = 22;
@@ -151,11 +185,27 @@ function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('base64url').slice(0, hashCharacters);
 }
 
-/** The field `once` of a keyed write. Servers compare it across versions, so its computation must never change. */
-function onceOf(write: Write & { readonly idempotencyKey: string }): Value {
+/**
+ * The field `once` of a keyed write. Servers compare it across versions, so its computation must never change.
+ * @param condition Describes the precondition of a write over HTTP.
+ */
+export function onceOf(
+  write: Write & { readonly idempotencyKey: string },
+  condition: readonly Plain[] = [],
+): Once {
   const expected = 'expected' in write ? write.expected : undefined;
   const content = [write.type, write.key, 'value' in write ? write.value : null, expected ?? null];
-  return onceRecord([hashOf(write.idempotencyKey), hashOf(JSON.stringify(content))]);
+  return { key: hashOf(write.idempotencyKey), digest: hashOf(JSON.stringify([...content, ...condition])) };
+}
+
+/** The same for an operation, whatever the order of its fields. Throws RAFTKVS_BAD_REQUEST for an invalid key. */
+export function onceOfOperation(idempotencyKey: string, operation: Operation): Once {
+  checkIdempotencyKey(idempotencyKey);
+  const inOrder = (_name: string, part: unknown): unknown =>
+    typeof part === 'object' && !Array.isArray(part)
+      ? Object.entries(part as object).sort(([a], [b]) => (a < b ? -1 : 1))
+      : part;
+  return { key: hashOf(idempotencyKey), digest: hashOf(JSON.stringify(operation, inOrder)) };
 }
 
 /** Encodes a request for `AClient`. */
@@ -169,26 +219,29 @@ export function encodeRequest({ session, nonce }: Start, request: Request): Valu
     'value' in request ? request.value : '',
   ];
   for (const name of fields) {
-    const value = (request as Partial<Record<typeof name, Value>>)[name];
+    const value = (request as Partial<Record<typeof name, Plain>>)[name];
     // The spec writes an optional value as a sequence of at most one.
-    values.push(value === undefined ? makeTuple() : name === 'expected' ? makeTuple(value) : value);
+    values.push(value === undefined ? makeTuple() : toValue(name === 'expected' ? [value] : value));
   }
-  return isKeyed(request) ? keyed([...values, onceOf(request)]) : plain(values);
+  const once = isKeyed(request) ? onceOf(request) : 'once' in request ? request.once : undefined;
+  return once === undefined ? plain(values) : keyed([...values, toValue(once)]);
 }
 
 /** Decodes a value from the response channel of `AClient`. */
 export function decodeAnswer(answer: Value): Answer | Failure {
   const failure = asFunction(answer).get('failure') as Failure['failure'] | undefined;
   if (failure !== undefined) return { failure, isInDoubt: fieldOf(answer, 'isInDoubt') === true };
-  const found = asFunction(answer).get('found');
+  const [found, results] = [asFunction(answer).get('found'), asFunction(answer).get('results')];
   return {
     ok: fieldOf(answer, 'ok') === true,
     value: fieldOf(answer, 'value') as string,
     found: found === undefined ? noPairs : [...asTuple(found)].map(pairOf),
+    results: results === undefined ? noResults : (fromValue(results) as readonly Result[]),
   };
 }
 
 const noPairs: readonly KeyValue[] = [];
+const noResults: readonly Result[] = [];
 
 function pairOf(pair: Value): KeyValue {
   const [key, value] = [...asTuple(pair)];

@@ -1,4 +1,5 @@
 import {
+  asFunction,
   asTuple,
   domain,
   emptySet,
@@ -8,7 +9,7 @@ import {
   makeFunction,
   newLocalSharedVariable,
 } from 'mpcal-ts/runtime';
-import type { LocalSharedVariable, Value } from 'mpcal-ts/runtime';
+import type { LocalSharedVariable, TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { newObservedVariable } from '../../shared/observed-variable.ts';
 import { membersOf } from './members.ts';
 
@@ -55,6 +56,17 @@ export function lastIndexOf(log: Value): number {
 export function lastTermOf(log: Value): number {
   const entries = asTuple(fieldOf(log, 'entries'));
   return fieldOf(entries.length === 0 ? log : entries.valueAt(entries.length - 1), 'term') as number;
+}
+
+/** Undefined until a state machine has revisions. */
+export function revisionOf(stateMachine: Value): number | undefined {
+  return asFunction(stateMachine).get('revision') as number | undefined;
+}
+
+/** The leases of a state machine by their ids. */
+export function leasesOf(stateMachine: Value): TlaFunctionLike {
+  const leases = asFunction(stateMachine).get('leases');
+  return asFunction(leases === undefined ? emptyTuple : fieldOf(leases, 'granted'));
 }
 
 /** Creates a server's variables from its recovered log and snapshot, both in the spec's representation. */

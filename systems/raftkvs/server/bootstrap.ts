@@ -6,7 +6,7 @@ import type { RaftkvsConfig, ServerAddresses } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import type { Interpose } from '../protocol/interpose.ts';
 import { descriptionFeature } from '../protocol/descriptions.ts';
-import { currentFeature, versionFeature } from '../protocol/peer-versions.ts';
+import { currentFeature, revisionsFeature, versionFeature } from '../protocol/peer-versions.ts';
 import { frameLimitBytes } from '../protocol/requests.ts';
 import { scheduling } from '../protocol/scheduling.ts';
 import { startFailure } from '../start-failure.ts';
@@ -65,7 +65,7 @@ export async function startServer(
     configPath: options.configPath,
     holderOf: (guest) => opened?.hub.holderOf(guest),
   });
-  const { transport, ...network } = security.network;
+  const { transport: _transport, ...network } = security.network;
   const listening = <T>(port: keyof ServerAddresses, open: (address: string) => Promise<T>): Promise<T> => {
     const own = options.listen?.[port];
     return open(own ?? addresses[port]).catch((error: unknown) => {
@@ -79,7 +79,7 @@ export async function startServer(
     self: id,
     advertise: options.listen?.mailboxAddr && addresses.mailboxAddr,
     environment,
-    transport,
+    transport: security.mailboxTransport,
     scheduler: scheduling,
     hub: {
       ...network,
@@ -87,7 +87,7 @@ export async function startServer(
       connectionLimit,
       // A restarted follower gets the next heartbeat. Its leader may need the reply to keep its majority.
       backoffMilliseconds: config.appendEntriesSendInterval / 2,
-      features: [versionFeature, descriptionFeature, currentFeature],
+      features: [versionFeature, descriptionFeature, currentFeature, revisionsFeature],
     },
   };
   const open = (storage: Storage) =>

@@ -48,7 +48,7 @@ export class Describer {
     });
   }
 
-  /** Call when the membership, the leader or the roles have changed. */
+  /** Call when the membership, the leader or the roles have changed, and when revisions have started. */
   announce(): void {
     this.endLeases();
     for (const [key, inquiry] of this.inquirers) this.unanswered.set(key, inquiry);

@@ -147,6 +147,13 @@ export class ServerLog {
   }
 
   /** Logs when the data reach the quota, and when there is room again. */
+  revisionsStarted(): void {
+    this.logger.info(
+      { event: 'revisions' },
+      'the store has revisions, so versions before 0.2.0 cannot run it',
+    );
+  }
+
   usage(usedBytes: number, quotaBytes: number): void {
     const isFull = usedBytes >= quotaBytes;
     if (isFull === this.wasFull) return;

@@ -9,8 +9,10 @@ export interface ServerMetrics {
   electionStarted(): void;
   leadershipWon(): void;
   requestServed(type: string, milliseconds: number): void;
+  operationServed(name: string): void;
   requestUnserved(outcome: 'redirected' | 'refused'): void;
   httpRequestServed(operation: string, statusCode: number, seconds: number): void;
+  etcdCallServed(method: string, code: string, seconds: number): void;
   /**
    * Renders the metrics in Prometheus' text format. All but the events above are computed on demand, so they cost
    * nothing until scraped.
@@ -34,18 +36,26 @@ export function newServerMetrics(
   const unserved = counter('raftkvs_unserved_requests_total', 'Requests that were turned away.', 'outcome');
   const served = new Timings('raftkvs_request_seconds', 'Time from a request to its successful response.');
   const http = new Timings('raftkvs_http_request_seconds', 'Time to answer an HTTP request.');
+  const etcd = new Timings('raftkvs_etcd_call_seconds', 'Duration of a call of the etcd API.');
+  const operations = new Map<string, number>();
   return {
     electionStarted: () => elections.inc(),
     leadershipWon: () => wins.inc(),
     requestServed: (type, milliseconds) => (served.at(type) ?? served.open(type, { type })).add(milliseconds),
+    operationServed: (name) => void operations.set(name, (operations.get(name) ?? 0) + 1),
     requestUnserved: (outcome) => unserved.inc({ outcome }),
     httpRequestServed: (operation, code, seconds) => {
       const key = `${operation} ${code}`;
       (http.at(key) ?? http.open(key, { operation, code })).add(1000 * seconds);
     },
+    etcdCallServed: (method, code, seconds) => {
+      const key = code === 'OK' ? method : `${method} ${code}`;
+      (etcd.at(key) ?? etcd.open(key, { method, code })).add(1000 * seconds);
+    },
     text: async () => {
       const readings = new Readings();
       readServer(readings, server.status(), server.health());
+      readOperations(readings, operations);
       const expiry = server.security?.expiryUnixMilliseconds;
       if (expiry !== undefined)
         readings.gauge(
@@ -54,7 +64,7 @@ export function newServerMetrics(
           expiry / 1000,
         );
       readProcess(readings, sources.hub);
-      const ofRuntime = runtimeMetrics({ ...sources, histograms: [served, http] });
+      const ofRuntime = runtimeMetrics({ ...sources, histograms: [served, http, etcd] });
       return (await Promise.all([readings.registry.metrics(), events.metrics(), ofRuntime])).join('\n');
     },
   };
@@ -132,6 +142,13 @@ function readServer(readings: Readings, status: ServerStatus, health: ServerHeal
   readings.gauge('raftkvs_snapshot_index', 'Index of the last entry in the snapshot.', status.snapshotIndex);
   readings.gauge('raftkvs_learner', '1 while the server is excluded from quorums.', status.isLearner);
   readings.gauge('raftkvs_keys', 'Keys in the state machine.', status.keys);
+  readings.gauge(
+    'raftkvs_revision',
+    'The revision of the state machine, or 0 before revisions.',
+    status.revision ?? 0,
+  );
+  readings.gauge('raftkvs_leases', 'Leases in the state machine.', status.leases ?? 0);
+  readings.gauge('raftkvs_held_watches', 'Watch requests that wait for a change.', status.heldWatches ?? 0);
   readings.gauge('raftkvs_used_bytes', 'Size of the data, as the quota counts it.', status.usedBytes);
   readings.gauge('raftkvs_quota_bytes', 'Size of the data at which writes are refused.', status.quotaBytes);
   readings.gauges(
@@ -146,6 +163,15 @@ function readServer(readings: Readings, status: ServerStatus, health: ServerHeal
     'follower',
     followers.map(({ id, isReachable }) => [id, isReachable]),
   );
+}
+
+function readOperations({ registry }: Readings, counts: ReadonlyMap<string, number>): void {
+  const [name, help] = [
+    'raftkvs_operations_total',
+    'Operations that were answered. A request may have many.',
+  ];
+  const counter = new Counter({ name, help, labelNames: ['operation'], registers: [registry] });
+  for (const [operation, count] of counts) counter.inc({ operation }, count);
 }
 
 function readProcess(readings: Readings, { counters }: Hub): void {

@@ -1,12 +1,14 @@
 import {
   mailboxLength,
   newChannel,
+  newClock,
   newCustomInChan,
   newHashMap,
   newImmutableResource,
   withDurability,
 } from 'mpcal-ts/runtime';
 import type {
+  Environment,
   HashMap,
   MPCalArchetype,
   MPCalContext,
@@ -83,6 +85,7 @@ export async function runArchetypes(
     askTimeout: node.timer(spareMilliseconds),
     joinTimeout: node.timer(heartbeat),
     foundingTimeout: node.timer(foundingMilliseconds(config.leaderElection, circumstances)),
+    clock: newClock({ environment: withoutTimeOfDay(environment) }),
   };
   // A busy leader signals constantly, but only a heartbeat repairs a follower that lost a message.
   const appendEntriesCh = newCustomInChan(signals, heartbeat, { environment, signalsRestartInterval: false });
@@ -117,7 +120,20 @@ export async function runArchetypes(
     run(ids.reconfigure(srvId), spec.AServerReconfigure, spec.newAServerReconfigure, all),
     run(ids.takeSnapshot(srvId), spec.AServerTakeSnapshot, spec.newAServerTakeSnapshot, all),
     run(ids.join(srvId), spec.AServerJoin, spec.newAServerJoin, all),
+    run(ids.expireLeases(srvId), spec.AServerExpireLeases, spec.newAServerExpireLeases, all),
   ]);
+}
+
+/** A lease must not end because somebody has set the system's time. */
+function withoutTimeOfDay(environment: Environment): Environment {
+  const { clock } = environment;
+  return {
+    ...environment,
+    clock: {
+      nowMilliseconds: () => clock.nowMilliseconds(),
+      setTimer: (...alarm) => clock.setTimer(...alarm),
+    },
+  };
 }
 
 /** The spec's `x[srvId]` is this server's `x`. */

@@ -1,12 +1,16 @@
-import { asFunction, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
+import { asFunction, asSet, asTuple, changesBetween, emptyTuple, fieldOf } from 'mpcal-ts/runtime';
 import type { TlaFunctionLike, Value } from 'mpcal-ts/runtime';
 import { Gauge } from '../../shared/gauge.ts';
 import { changesData, commandsByType } from '../commands.ts';
-import { lastIndexOf } from '../protocol/server-variables.ts';
+import { noLease } from '../protocol/operations.ts';
+import { lastIndexOf, leasesOf } from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 
-/** The heap that a pair takes besides its characters. */
+/** The heap that a pair takes besides its characters. That includes its revisions and its version. */
 const pairOverheadBytes = 250;
+/** A lease with its deadline, and each key's place in it. */
+const leaseBytes = 500;
+const attachmentBytes = 50;
 
 /** V8 may store text with two bytes a character, unless it is all ASCII. */
 function bytesOfText(text: string): number {
@@ -19,6 +23,77 @@ export function bytesOfPair(key: Value, value: Value | undefined): number {
     : pairOverheadBytes + bytesOfText(key as string) + bytesOfText(value as string);
 }
 
+export function bytesOfLeases(leases: number, attachedKeys: number): number {
+  return leases * leaseBytes + attachedKeys * attachmentBytes;
+}
+
+function bytesOfLease(lease: Value | undefined): number {
+  return lease === undefined ? 0 : bytesOfLeases(1, asSet(fieldOf(lease, 'keys')).size);
+}
+
+/** The most that a command or an operation adds to the data. */
+function mostGrowthOf(request: Value): number {
+  const fields = asFunction(request);
+  const value = fields.get('value') as string | undefined;
+  const inner = value === undefined || value === '' ? operationsIn(fields) : undefined;
+  if (inner !== undefined) return inner.reduce((sum: number, operation) => sum + mostGrowthOf(operation), 0);
+  if (value === undefined) return fields.get('op') === 'grant' ? leaseBytes : 0;
+  return pairOverheadBytes + attachmentBytes + 2 * ((fields.get('key') as string).length + value.length);
+}
+
+/** The operations of a batch, or those of both lists of a transaction. */
+function operationsIn(request: TlaFunctionLike): readonly Value[] | undefined {
+  const [batch, success] = [request.get('ops'), request.get('success')];
+  if (batch !== undefined) return asTuple(batch).toArray();
+  return success === undefined ? undefined : [...asTuple(success), ...asTuple(fieldOf(request, 'failure'))];
+}
+
+/** Predicts how the entries that await their commit change the size of the data. */
+class Forecast {
+  bytes = 0;
+  private readonly data: TlaFunctionLike;
+  private readonly written = new Map<Value, Value | undefined>();
+
+  constructor(data: TlaFunctionLike) {
+    this.data = data;
+  }
+
+  addCommand(command: Value): void {
+    const [type, key] = [fieldOf(command, 'type'), fieldOf(command, 'key')];
+    const kind = commandsByType.get(type);
+    if (type === 'batch')
+      for (const operation of asTuple(fieldOf(command, 'ops'))) this.addOperation(operation, true);
+    else if (kind !== undefined && changesData(kind) && kind.applies?.(command, this.valueOf(key)) !== false)
+      this.write(key, kind.effect === 'stores' ? fieldOf(command, 'value') : undefined);
+  }
+
+  /** Of the operations that may not run, and of those that remove many keys, only growth counts. */
+  private addOperation(operation: Value, isCertain: boolean): void {
+    const fields = asFunction(operation);
+    const [name, key] = [fields.get('op'), fields.get('key') as Value];
+    for (const inner of operationsIn(fields) ?? []) this.addOperation(inner, false);
+    if (name === 'grant') this.bytes += leaseBytes;
+    if (name === 'delete' && isCertain && asTuple(fieldOf(operation, 'end')).length === 0)
+      this.write(key, undefined);
+    if (name !== 'put') return;
+    const [value, hasLease] = [fieldOf(operation, 'value'), fields.get('lease') !== noLease];
+    if (hasLease) this.bytes += attachmentBytes;
+    if (fields.get('keepsValue') === true) return;
+    // A put fails if its lease is gone.
+    if (isCertain && !hasLease) this.write(key, value);
+    else this.bytes += Math.max(0, bytesOfPair(key, value) - bytesOfPair(key, this.valueOf(key)));
+  }
+
+  private valueOf(key: Value): Value | undefined {
+    return this.written.has(key) ? this.written.get(key) : this.data.get(key);
+  }
+
+  private write(key: Value, value: Value | undefined): void {
+    this.bytes += bytesOfPair(key, value) - bytesOfPair(key, this.valueOf(key));
+    this.written.set(key, value);
+  }
+}
+
 /**
  * The spec's `isFull[srvId]`: TRUE if the data will have reached the quota when the whole log is applied. The leader
  * reads it for every write, so it keeps a cheap upper bound, and measures only when that reaches the quota.
@@ -27,6 +102,7 @@ export class Quota extends Gauge {
   readonly limitBytes: number;
   private readonly variables: Pick<ServerVariables, 'log' | 'sm' | 'commitIndex'>;
   private measured: TlaFunctionLike = asFunction(emptyTuple);
+  private measuredLeases: TlaFunctionLike = asFunction(emptyTuple);
   private measuredBytes = 0;
   /** The size of the data after the entries up to `boundIndex` is at most this. */
   private boundBytes = 0;
@@ -46,7 +122,11 @@ export class Quota extends Gauge {
     const next = changesBetween(this.measured, data);
     for (let change = next(); change !== undefined; change = next())
       this.measuredBytes += bytesOfPair(change.key, change.after) - bytesOfPair(change.key, change.before);
-    this.measured = data;
+    const leases = leasesOf(this.variables.sm.value);
+    const nextLease = changesBetween(this.measuredLeases, leases);
+    for (let change = nextLease(); change !== undefined; change = nextLease())
+      this.measuredBytes += bytesOfLease(change.after) - bytesOfLease(change.before);
+    [this.measured, this.measuredLeases] = [data, leases];
     return this.measuredBytes;
   }
 
@@ -71,9 +151,7 @@ export class Quota extends Gauge {
     const last = lastIndexOf(log);
     if (this.boundIndex < (fieldOf(log, 'index') as number)) return this.isExactlyFull(log, committed);
     for (; this.boundIndex < last; this.boundIndex += 1) {
-      const command = commandAt(log, this.boundIndex + 1);
-      const [key, value] = [fieldOf(command, 'key') as string, fieldOf(command, 'value') as string];
-      this.boundBytes += pairOverheadBytes + 2 * (key.length + value.length);
+      this.boundBytes += mostGrowthOf(commandAt(log, this.boundIndex + 1));
       this.exactAt = -1;
     }
     return (
@@ -83,17 +161,11 @@ export class Quota extends Gauge {
 
   /** Treats a repeated request like a new one. The next measurement corrects that. */
   private isExactlyFull(log: Value, committed: number): boolean {
-    const pending = new Map<Value, Value | undefined>();
-    [this.boundBytes, this.boundIndex, this.exactAt] = [this.measure(), lastIndexOf(log), committed];
-    for (let index = committed + 1; index <= this.boundIndex; index += 1) {
-      const command = commandAt(log, index);
-      const [entry, key] = [commandsByType.get(fieldOf(command, 'type')), fieldOf(command, 'key')];
-      const before = pending.has(key) ? pending.get(key) : this.measured.get(key);
-      if (entry === undefined || !changesData(entry) || entry.applies?.(command, before) === false) continue;
-      const after = entry.effect === 'stores' ? fieldOf(command, 'value') : undefined;
-      this.boundBytes += bytesOfPair(key, after) - bytesOfPair(key, before);
-      pending.set(key, after);
-    }
+    const [applied, forecast] = [this.measure(), new Forecast(this.measured)];
+    [this.boundIndex, this.exactAt] = [lastIndexOf(log), committed];
+    for (let index = committed + 1; index <= this.boundIndex; index += 1)
+      forecast.addCommand(commandAt(log, index));
+    this.boundBytes = applied + forecast.bytes;
     return this.boundBytes >= this.limitBytes;
   }
 }

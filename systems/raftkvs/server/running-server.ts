@@ -13,7 +13,14 @@ import type { Interpose } from '../protocol/interpose.ts';
 import { linkOptions } from '../protocol/links.ts';
 import { everybody, serversOf, votersOf } from '../protocol/members.ts';
 import { loggedLevel } from '../protocol/peer-versions.ts';
-import { lastIndexOf, lastTermOf, newServerVariables, nil } from '../protocol/server-variables.ts';
+import {
+  lastIndexOf,
+  lastTermOf,
+  leasesOf,
+  newServerVariables,
+  nil,
+  revisionOf,
+} from '../protocol/server-variables.ts';
 import type { ServerVariables } from '../protocol/server-variables.ts';
 import { BulkTimer } from './bulk-timer.ts';
 import { CompactionPolicy } from './compaction-policy.ts';
@@ -46,6 +53,13 @@ export interface RunningServer extends Observable {
   requireForReadiness(condition: () => string | undefined): void;
   /** Adds a request to the histogram `raftkvs_http_request_seconds`. `operation` must come from a small set. */
   recordHttpRequest(operation: string, statusCode: number, seconds: number): void;
+  /** For the etcd API, like the next three. They may change in any release. */
+  recordEtcdCall(method: string, code: string, seconds: number): void;
+  /** Tells the other servers where this one serves the etcd API. */
+  advertiseEtcd(url: string): void;
+  /** The part of the status that costs nothing to read. `cluster` is empty until the cluster has a name. */
+  glance(): Pick<ServerStatus, 'term' | 'leader'> & { readonly cluster: string };
+  description(): Description;
   /**
    * If this server leads, makes another one the leader and redirects its clients there. Call it before `stop`. Resolves
    * to false if the server does not lead, or if none has taken over within the election timeout; it then serves again.
@@ -84,12 +98,14 @@ export class Server implements RunningServer {
   private readonly network: ServerNetwork;
   private readonly backups: BackupSource;
   private readonly serverMetrics: ServerMetrics;
+  private readonly requestTimes: RequestTimes;
   private readonly contacts: Contacts;
   private readonly quota: Quota;
   private readonly checkup: Health;
   private readonly succession: HandOver;
   private readonly log: ServerLog;
   private readonly waitReport: WaitReport;
+  private etcdUrl: string | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
 
   constructor(config: RaftkvsConfig, parts: ServerParts) {
@@ -100,7 +116,7 @@ export class Server implements RunningServer {
     this.parts = parts;
     this.security = parts.security;
     this.serverMetrics = newServerMetrics(this, node);
-    const requestTimes = new RequestTimes(this.serverMetrics, environment.clock);
+    this.requestTimes = new RequestTimes(this.serverMetrics, environment.clock);
     this.log = new ServerLog(logger, storage);
     this.waitReport = new WaitReport(logger, config);
     this.contacts = new Contacts(config, storage);
@@ -110,9 +126,9 @@ export class Server implements RunningServer {
         this.log.message(message);
         this.waitReport.message(message);
         this.checkup.observe(message);
-        requestTimes.received(message);
+        this.requestTimes.received(message);
       },
-      onSent: (message) => requestTimes.sent(message),
+      onSent: (message) => this.requestTimes.sent(message),
       describe: () => this.description(),
     });
     const compaction = new CompactionPolicy(
@@ -169,14 +185,15 @@ export class Server implements RunningServer {
 
   status(): ServerStatus {
     const { storage } = this.parts;
-    const leader = Number(this.variables.leader.value);
     const members = this.variables.members.value;
     return {
       id: this.id,
       ...this.progress(),
-      leader: leader === nil ? null : leader,
+      leader: this.glance().leader,
       logLength: lastIndexOf(this.variables.log.value),
       lastTerm: lastTermOf(this.variables.log.value),
+      leases: leasesOf(this.variables.sm.value).size,
+      heldWatches: this.requestTimes.countWatches(),
       usedBytes: this.quota.measure(),
       quotaBytes: this.quota.limitBytes,
       snapshotIndex: fieldOf(storage.snapshot.value, 'index') as number,
@@ -204,6 +221,25 @@ export class Server implements RunningServer {
     this.serverMetrics.httpRequestServed(operation, statusCode, seconds);
   }
 
+  recordEtcdCall(method: string, code: string, seconds: number): void {
+    this.serverMetrics.etcdCallServed(method, code, seconds);
+  }
+
+  advertiseEtcd(url: string): void {
+    this.etcdUrl = url;
+    this.network.describer.announce();
+  }
+
+  glance(): ReturnType<RunningServer['glance']> {
+    const { currentTerm, cluster } = this.parts.storage;
+    const leader = Number(this.variables.leader.value);
+    return {
+      term: Number(currentTerm.value),
+      leader: leader === nil ? null : leader,
+      cluster: cluster.value as string,
+    };
+  }
+
   metrics(): Promise<string> {
     return this.serverMetrics.text();
   }
@@ -221,7 +257,7 @@ export class Server implements RunningServer {
   }
 
   private newVariables(compaction: CompactionPolicy, bulkTimer: BulkTimer): ServerVariables {
-    const { recovered, snapshot } = this.parts.storage;
+    const { recovered, snapshot, revisionsMark } = this.parts.storage;
     compaction.observeLog(recovered);
     return newServerVariables(recovered, snapshot.value, {
       state: (state) => {
@@ -245,8 +281,18 @@ export class Server implements RunningServer {
       },
       log: (log, before) => {
         compaction.observeLog(log);
+        revisionsMark.observeLog(log, before);
         if (fieldOf(log, 'index') !== fieldOf(before, 'index'))
           queueMicrotask(() => this.quota.releaseBeyond(this.parts.budget.logBytes));
+      },
+      sm: (sm, before) => {
+        if (revisionOf(before) !== undefined || revisionOf(sm) === undefined) return;
+        // A snapshot may bring them without an entry.
+        revisionsMark.set();
+        queueMicrotask(() => {
+          this.log.revisionsStarted();
+          this.network.describer.announce();
+        });
       },
       matchIndex: (matches, before) => compaction.observeMatches(matches, before),
       transfers: (transfers, before) => compaction.observeTransfers(transfers, before),
@@ -254,7 +300,7 @@ export class Server implements RunningServer {
     });
   }
 
-  private description(): Description {
+  description(): Description {
     const { storage } = this.parts;
     const members = this.variables.members.value;
     return {
@@ -264,12 +310,14 @@ export class Server implements RunningServer {
       hasLeader: this.variables.leader.value !== nil,
       index: fieldOf(members, 'index') as number,
       members: this.located([...serversOf(members).keys()]),
+      etcdUrl: this.etcdUrl,
       progress: this.progress(),
     };
   }
 
   private progress(): NonNullable<Description['progress']> {
-    const { state, commitIndex, smDomain } = this.variables;
+    const { state, commitIndex, sm, smDomain } = this.variables;
+    const revision = revisionOf(sm.value);
     return {
       version: packageVersion,
       role: state.value as ServerStatus['role'],
@@ -277,6 +325,7 @@ export class Server implements RunningServer {
       term: Number(this.parts.storage.currentTerm.value),
       commitIndex: Number(commitIndex.value),
       keys: asSet(smDomain.value).size,
+      ...(revision === undefined ? {} : { revision }),
       followers: this.checkup.followers(),
     };
   }

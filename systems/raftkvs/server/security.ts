@@ -1,12 +1,13 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server } from 'node:http';
+import type { Http2SecureServer, Http2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { NetworkError, nodeEnvironment } from 'mpcal-ts/runtime';
-import type { Environment, HubOptions, PeerName, Plain, TlsTransport } from 'mpcal-ts/runtime';
+import type { Environment, HubOptions, PeerName, Plain, TlsTransport, Transport } from 'mpcal-ts/runtime';
 import { parseAddress } from '../../shared/address.ts';
 import type { Logger } from '../../shared/log.ts';
 import { codeOf } from '../../shared/text.ts';
-import type { ConnectOptions } from '../client/connect.ts';
+import type { InnerOptions } from '../client/connect.ts';
 import type { RaftkvsConfig } from '../config/config.ts';
 import { RaftkvsError } from '../errors.ts';
 import { nameOfPattern } from '../protocol/certificate-names.ts';
@@ -18,6 +19,7 @@ import type { Role } from '../protocol/roles.ts';
 import { openTls } from '../start-failure.ts';
 import { AccessFile } from './access-file.ts';
 import { Access, inWords, isServer } from './access.ts';
+import { Shortcut } from './shortcut.ts';
 
 interface SecurityParts {
   readonly environment: Environment;
@@ -27,6 +29,11 @@ interface SecurityParts {
   readonly holderOf: (guest: number) => PeerName | undefined;
 }
 
+export type Socket = IncomingMessage['socket'];
+
+/** A server of any version of HTTP, with or without TLS. */
+export type Port = Server | Http2Server | Http2SecureServer;
+
 const fileWarnings: ReadonlySet<unknown> = new Set(['CREDENTIALS_INVALID', 'CERTIFICATE_EXPIRING']);
 
 /** Decides who may connect to a server, which ids they may use, and what they may ask for. */
@@ -34,7 +41,9 @@ export class ServerSecurity {
   /** For the hub, the monitor and the failure detectors. */
   readonly network: Pick<HubOptions, 'environment' | 'transport' | 'frameLimitOf'>;
   /** For a client inside the server. */
-  readonly clientOptions: Pick<ConnectOptions, 'tls' | 'environment'>;
+  readonly clientOptions: Pick<InnerOptions, 'tls' | 'environment' | 'reroute'>;
+  /** For the hub, which that client reaches in memory. */
+  readonly mailboxTransport: Transport | undefined;
   private readonly config: RaftkvsConfig;
   private readonly parts: SecurityParts;
   private readonly ids: NodeIds;
@@ -83,7 +92,12 @@ export class ServerSecurity {
     };
     // In the mode allow, other servers may not have TLS yet.
     const hasTls = files !== undefined && config.tls?.mode !== 'allow';
-    this.clientOptions = hasTls ? { tls: files, environment: { ...nodeEnvironment(), warn } } : {};
+    const shortcut = new Shortcut(mailboxAddr, parts.environment);
+    this.mailboxTransport = shortcut.serving(this.transport);
+    this.clientOptions = {
+      ...(hasTls && { tls: files, environment: { ...nodeEnvironment(), warn } }),
+      reroute: (transport) => shortcut.dialling(transport),
+    };
     this.file = files && configPath !== undefined ? new AccessFile(configPath, logger) : undefined;
   }
 
@@ -112,21 +126,33 @@ export class ServerSecurity {
 
   /** An HTTPS server with this server's certificate and mode. Without `tls`, an HTTP server. */
   createHttpServer(listener: RequestListener): Server {
+    return this.createServer(
+      () => createServer(listener),
+      (options) => createHttpsServer(options, listener),
+    );
+  }
+
+  /** The same for another version of HTTP. */
+  createServer<Open extends Port, Secure extends Parameters<TlsTransport['secure']>[0]>(
+    plain: () => Open,
+    secure: (options: ReturnType<TlsTransport['serverOptions']>) => Secure,
+  ): Open | Secure {
     const { transport } = this;
-    const server =
-      transport === undefined
-        ? createServer(listener)
-        : transport.secure(createHttpsServer(transport.serverOptions(), listener));
-    return server.on('listening', () => {
+    const server = transport === undefined ? plain() : transport.secure(secure(transport.serverOptions()));
+    server.on('listening', () => {
       const { address, port } = server.address() as { address: string; port: number };
       if (transport?.acceptsPlain === false || /^(127\.|::1$)/u.test(address)) return;
       const message = `port ${port} accepts plain HTTP from other machines, so anyone who reaches it is an admin`;
       this.warn(new NetworkError('PORT_UNPROTECTED', `${message}. Require TLS, or listen on loopback`));
     });
+    return server;
   }
 
   /** Checks the caller of a request to such a server. Logs and throws RAFTKVS_UNAUTHENTICATED or RAFTKVS_FORBIDDEN. */
-  authorize({ socket, headers: { authorization } }: IncomingMessage, operation: string): void {
+  authorize(
+    { socket, headers: { authorization } }: Pick<IncomingMessage, 'socket' | 'headers'>,
+    operation: string,
+  ): void {
     const refuse = (error: RaftkvsError): never => {
       this.transport?.reportRefusal(socket, error.message);
       throw error;
@@ -199,7 +225,7 @@ export class ServerSecurity {
 function filesOf(
   { ca, cert, key }: NonNullable<RaftkvsConfig['tls']>,
   id: number,
-): NonNullable<ConnectOptions['tls']> & { readonly ca: string } {
+): NonNullable<InnerOptions['tls']> & { readonly ca: string } {
   if (cert === undefined || key === undefined)
     throw new RaftkvsError(
       'RAFTKVS_CANNOT_START',

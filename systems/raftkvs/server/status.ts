@@ -19,7 +19,13 @@ export interface ServerStatus {
   readonly lastTerm: number;
   /** Keys in the state machine. */
   readonly keys: number;
-  /** The memory that the pairs take, and the size at which this server refuses writes when it leads. */
+  /** The revision of the state machine. Absent until the store has revisions. */
+  readonly revision?: number | undefined;
+  /** Leases in the state machine. */
+  readonly leases?: number;
+  /** The watch requests that wait at this server for a change. */
+  readonly heldWatches?: number;
+  /** The memory that the pairs and leases take, and the size at which this server refuses writes when it leads. */
   readonly usedBytes: number;
   readonly quotaBytes: number;
   /** The last index covered by the snapshot, or 0 without a snapshot. */
@@ -50,7 +56,7 @@ export interface FollowerStatus {
 export interface ServerHealth {
   /** The server belongs to a cluster that has a leader, and its disk works. */
   readonly isHealthy: boolean;
-  /** It also votes, has caught up, is not stopping, and has a usable certificate and HTTP API, if any. */
+  /** It also votes, has caught up, is not stopping, and has a usable certificate and APIs, if any. */
   readonly isReady: boolean;
   /** The reason why it is not ready. */
   readonly cause: string | null;

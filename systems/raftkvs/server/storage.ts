@@ -30,6 +30,7 @@ import { countExchanges } from './directory-note.ts';
 import { MemberNote } from './member-note.ts';
 import { realNoteFiles } from './note-files.ts';
 import type { NoteFiles } from './note-files.ts';
+import { markedIdentity, RevisionsMark } from './revisions-mark.ts';
 
 /** The durable state from which a server recovers after a crash. */
 export interface ServerStorage {
@@ -53,6 +54,7 @@ export interface ServerStorage {
   /** Undefined if persistence is off. */
   readonly directory: string | undefined;
   readonly memberNote: MemberNote | undefined;
+  readonly revisionsMark: RevisionsMark;
 }
 
 export function dataDirectory(config: RaftkvsConfig, server: number): string {
@@ -77,17 +79,21 @@ export async function openServerNode(
     const disk: OpenStorage =
       directory === undefined
         ? newMemoryStorage()
-        : await (environment.simulation?.openStorage(directory) ?? openLevelStorage(directory, { identity }));
+        : await (environment.simulation?.openStorage(directory) ??
+            openLevelStorage(directory, { identity, aliases: [markedIdentity(identity)] }));
     node = await open(disk);
     const exchanges = directory === undefined ? 0 : countExchanges(notes, directory, disk.incarnation);
     const memberNote = directory === undefined ? undefined : new MemberNote(notes, directory);
     const recovered = await recover(disk, exchanges, node.store as DurableStore, config.numServers);
-    return { node, storage: { directory, memberNote, ...recovered } };
+    const revisionsMark = new RevisionsMark(disk, identity);
+    return { node, storage: { directory, memberNote, revisionsMark, ...recovered } };
   } catch (error) {
     await node?.close();
     if (codeOf(error) === 'STORAGE_IDENTITY_MISMATCH') {
       const remedy = 'If you changed numServers, change it back, and list new servers under addedServers';
-      throw new RaftkvsError('RAFTKVS_CANNOT_START', `${messageOf(error)}. ${remedy}`, { cause: error });
+      // The mark's remedy is meant for earlier releases.
+      const problem = messageOf(error).replace(markedIdentity(''), '');
+      throw new RaftkvsError('RAFTKVS_CANNOT_START', `${problem}. ${remedy}`, { cause: error });
     }
     throw startFailure(error, `the data directory ${directory ?? ''}`);
   }
@@ -100,7 +106,7 @@ async function recover(
   exchanges: number | undefined,
   store: DurableStore,
   numServers: number,
-): Promise<Omit<ServerStorage, 'directory' | 'memberNote'>> {
+): Promise<Omit<ServerStorage, 'directory' | 'memberNote' | 'revisionsMark'>> {
   const { origin, interrupted } = storage;
   const isExchanged = (exchanges ?? 0) > 0;
   const incarnation = isExchanged ? `${storage.incarnation}-${exchanges}` : storage.incarnation;

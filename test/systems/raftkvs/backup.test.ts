@@ -11,7 +11,7 @@ function pathIn(cluster: TestCluster, name: string): string {
 
 function pairsIn(path: string): Map<string, string> {
   const lines = readFileSync(path, 'utf8').split('\n').slice(1, -2);
-  return new Map(lines.map((line) => JSON.parse(line) as [string, string]));
+  return new Map(lines.map((line) => (JSON.parse(line) as string[]).slice(0, 2) as [string, string]));
 }
 
 describe('a backup', () => {

@@ -1,8 +1,13 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
+import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import { freeAddresses, TestCluster } from './cluster.ts';
 import { programArguments, runProgram } from './run-program.ts';
 import type { ProgramResult } from './run-program.ts';
@@ -47,6 +52,25 @@ describe('a command on the command line', () => {
   ])('%j exits with %i and says %j', async (words, code, message, input = Buffer.alloc(0)) => {
     const result = await client(words, input);
     expect(result).toEqual({ code, stdout: '', stderr: expect.stringContaining(message) as string });
+  });
+
+  it('prints bytes that are not text unchanged, with escapes, or in Base64', async () => {
+    const value = Buffer.from('a"\0\xff', 'latin1');
+    const then = ['bin/a', 'bin/b', Buffer.from('bin/\x80', 'latin1')].map((put) => ({ put, value }));
+    await (
+      await cluster.connect({ clientIds: [] })
+    ).transaction({ then: [...then, { put: 'bin/é', value: 'é' }] });
+    const words = [...programArguments('client'), ...servers, 'get', 'bin/a'];
+    expect((await promisify(execFile)(process.execPath, words, { encoding: 'buffer' })).stdout).toEqual(
+      value,
+    );
+    const shown = String.raw`"a\x22\x00\xff"`;
+    expect((await client([], 'get bin/a\nlist bin/ 9 bin/b')).stdout).toBe(
+      `bin/a ${shown}\nbin/b ${shown}\n"bin/\\x80" ${shown}\nbin/é é\n`,
+    );
+    expect(JSON.parse((await client(['list', 'bin/', '1', 'bin/c', '--json'])).stdout)).toEqual({
+      pairs: [{ keyBase64: 'YmluL4A=', valueBase64: value.toString('base64') }],
+    });
   });
 
   it('takes effect once with an idempotency key', async () => {
@@ -107,5 +131,67 @@ describe('commands on standard input', () => {
   it('cannot come from a directory', async () => {
     const stderr = 'raftkvs-client: cannot read the workload .: it is a directory\n';
     expect(await client(['-f', '.'])).toEqual({ code: 1, stdout: '', stderr });
+  });
+});
+
+describe('watch', () => {
+  /** Resolves once the watch is established. */
+  async function watching(words: readonly string[]) {
+    const child = spawn(process.execPath, [...programArguments('client'), ...servers, 'watch', ...words]);
+    onTestFinished(() => void child.kill());
+    const [notice] = (await once(child.stderr, 'data')) as [Buffer];
+    const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+    const start = Number(/^watching from revision (\d+)\n$/u.exec(String(notice))?.[1]);
+    return { child, start, nextLine: async () => (await lines.next()).value as string };
+  }
+
+  it('prints changes until it is interrupted, however long it waits', async () => {
+    const { child, start, nextLine } = await watching(['--prefix', 'w/', '--previous', '--timeout', '2s']);
+    const { store, operations } = await cluster.open();
+    await store.put('w/a b', '0x');
+    await operations.execute(plainPut('w/a b', storedForm(Uint8Array.of(0xff))));
+    await setTimeout(2_100);
+    await store.delete('w/a b');
+    expect([await nextLine(), await nextLine(), await nextLine()]).toEqual([
+      `${start} put "w/a b" 0x`,
+      `${start + 1} put "w/a b" "\\xff" was 0x`,
+      `${start + 2} delete "w/a b" was "\\xff"`,
+    ]);
+    child.kill('SIGINT');
+    expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);
+  });
+
+  it('prints JSON from an earlier revision, and exits with 141 when its reader has left', async () => {
+    const { store, operations } = await cluster.open();
+    const { revision } = await operations.execute(plainPut('x1', storedForm(Uint8Array.of(0xff))));
+    const { child, nextLine } = await watching(['x', 'y', '--json', '--start', String(revision)]);
+    expect(JSON.parse(await nextLine())).toEqual({
+      revision,
+      events: [
+        { type: 'put', key: 'x1', valueBase64: '/w==', created: revision, modified: revision, version: 1 },
+      ],
+    });
+    child.stdout.destroy();
+    const [exit] = await Promise.all([once(child, 'exit'), store.put('x2', '')]);
+    expect(exit).toEqual([141, null]);
+    await operations.execute({ op: 'compact', revision });
+    const refused = await client(['watch', 'x1', '--json', '--start', String(revision - 1)]);
+    expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([
+      1,
+      { error: { code: 'RAFTKVS_COMPACTED' } },
+    ]);
+  });
+
+  it.each<[string[], number, string, string?]>([
+    [['watch', 'a', 'b', '--prefix'], 2, 'expected watch KEY'],
+    [['watch', 'a', '--start', '0'], 2, '--start expects a revision'],
+    [['get', 'a', '--prefix'], 2, '--prefix is for watch'],
+    [[], 1, 'give it on the command line', 'watch a\n'],
+  ])('%j exits with %i and says %j', async (words, code, message, input = '') => {
+    expect(await client(words, input)).toEqual({
+      code,
+      stdout: '',
+      stderr: expect.stringContaining(message) as string,
+    });
   });
 });

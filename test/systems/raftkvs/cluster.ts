@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
 import type { TestContext } from 'vitest';
-import { connect } from '../../../systems/raftkvs/client/connect.ts';
-import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import { connect, openConnection } from '../../../systems/raftkvs/client/connect.ts';
+import type { Connection, ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import type { RaftkvsStore } from '../../../systems/raftkvs/client/store.ts';
 import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
 import type { RaftkvsConfig, ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { freePorts } from '../../../systems/raftkvs/local-cluster.ts';
@@ -104,13 +105,21 @@ export class TestCluster {
   async connect(
     options: ConnectOptions = {},
     cluster: Parameters<typeof connect>[0] = this.config,
-  ): Promise<RaftkvsClient> {
+  ): Promise<RaftkvsStore> {
     const connection = await connect(cluster, {
       requestTimeoutMilliseconds: 60_000,
       ...this.interposition,
       ...options,
     });
     this.connections.push(connection);
+    return connection;
+  }
+
+  /** Connects as a guest, with access to the spec's operations. */
+  async open(options: ConnectOptions = {}): Promise<Connection> {
+    const defaults = { requestTimeoutMilliseconds: 60_000, clientIds: [], ...this.interposition };
+    const connection = await openConnection(this.config, { ...defaults, ...options });
+    this.connections.push(connection.store);
     return connection;
   }
 

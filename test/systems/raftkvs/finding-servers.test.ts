@@ -38,11 +38,13 @@ describe.concurrent('a client', () => {
     const cluster = await TestCluster.during(context);
     const store = await cluster.connect();
     await store.put('key', 'first');
+    const watching = (await store.watch('key')).next().catch((error: unknown) => error);
     await cluster.stopServers();
     const failure = store.put('key', 'second').catch((error: unknown) => error);
     for (const id of [1, 2, 3]) cluster.replaceDisk(id);
     for (const id of [1, 2, 3]) await cluster.startServer(id);
     expect(await failure).toMatchObject({ code: 'RAFTKVS_WRONG_CLUSTER' });
+    expect(await watching).toMatchObject({ code: 'RAFTKVS_WRONG_CLUSTER' });
     expect(await (await cluster.connect({ clientIds: [] })).list()).toEqual([]);
   });
 

@@ -5,9 +5,10 @@ import { request as secureRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
+import { z } from 'zod';
+import type { Api } from '../../../systems/raftkvs/http/front.ts';
 import { serveApi } from '../../../systems/raftkvs/http/serve.ts';
-import type { HttpApi } from '../../../systems/raftkvs/http/serve.ts';
 import { freePorts, LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
 import type { RunningServer } from '../../../systems/raftkvs/server/bootstrap.ts';
 import { freeAddresses, silentLogger, until } from './cluster.ts';
@@ -18,6 +19,17 @@ export interface Reply {
   readonly status: number;
   readonly body: unknown;
   readonly headers: IncomingHttpHeaders;
+}
+
+interface DescribedResponse {
+  readonly description: string;
+  readonly headers?: object;
+  readonly content?: Record<string, { schema: object }>;
+}
+
+interface Description {
+  readonly paths: Record<string, Record<string, { responses: Record<string, DescribedResponse> }>>;
+  readonly components: { schemas: { Problem: object } };
 }
 
 /** Sends a method and a path as they are. A body that is not a buffer goes as JSON. With `ca`, the request uses TLS. */
@@ -44,8 +56,9 @@ export async function send(
 export class TestApi {
   readonly port: number;
   readonly close: () => Promise<void>;
+  private described: Promise<Reply> | undefined;
 
-  private constructor(port: number, api: HttpApi) {
+  private constructor(port: number, api: Api) {
     this.port = port;
     this.close = () => api.close();
   }
@@ -63,6 +76,28 @@ export class TestApi {
 
   send(line: string, body?: unknown, options?: RequestOptions): Promise<Reply> {
     return send(this.port, line, body, options);
+  }
+
+  async description(): Promise<Description> {
+    return (await (this.described ??= this.send('GET /v1/openapi.json'))).body as Description;
+  }
+
+  /** Sends a request, and checks that the OpenAPI description allows its reply. */
+  async sendChecked(line: string, body?: unknown, headers: Record<string, string> = {}): Promise<Reply> {
+    const { paths, components } = await this.description();
+    const reply = await this.send(line, body, { headers });
+    const [method = '', path = ''] = line.split(/[ ?]/u);
+    const template = path
+      .replace(/^(\/v1\/(?:keys|cas)\/).*/u, '$1{key}')
+      .replace(/members\/.*/u, 'members/{id}');
+    const response = paths[template]?.[method.toLowerCase()]?.responses[reply.status];
+    const code = (reply.body as { error?: { code: string } }).error?.code;
+    expect(response?.description).toContain(code ?? '');
+    if (reply.headers.etag !== undefined) expect(response?.headers).toHaveProperty('ETag');
+    const schema =
+      code === undefined ? response?.content?.['application/json']?.schema : components.schemas.Problem;
+    z.fromJSONSchema((schema ?? { const: '' }) as z.core.JSONSchema.JSONSchema).parse(reply.body);
+    return reply;
   }
 
   /** Writes bytes to a new connection, and returns the first that come back. */

@@ -56,8 +56,9 @@ it(`writes that go to two servers each are linearizable while leaders crash (see
       );
       expect([200, 404, 409]).toContain(first?.status);
       // The history ends with the first answer, so any effect of the repeat would make it wrong.
-      if (request.kind !== 'get' && request.kind !== 'list')
-        expect((await untilAnswered(request, serial)).body).toEqual(first?.body);
+      if (request.kind === 'get' || request.kind === 'list') continue;
+      const { body, headers } = await untilAnswered(request, serial);
+      expect([body, headers.etag]).toEqual([first?.body, first?.headers.etag]);
     }
   };
   const users = Promise.all([0, 1, 2, 3].map(user));

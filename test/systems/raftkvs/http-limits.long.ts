@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
@@ -7,6 +6,7 @@ import { seededRandom } from '../../seeded-random.ts';
 import type { Random } from '../../seeded-random.ts';
 import { until } from './cluster.ts';
 import { send, startWithApi } from './http-api.ts';
+import { peakMegabytes } from './run-program.ts';
 
 const seed = Number(process.env['SEED'] ?? 1);
 const count = Number(process.env['COUNT'] ?? 10_000);
@@ -53,6 +53,24 @@ const headers = [
   'Content-Type: x',
   'Idempotency-Key:',
 ];
+const tags = [
+  '*',
+  '*',
+  '"2"',
+  'W/"3", "4"',
+  '"0"',
+  '',
+  '7',
+  '"a,\xff"',
+  `"${'9'.repeat(30)}"`,
+  '"1",'.repeat(70),
+];
+const options = [
+  'encoding=base64',
+  'revisions=true',
+  'after=~bytes~ff00',
+  `after=a~sha256~${'0'.repeat(64)}`,
+];
 const framing = [
   'Transfer-Encoding: chunked',
   'Expect: 100-continue',
@@ -67,15 +85,18 @@ function randomRequest(random: Random, extra: readonly string[] = headers): stri
   const sometimes = (text: string): string => (random() < 0.15 ? text : '');
   const method = pick(['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'OPTIONS', 'TRACE']);
   const line = (sometimes(`${method} ${pick(paths)}`) || pick(lines)) + pick(words) + sometimes(pick(words));
-  const query = sometimes(
-    `${pick(['?', '&'])}${pick(['key', 'limit', 'after', 'from', ...words])}=${pick(words)}`,
-  );
+  const query =
+    sometimes(`${pick(['?', '&'])}${pick(['key', 'limit', 'after', 'from', ...words])}=${pick(words)}`) ||
+    sometimes(`${line.includes('?') ? '&' : '?'}${pick(options)}`);
   const value = (): string => sometimes(pick(texts)) || pick(['"1"', '"2"']);
   const fields = `"value":${value()}${line.startsWith('POST') ? `,"expected":${value()}` : ''}`;
   const body =
     sometimes(pick(texts)) || (line.startsWith('P') ? `{${fields}${sometimes(`,"${pick(words)}":1`)}}` : '');
   const more =
-    sometimes(`${pick(extra)}\r\n`) + sometimes(`Idempotency-Key: ${Math.floor(random() * 50_000)}\r\n`);
+    sometimes(`If-Match: ${pick(tags)}\r\n`) +
+    sometimes(`If-None-Match: ${pick(tags)}\r\n`) +
+    sometimes(`${pick(extra)}\r\n`) +
+    sometimes(`Idempotency-Key: ${Math.floor(random() * 50_000)}\r\n`);
   const host = random() < 0.02 ? pick(words) : 'localhost';
   return `${line}${query} HTTP/1.1\r\nHost: ${host}\r\n${more}Content-Length: ${body.length}\r\n\r\n${body}`;
 }
@@ -95,8 +116,8 @@ async function converse(port: number, random: Random, length: number): Promise<s
   const [last, statuses] = [damagedRequest(random), [] as string[]];
   let rest = '';
   socket.on('data', (chunk: string) => {
-    // Every answer ends with a line of JSON.
-    const answers = (rest + chunk).split('}\n');
+    // Every answer ends with a line of JSON, unless it is a 304.
+    const answers = (rest + chunk).replace(/(HTTP\/1.1 304 [^]*?)\r\n\r\n/gu, '$1}\n').split('}\n');
     rest = answers.pop() ?? '';
     statuses.push(...answers.map((answer) => /HTTP\/1.1 ([2-5]\d\d)/u.exec(answer)?.[1] ?? answer));
     if (statuses.length === length - 1 && socket.writable) socket.end(last);
@@ -104,12 +125,6 @@ async function converse(port: number, random: Random, length: number): Promise<s
   await new Promise((resolve) => socket.on('error', () => undefined).on('close', resolve));
   expect(statuses.length).toBeGreaterThanOrEqual(length - 1);
   return statuses;
-}
-
-/** The most memory that a process has had, or 0 where the system does not tell. */
-function peakMegabytes(pid: number): number {
-  if (process.platform !== 'linux') return 0;
-  return Number(/VmHWM:\s*(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 it(
@@ -131,9 +146,9 @@ it(
       `answers by status: ${JSON.stringify(Object.fromEntries(seen))}; at most ${peak.toFixed(0)} MB`,
     );
     expect([...seen.keys()]).toEqual(
-      expect.arrayContaining(['200', '400', '401', '403', '404', '405', '409']),
+      expect.arrayContaining(['200', '304', '400', '401', '403', '404', '405', '409', '412']),
     );
-    expect([...seen.keys()].filter((status) => !/^(200|4\d\d)$/u.test(status))).toEqual([]);
+    expect([...seen.keys()].filter((status) => !/^(200|304|4\d\d)$/u.test(status))).toEqual([]);
     expect(peak).toBeLessThan(350);
     expect((await send(port, 'PUT /v1/keys/after', { value: 'all' })).status).toBe(200);
   },

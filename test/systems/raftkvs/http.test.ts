@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { z } from 'zod';
 import { newApp } from '../../../systems/raftkvs/http/app.ts';
 import type { AppParts } from '../../../systems/raftkvs/http/app.ts';
 import { problems } from '../../../systems/raftkvs/http/problems.ts';
@@ -19,53 +18,27 @@ import { refusal, TestApi } from './http-api.ts';
 import type { Reply } from './http-api.ts';
 import { access, recordingLogger, tlsSection, tokens } from './secure-cluster.ts';
 
-interface Operation {
-  readonly responses: Record<string, { description: string; content: Record<string, { schema: object }> }>;
-}
-
-interface Description {
-  readonly paths: Record<string, Record<string, Operation>>;
-  readonly components: { schemas: { Problem: object } };
-}
-
 /** A refusal of a write that was sent twice would leave it in doubt, so nothing is sent twice. */
 const settings =
   'leaderElection: { timeout: 150ms, timeoutOffset: 150ms }\nappendEntriesSendInterval: 30ms\nclientRequestTimeout: 15s';
 
 let cluster: TestCluster;
 let api: TestApi;
-let description: Description;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({ servers: 1, clients: 1, settings: `${settings}\nquota: 3MB` });
   api = await TestApi.start(cluster, 1);
-  description = (await api.send('GET /v1/openapi.json')).body as Description;
 });
 
 afterAll(() => api.close().then(() => cluster.stop()));
 
-/** Sends a request, and checks that the OpenAPI description allows its reply. */
-async function send(line: string, body?: unknown, headers: Record<string, string> = {}): Promise<Reply> {
-  const reply = await api.send(line, body, { headers });
-  const [method = '', path = ''] = line.split(/[ ?]/u);
-  const template = path
-    .replace(/^(\/v1\/(?:keys|cas)\/).*/u, '$1{key}')
-    .replace(/members\/.*/u, 'members/{id}');
-  const response = description.paths[template]?.[method.toLowerCase()]?.responses[reply.status];
-  const schema =
-    reply.status === 200
-      ? response?.content['application/json']?.schema
-      : description.components.schemas.Problem;
-  z.fromJSONSchema(schema as z.core.JSONSchema.JSONSchema).parse(reply.body);
-  expect(response?.description).toContain((reply.body as { error?: { code: string } }).error?.code ?? 'Done');
-  return reply;
-}
+const send: TestApi['sendChecked'] = (...request) => api.sendChecked(...request);
 
 const bodyOf = async (...request: Parameters<typeof send>): Promise<unknown> => (await send(...request)).body;
 
 describe('the HTTP API', () => {
-  it('has exactly the routes of its description, and the manual lists them with every error code', () => {
-    const described = Object.entries(description.paths).flatMap(([path, methods]) =>
+  it('has exactly the routes of its description, and the manual lists them with every error code', async () => {
+    const described = Object.entries((await api.description()).paths).flatMap(([path, methods]) =>
       Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
     );
     // A path that ends with a slash is the twin of one with a parameter.
@@ -202,12 +175,23 @@ describe('the HTTP API', () => {
     ['GET /v1/keys?limit=0', undefined, 'a whole number from 1 to 10000'],
     ['GET /v1/keys?prefix=a&prefix=b', undefined, 'twice'],
     ['GET /v1/keys?from=a&after=b', undefined, 'not both'],
-    ['PUT /v1/keys/k', { value: '1' }, 'If-None-Match is not supported', { 'if-none-match': '*' }],
+    [
+      'POST /v1/cas/k',
+      { expected: null, value: '1' },
+      'If-None-Match is not supported',
+      { 'if-none-match': '*' },
+    ],
+    ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-match': '7' }],
+    ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-none-match': '"7", *' }],
+    ['PUT /v1/keys/k', { value: '1' }, 'ETags with their quotes', { 'if-none-match': '"7" "8"' }],
+    ['PUT /v1/keys/k', { value: '1' }, 'may list 64 ETags', { 'if-match': '"7",'.repeat(65) }],
+    ['PUT /v1/keys/k', { value: '1' }, 'If-Unmodified-Since', { 'if-unmodified-since': 'today' }],
+    ['DELETE /v1/keys/k', undefined, 'needs If-Match', { 'if-none-match': '"7"', 'idempotency-key': 'k' }],
     ['PUT /v1/keys/k', { value: '1' }, 'Content-Range', { 'content-range': 'bytes 0-12/20' }],
-    ['DELETE /v1/keys/k', undefined, 'If-Match is not supported', { 'if-match': '"x"' }],
+    ['DELETE /v1/members/1', undefined, 'If-Match is not supported', { 'if-match': '"x"' }],
     ['DELETE /v1/members/1', undefined, 'If-Unmodified-Since', { 'if-unmodified-since': 'today' }],
     ['DELETE /v1/keys/k', { expected: '1' }, 'an unknown name "expected"', { 'content-length': '16' }],
-    ['GET /v1/keys/k', undefined, 'If-Match is not supported', { 'if-match': '"x"' }],
+    ['GET /v1/keys', undefined, 'If-Match is not supported', { 'if-match': '"x"' }],
     ['GET /v1/keys/k', undefined, 'the header Host is malformed', { host: '[::g]' }],
     ['DELETE /v1/members/5', undefined, 'it is not a member'],
     ['DELETE /v1/members/1', undefined, 'takes no Idempotency-Key', { 'idempotency-key': 'k' }],

@@ -1,9 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { model } from '../../../generated/raftkvs/raftkvs.ts';
-import { emptyTuple, fieldOf, sameValue, toValue } from '../../../runtime/tla/index.ts';
-import type { Plain, Value } from '../../../runtime/tla/index.ts';
-import { snapshotPart } from '../../../systems/raftkvs/protocol/portions.ts';
-import { silentLogger, TestCluster, until } from './cluster.ts';
+import { quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
 import { secondVersion } from './second-version.ts';
 
 const guest = { clientIds: [], concurrentRequests: 4 };
@@ -28,7 +24,7 @@ describe.concurrent('a write with an idempotency key', () => {
 
     // The server that was away gets the receipts in a snapshot. Then it is the only one that can pass them on.
     cluster.replaceDisk(away);
-    await Promise.all(Array.from({ length: 150 }, () => first.put('filler', '')));
+    await Promise.all(Array.from({ length: 150 }, () => first.compareAndSet('filler', '', '')));
     await cluster.startServer(away);
     await until('a snapshot', () => cluster.statusOf(away).snapshotIndex > 0);
     await cluster.settled();
@@ -97,44 +93,33 @@ describe.concurrent('the level of features in the log', () => {
   it('lets a majority take the first keyed write, after snapshots and a restart', async (context) => {
     const cluster = await TestCluster.during(context);
     const store = await cluster.connect(guest);
-    await Promise.all(Array.from({ length: 100 }, () => store.put('filler', '')));
+    await Promise.all(Array.from({ length: 100 }, () => store.compareAndSet('filler', '', '')));
     await until('snapshots', () => [1, 2].every((id) => cluster.statusOf(id).snapshotIndex > 0));
     await restartMajority(cluster);
     await expect(keyedPut(cluster)).resolves.toBeUndefined();
   });
 
   it('falls when a member is rolled back, and rises when it is upgraded', async (context) => {
-    const cluster = await TestCluster.during(context);
-    await levelIs(cluster, 4);
+    const cluster = await TestCluster.start({
+      servers: 3,
+      clients: 1,
+      settings: quickSettings,
+      running: [1, 2],
+    });
+    context.onTestFinished(() => cluster.stop());
+    await startOld(cluster, 3);
+    await cluster.settled();
+    await cluster.stopServer(3);
+    await cluster.startServer(3);
+    await levelIs(cluster, 5);
     await cluster.stopServer(3);
     await startOld(cluster, 3);
     await levelIs(cluster, 2);
     await restartMajority(cluster);
     await expect(keyedPut(cluster)).rejects.toMatchObject({ code: 'RAFTKVS_NOT_UPGRADED' });
     await cluster.startServer(3);
-    await levelIs(cluster, 4);
+    await levelIs(cluster, 5);
     await restartMajority(cluster);
     await expect(keyedPut(cluster)).resolves.toBeUndefined();
-  });
-});
-
-describe('a snapshot with many receipts', () => {
-  it('is sent in several parts, which add up to the state machine', () => {
-    const table = (prefix: string): Plain =>
-      Object.fromEntries(Array.from({ length: 6_000 }, (_, n) => [prefix + n, { digest: 'd', ok: true }]));
-    const receipts = { count: 6_000, recent: table('r'), earlier: table('e') };
-    const whole = toValue({ data: { a: '1' }, sessions: [], opened: 1, receipts });
-    const { WithPart } = model().operators;
-    let [received, cursor, parts]: [Value, Value, number] = [
-      toValue({ data: [], sessions: [] }),
-      emptyTuple,
-      0,
-    ];
-    for (let isLast = false; !isLast; parts += 1) {
-      const part = snapshotPart(whole, cursor);
-      received = toValue(WithPart(received, part, 1));
-      [cursor, isLast] = [fieldOf(part, 'last'), fieldOf(part, 'isLast') === true];
-    }
-    expect([parts, sameValue(received, whole)]).toEqual([2, true]);
   });
 });

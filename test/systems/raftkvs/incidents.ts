@@ -111,3 +111,37 @@ export const changeInVain: Incident = async (site) => {
 export const pauseLeader: Incident = async (site) => {
   (await leaderAndOthers(site))[0].fault('pause', { milliseconds: 500 + 1_000 * site.world.random() });
 };
+
+/** The system's time jumps by up to an hour on every node, and later jumps back. */
+export const jumpClocks: Incident = async (site) => {
+  await site.leader();
+  for (const node of [...site.servers.values(), ...site.clients])
+    node.fault('clockJump', { size: pick(site, [-3_600_000, -900, 900, 3_600_000]), milliseconds: 1_500 });
+};
+
+/** A client stands still or is cut off, often for longer than its leases last. */
+export const strandClient: Incident = async (site) => {
+  await site.leader();
+  const [client, milliseconds] = [pick(site, site.clients), 500 + 2_500 * site.world.random()];
+  if (site.world.random() < 0.5) client.fault('pause', { milliseconds });
+  else site.world.partition([client], [...site.servers.values()], { milliseconds });
+};
+
+/** A follower falls behind the log and gets a snapshot. Then it has a chance to serve what that snapshot holds. */
+export const promoteLaggard: Incident = async (site) => {
+  await pick(site, (await leaderAndOthers(site))[1]).crash({ milliseconds: 2_000 });
+  await site.world.sleep(2_500);
+  await handOver(site);
+};
+
+/** The leader answers into the void, so a client repeats requests that have taken effect. */
+export const muteLeader: Incident = async (site) => {
+  const [leader] = await leaderAndOthers(site);
+  const milliseconds = 600 * site.world.random();
+  site.world.partition([leader], [pick(site, site.clients)], {
+    oneWay: true,
+    milliseconds: milliseconds + 50,
+  });
+  await site.world.sleep(milliseconds);
+  await leader.crash({ milliseconds: 500 });
+};

@@ -32,6 +32,10 @@ export class MapStore implements KeyValueStore {
     return Promise.resolve(pairs.sort(([a], [b]) => (a < b ? -1 : 1)).slice(0, limit));
   }
 
+  read(): Promise<never> {
+    return Promise.reject(new Error('the commands need revisions only for bytes that are not text'));
+  }
+
   status(): ReturnType<KeyValueStore['status']> {
     return Promise.resolve({ cluster: 'map', leader: null, members: [] });
   }

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { decodeValue, encodeValue, parseTlaValue } from '../../../runtime/tla/index.ts';
-import type { Value } from '../../../runtime/tla/index.ts';
+import { decodeValue, encodeValue, parseTlaValue, toValue } from '../../../runtime/tla/index.ts';
+import type { Plain, Value } from '../../../runtime/tla/index.ts';
+import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import {
   clientMessageSchema,
   serverMessageSchema,
   suitsServer,
 } from '../../../systems/raftkvs/protocol/messages.ts';
+import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { requestLimitBytes } from '../../../systems/raftkvs/protocol/requests.ts';
 
 const [toServer, toClient] = [serverMessageSchema(2), clientMessageSchema()];
@@ -105,6 +107,75 @@ describe('a message to a server', () => {
     expect(isForServer(received(appendEntries.replace('"v"', `"${'x'.repeat(requestLimitBytes)}"`)))).toBe(
       false,
     );
+  });
+});
+
+describe('a request with revisions', () => {
+  const commandOf = (fields: object) => ({ session: 5, idx: 1, key: '', value: '', ...fields });
+  const isTaken = (fields: object): boolean =>
+    isForServer(toValue({ mtype: 'ccq', mcmd: commandOf(fields), msource: 13, mdest: 1 } as Plain));
+  const batch = (...ops: readonly object[]) => ({ type: 'batch', ops });
+  const watch = (key: string, ...end: string[]) => ({ type: 'watch', key, end, start: 1 });
+  const times = (count: number, operation: object): object[] =>
+    Array.from({ length: count }, () => operation);
+  const grant = { op: 'grant', id: '00000000000000ab', ttl: 9e9, at: 0 };
+  const largest = plainPut('', 'x'.repeat(requestLimitBytes));
+  const binary = storedForm(Buffer.alloc(requestLimitBytes, 0xff));
+  const transaction = (...success: readonly object[]) => ({ op: 'txn', compare: [], success, failure: [] });
+
+  it.each([
+    [
+      '1,024 operations',
+      batch(...times(1_024, plainPut('k', 'v'))),
+      batch(...times(1_025, plainPut('k', 'v'))),
+    ],
+    [
+      '1,024 reads',
+      { ...batch(...times(1_024, { op: 'leases' })), type: 'query' },
+      { ...batch(...times(1_025, { op: 'leases' })), type: 'query' },
+    ],
+    [
+      'only reads in a query',
+      { ...batch(transaction(wholeRange({ key: '', end: [] }))), type: 'query' },
+      { ...batch(transaction(plainPut('k', ''))), type: 'query' },
+    ],
+    ['4 MB in all', batch(largest, largest), batch(largest, largest, largest)],
+    ['the largest pair', batch(largest), batch({ ...largest, key: 'k' })],
+    ['the largest pair of bytes', batch(plainPut('', binary)), batch(plainPut('k', binary))],
+    [
+      'stored forms in a batch',
+      batch(plainPut(storedForm(Buffer.of(0xff)), '')),
+      batch(plainPut('\ud800', '')),
+    ],
+    [
+      'stored forms in a delete',
+      { type: 'delete', key: storedForm(Buffer.of(0xff)) },
+      { type: 'delete', key: '\ud800' },
+    ],
+    ['stored forms in a watch', watch('a', 'b'), watch('a', '\ud800')],
+    ['the range of the longest key', watch(binary, `${binary}\0`), watch(binary, `${binary}\0\0`)],
+    ['no pair beside the operations', batch(grant), { ...batch(grant), value: 'v' }],
+    ["etcd's longest time to live", batch(grant), batch({ ...grant, ttl: 9e9 + 1 })],
+    ['lease ids', batch(plainPut('k', '', grant.id)), batch(plainPut('k', '', 'x'.repeat(16)))],
+    [
+      'one write of each key',
+      batch(transaction(plainPut('k', ''))),
+      batch(transaction(...times(2, plainPut('k', '')))),
+    ],
+  ])('may have %s, and no more', (_what, allowed, refused) => {
+    expect([isTaken(allowed), isTaken(refused)]).toEqual([true, false]);
+  });
+
+  it('is refused in an entry only if its deadline would overflow', () => {
+    const isAppended = (fields: object): boolean => {
+      const mentries = [{ term: 1, client: 13, cmd: commandOf(fields) }];
+      const position = { mprevLogIndex: 0, mprevLogTerm: 0, mcommitIndex: 0 };
+      return isForServer(
+        toValue({ mtype: 'apq', mterm: 1, msource: 2, mdest: 1, ...position, mentries } as Plain),
+      );
+    };
+    const commands = [batch(grant), watch(binary), batch({ ...grant, ttl: 2 ** 50 })];
+    expect(commands.map(isAppended)).toEqual([true, true, false]);
   });
 });
 

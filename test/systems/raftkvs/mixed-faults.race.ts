@@ -1,87 +1,21 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { parse, stringify } from 'yaml';
 import { connect } from '../../../systems/raftkvs/client/connect.ts';
 import type { RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
 import type { ServerAddresses } from '../../../systems/raftkvs/config/config.ts';
 import { LocalCluster } from '../../../systems/raftkvs/local-cluster.ts';
-import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
 import { seededRandom } from '../../seeded-random.ts';
 import type { Random } from '../../seeded-random.ts';
-import { Cable } from './cables.ts';
 import { keyValueModel, newHistory, randomRequests } from './random-requests.ts';
 import { programArguments } from './run-program.ts';
+import { patience, WiredCluster } from './wired-cluster.ts';
 
 // Five server processes suffer every kind of fault once, in an order that the seed gives, while four clients work.
 
 const seeds = process.env['SEED'] === undefined ? [1, 2, 3, 4, 5] : [Number(process.env['SEED'])];
 const ids = [1, 2, 3, 4, 5];
-const patience = 60_000;
-
-/** A cluster whose servers reach each other only through cables. */
-class WiredCluster {
-  readonly cluster: LocalCluster;
-  private readonly cables: { readonly from: number; readonly to: number; readonly cable: Cable }[] = [];
-
-  constructor(cluster: LocalCluster) {
-    this.cluster = cluster;
-  }
-
-  /** Restarts each server with a configuration of its own, which has the addresses of its cables. */
-  async wire(): Promise<void> {
-    // While the servers run, no cable can take one of their ports.
-    await this.whole('the first start');
-    for (const from of ids) {
-      const servers: Record<number, ServerAddresses> = {};
-      for (const [to, addresses] of this.cluster.config.servers) {
-        const cable = await Cable.to(addresses.mailboxAddr);
-        this.cables.push({ from, to, cable });
-        servers[to] = from === to ? addresses : { ...addresses, mailboxAddr: cable.address };
-      }
-      const common = parse(readFileSync(this.cluster.configPath, 'utf8')) as object;
-      writeFileSync(this.configOf(from), stringify({ ...common, servers }));
-    }
-    await this.kill(ids);
-    this.heal();
-  }
-
-  unplug(isCut: (from: number, to: number) => boolean): void {
-    for (const { from, to, cable } of this.cables) cable.plug(!isCut(from, to));
-  }
-
-  async kill(victims: readonly number[]): Promise<void> {
-    await Promise.all(victims.map((id) => this.cluster.stopServer(id, 'SIGKILL')));
-  }
-
-  heal(): void {
-    this.unplug(() => false);
-    for (const id of ids) {
-      if (this.cluster.running.includes(id)) process.kill(this.cluster.pid(id), 'SIGCONT');
-      else this.cluster.startServer(id, this.configOf(id));
-    }
-  }
-
-  /** Waits until all five servers vote and pass the test. */
-  whole(what: string, test: (status: ServerStatus) => boolean = () => true): Promise<true> {
-    return this.cluster.waitFor(what, patience, async () => {
-      const statuses = await this.cluster.statuses();
-      const voting = statuses.filter(({ isLearner, voters }) => !isLearner && voters.length === ids.length);
-      return voting.filter(test).length === ids.length ? true : undefined;
-    });
-  }
-
-  async stop(): Promise<void> {
-    await this.kill(this.cluster.running);
-    await this.cluster.stop();
-    for (const { cable } of this.cables) cable.close();
-  }
-
-  private configOf(id: number): string {
-    return join(this.cluster.directory, `config-${id}.yaml`);
-  }
-}
 
 type Fault = (leader: number, follower: number) => unknown;
 

@@ -1,8 +1,29 @@
 import { describe, expect, it, vi } from 'vitest';
 import { packageManifest } from '../../../cli/own-package.ts';
+import { statusTable } from '../../../systems/raftkvs/client/status-table.ts';
+import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
 import { TestCluster, until, watchedLogger } from './cluster.ts';
 
 describe('a running cluster', () => {
+  it('reports its revision, leases, operations and held watches, and times no watch', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    const { store, operations } = await cluster.open();
+    const metrics = async (): Promise<string[]> => (await (await cluster.leader()).metrics()).split('\n');
+    await operations.execute({ op: 'grant', id: '00000000000000ab', ttl: 600, at: 0 });
+    const watch = operations.changes({ key: 'a', end: [] }, 2, new AbortController().signal);
+    await until('the watch', async () => (await metrics()).includes('raftkvs_held_watches 1'));
+    await Promise.all([watch, ...['a', 'b', 'c'].map((key) => operations.execute(plainPut(key, '')))]);
+    const lines = await metrics();
+    const expected = [
+      'raftkvs_revision 4',
+      'raftkvs_leases 1',
+      'raftkvs_operations_total{operation="put"} 3',
+    ];
+    expect(lines).toEqual(expect.arrayContaining(expected));
+    expect(lines.filter((line) => line.includes('"watch"'))).toEqual([]);
+    expect(statusTable(await store.status())).toContain('led by server 1, at revision 4\n');
+  });
+
   it('reports its requests, a dead follower with its lag, and the loss of its majority', async (context) => {
     const cluster = await TestCluster.start({ servers: 3, clients: 1, running: [] });
     context.onTestFinished(() => cluster.stop());

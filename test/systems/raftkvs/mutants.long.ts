@@ -10,13 +10,13 @@ import { simulateTurmoil } from './turmoil-spec.ts';
 import { turmoils } from './turmoil.ts';
 
 /** A scenario observes these properties itself. Only the others need validation, which takes most of the time. */
-const observed = ['Progress', 'Linearizability'];
+const observed = ['Progress', 'Linearizability', 'NoEarlyExpiry', 'ExactWatches', 'OneHolder'];
 
 function violatedIn(failure: unknown): string {
   if (!(failure instanceof SimulationFailure)) throw failure;
   if (failure.code === 'NO_PROGRESS') return 'Progress';
   if (failure.message.includes('not linearizable')) return 'Linearizability';
-  return /violates the invariant (\w+)/u.exec(failure.message)?.[1] ?? failure.message;
+  return /(?:violates the invariant|The run breaks) (\w+)/u.exec(failure.message)?.[1] ?? failure.message;
 }
 
 describe('the simulation catches a mutant that no model catches', () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { model } from '../../../generated/raftkvs/raftkvs.ts';
 import * as rt from '../../../runtime/index.ts';
 import { Harness } from '../../../runtime/testing/index.ts';
 import * as first from '../../../systems/raftkvs/index.ts';
@@ -46,6 +47,21 @@ it('operators run without an archetype, and need only the constants that they re
     true,
   ]);
   expect(() => raftkvs.clientSet(iface)).toThrow('no value for constant NumClients');
+});
+
+it('a program needs neither Rank and KeyAt, nor levels in its versions', () => {
+  const given = { ExploreFail: false, MaxApply: 1 };
+  const resources = raftkvs.AServerExpireLeases.requiredRefParams.map(
+    (name) => [name.split('.')[1] as string, rt.newImmutableResource(0)] as const,
+  );
+  const params = { srvId: 1, ...Object.fromEntries(resources) } as never;
+  const { constantOperators } = raftkvs.newAServerExpireLeases({ self: 1, constants: given, params });
+  const rank = constantOperators[raftkvs.mpcalModule.constantOperatorNames.indexOf('Rank')];
+  expect(rank?.(rt.makeSet(['a', 'c']), 'b')).toBe(1);
+  for (const { module } of [raftkvs.AServer, raftkvs.AServerAdvanceCommitIndex, raftkvs.AServerJoin])
+    expect(module).toBe(raftkvs.mpcalModule);
+  const versions = { old: new Set<number>(), new: new Set([1, 2]), current: new Set([1]) };
+  expect([1, 2].map((id) => model().operators.AnnouncedLevel(rt.toValue(versions), id, 2))).toEqual([4, 2]);
 });
 
 it('the deprecated names keep the meaning of the first version', () => {

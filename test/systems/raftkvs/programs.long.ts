@@ -200,6 +200,7 @@ describe.concurrent('the demonstration', () => {
     expect(stdout).toMatch(/after \d+ ms, server \d leads in term \d+/u);
     expect(stdout).toMatch(/recovered from its disk: term \d+, \d+ log entries/u);
     expect(stdout).toMatch(/caught up with server \d: \d+ log entries, \d+ committed/u);
+    expect(stdout).toMatch(/after \d+ ms, this process holds the lock.*\n.*old.*refused\n.*new.*stored/u);
     expect(stdout).not.toMatch(/^(?=.{81}).*\S \S/mu);
     const place = /configuration and data:\s+(\S+)/u.exec(stdout)?.[1] ?? '';
     expect(place).not.toBe('');

@@ -1,4 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { newLocalSharedVariable, toValue } from '../../../runtime/index.ts';
+import type { Plain } from '../../../runtime/index.ts';
+import { Harness } from '../../../runtime/testing/index.ts';
+import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import type { Operation } from '../../../systems/raftkvs/protocol/operations.ts';
+import { Quota } from '../../../systems/raftkvs/server/quota.ts';
 import { parseSize } from '../../../systems/shared/size.ts';
 import { quickSettings, TestCluster, watchedLogger } from './cluster.ts';
 
@@ -13,7 +19,10 @@ describe.concurrent('a store with a quota', () => {
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     const store = await cluster.connect({ clientIds: [] });
     const keys = Array.from({ length: 50 }, (_, index) => `k${100 + index}`);
-    const results = await Promise.allSettled(keys.map((key) => store.put(key, value)));
+    // Keyed writes are not packed.
+    const results = await Promise.allSettled(
+      keys.map((key) => store.put(key, value, { idempotencyKey: key })),
+    );
     const stored = keys.filter((_, index) => results[index]?.status === 'fulfilled');
     expect((await store.list()).map(([key]) => key)).toEqual(stored);
     expect(cluster.statusOf(1)).toMatchObject({ keys: 10, usedBytes: 10_240, quotaBytes: 10_240 });
@@ -40,6 +49,46 @@ describe.concurrent('a store with a quota', () => {
     expect(cluster.statusOf(1).usedBytes).toBe(250 + 5 + 2);
   });
 
+  it('counts transactions and leases, and still renews, revokes and deletes when it is full', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1, settings });
+    const { operations } = await cluster.open();
+    const id = '00000000000000ab';
+    const transaction = (key: string): Operation => ({
+      op: 'txn',
+      compare: [],
+      success: [plainPut(key, value, id)],
+      failure: [],
+    });
+    await operations.execute({ op: 'grant', id, ttl: 600, at: 0 });
+    const keys = Array.from({ length: 12 }, (_, index) => `k${100 + index}`);
+    for (const key of keys.slice(0, 10)) await operations.execute(transaction(key));
+    expect(cluster.statusOf(1).usedBytes).toBe(500 + 10 * (1_024 + 50));
+    const outcomes = await Promise.allSettled(
+      [
+        transaction('k110'),
+        { op: 'renew', id, at: 0 } as const,
+        { op: 'grant', id: '00000000000000cd', ttl: 600, at: 0 } as const,
+        plainPut('k111', ''),
+        plainPut('k100', value.toUpperCase(), id),
+      ].map((operation) => operations.execute(operation)),
+    );
+    const refused = { reason: full };
+    expect(outcomes).toMatchObject([
+      refused,
+      { value: { kind: 'lease' } },
+      refused,
+      refused,
+      { value: { kind: 'done' } },
+    ]);
+    expect(await operations.execute({ op: 'delete', key: 'k100', end: [], withPairs: false })).toMatchObject({
+      count: 1,
+    });
+    await operations.execute(transaction('k100'));
+    await operations.execute({ op: 'revoke', id });
+    expect(cluster.statusOf(1).usedBytes).toBe(0);
+    expect(await operations.execute(plainPut('k111', ''))).toMatchObject({ kind: 'done' });
+  });
+
   it('opens data that exceed the quota, and says that it is full', async (context) => {
     const cluster = await TestCluster.during(context, { servers: 1, settings });
     await (await cluster.connect()).put('k100', value);
@@ -51,6 +100,25 @@ describe.concurrent('a store with a quota', () => {
     expect(await store.get('k100')).toBe(value);
     expect(await warning('full')).toContain('1 KB of 512 B');
   });
+});
+
+it('the quota counts the operations that await their commit', () => {
+  const isFullAfter = (...ops: readonly object[]): unknown => {
+    const cmd = { type: 'batch', key: '', value: '', ops };
+    const variables = {
+      log: newLocalSharedVariable(toValue({ index: 0, entries: [{ cmd }] } as Plain)),
+      sm: newLocalSharedVariable(toValue({ data: { k100: value } })),
+      commitIndex: newLocalSharedVariable(0),
+    };
+    return new Quota(2_048, variables).read(new Harness().attempt());
+  };
+  const [put, remove] = [plainPut('k101', value), { op: 'delete', key: 'k100', end: [] }];
+  const either = (operation: object): object => ({ op: 'txn', success: [], failure: [operation] });
+  const grant = { op: 'grant' };
+  const filling = [[put], [either(either(put))], [either(remove), put], [grant, grant, grant]];
+  const fitting = [[plainPut('k100', value)], [remove, put], [grant, grant], [{ ...put, keepsValue: true }]];
+  expect(filling.map((ops) => isFullAfter(...ops))).toEqual([true, true, true, true]);
+  expect(fitting.map((ops) => isFullAfter(...ops))).toEqual([false, false, false, false]);
 });
 
 it('a size needs a positive amount and a unit', () => {

@@ -33,8 +33,8 @@ function securityWith(sections: object): ServerSecurity {
 }
 
 describe('the roles of raftkvs', () => {
-  const read = ['get', 'list', 'status'];
-  const write = [...read, 'put', 'delete', 'cas'];
+  const read = ['get', 'list', 'status', 'query', 'watch'];
+  const write = [...read, 'put', 'delete', 'cas', 'batch'];
   const admin = [...write, 'backup', 'server'];
 
   it.each([

@@ -1,11 +1,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { builtProgram } from '../../../bench/built-program.ts';
 import { programCommand } from '../../../systems/raftkvs/local-cluster.ts';
 
 /** Returns the Node arguments that run a program: from the build if it is current, otherwise from the sources. */
 export function programArguments(program: 'server' | 'client' | 'demo'): readonly string[] {
   return builtProgram(program) ?? programCommand(program);
+}
+
+/** The most memory that a process has had, or 0 where the system does not tell. */
+export function peakMegabytes(pid: number): number {
+  if (process.platform !== 'linux') return 0;
+  return Number(/VmHWM:\s*(\d+)/u.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
 export interface ProgramResult {

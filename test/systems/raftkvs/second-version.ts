@@ -9,14 +9,13 @@ import type * as Raftkvs from '../../../systems/raftkvs/index.ts';
 //   npx esbuild systems/raftkvs/index.ts --bundle --minify --format=esm --platform=node --packages=external \
 //     --alias:mpcal-ts/runtime=./runtime/index.ts | gzip -9n > second-version.js.gz
 
-function load(): typeof Raftkvs {
+// third-version.js.gz is from commit b9a74da6, with --alias:mpcal-ts/runtime/generated=./runtime/generated.ts besides.
+
+function load(archive: string): typeof Raftkvs {
   // The module must be inside the project to find its dependencies.
   const folder = mkdtempSync(fileURLToPath(new URL('../../specs/.compiled-', import.meta.url)));
   try {
-    writeFileSync(
-      `${folder}/index.mjs`,
-      gunzipSync(readFileSync(new URL('./second-version.js.gz', import.meta.url))),
-    );
+    writeFileSync(`${folder}/index.mjs`, gunzipSync(readFileSync(new URL(archive, import.meta.url))));
     return createRequire(import.meta.url)(`${folder}/index.mjs`) as typeof Raftkvs;
   } finally {
     rmSync(folder, { recursive: true });
@@ -24,4 +23,7 @@ function load(): typeof Raftkvs {
 }
 
 /** `mpcal-ts/raftkvs` as it was released with snapshots and membership, including its runtime. */
-export const secondVersion = load();
+export const secondVersion = load('./second-version.js.gz');
+
+/** Loads the last release without revisions. */
+export const loadThirdVersion = (): typeof Raftkvs => load('./third-version.js.gz');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import * as rt from '../../../runtime/index.ts';
 import type { ConnectOptions, RaftkvsClient } from '../../../systems/raftkvs/client/connect.ts';
+import type { RaftkvsStore } from '../../../systems/raftkvs/client/store.ts';
 import { parseConfig } from '../../../systems/raftkvs/config/config.ts';
 import { linkOptions } from '../../../systems/raftkvs/protocol/links.ts';
 import { lowestGuest } from '../../../systems/raftkvs/protocol/node-ids.ts';
@@ -26,7 +27,7 @@ const addressOfServer = (): string => cluster.config.servers.get(1)?.mailboxAddr
 const logged = (text: string): Promise<void> =>
   until(`the log entry ${text}`, () => log.text().includes(text));
 
-async function connected(options: ConnectOptions, config = cluster.config): Promise<RaftkvsClient> {
+async function connected(options: ConnectOptions, config = cluster.config): Promise<RaftkvsStore> {
   const client = await cluster.connect(options, config);
   onTestFinished(() => client.close());
   return client;
@@ -192,6 +193,12 @@ describe('a role', () => {
     },
   );
 
+  it.each(Object.entries(callers))('%s may watch', async (_, [options]) => {
+    const watch = await (await connected(options())).watch('watched');
+    await operator.put('watched', 'x');
+    expect((await watch.next()).value?.events).toMatchObject([{ pair: { value: 'x' } }]);
+  });
+
   it('admin is needed for a backup, and reaches the membership', async () => {
     const [writer, path] = [await connected({ token: tokens.writer }), join(folder, 'backup')];
     await expect(writer.backup(path)).rejects.toThrow('backup needs the role admin');
@@ -223,7 +230,9 @@ describe('a role', () => {
     const lowered = { importer: { ...access.tokens.importer, role: 'read' } };
     change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: lowered } }));
     await expect(client.put('own', 'z')).rejects.toThrow('put needs the role write');
+    const watching = (await client.watch('own')).next().catch((error: unknown) => error);
     change(JSON.stringify({ ...oneServer, tls, access: { ...access, tokens: {} } }));
+    expect(await watching).toMatchObject({ code: 'RAFTKVS_UNAUTHENTICATED' });
     await expect(client.get('own')).rejects.toThrow('has been revoked');
     change(JSON.stringify({ ...oneServer, tls, access }));
     expect(await vi.waitFor(() => client.get('own'), { timeout: 20_000 })).toBe('y');

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { pino } from 'pino';
 import { simulate, SimulationError } from 'mpcal-ts/testing';
 import type { SimulatedNode, World } from 'mpcal-ts/testing';
-import { connect, parseConfig, RaftkvsError, startServer } from '../../../systems/raftkvs/index.ts';
+import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
+import type { Connection } from '../../../systems/raftkvs/client/connect.ts';
+import { parseConfig, RaftkvsError, startServer } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient, RaftkvsConfig, RunningServer } from '../../../systems/raftkvs/index.ts';
 import type { Interpose } from '../../../systems/raftkvs/protocol/interpose.ts';
 import type { ServerStatus } from '../../../systems/raftkvs/server/status.ts';
@@ -74,16 +76,23 @@ export class Site {
     return leaders().reduce((best, one) => (one.term > best.term ? one : best));
   }
 
-  /** Without an id, the client is a guest. */
-  startClient(name: string, id?: number, requestTimeoutMilliseconds?: number): SimulatedNode<RaftkvsClient> {
-    const client = this.world.start(name, () =>
-      connect(this.config, {
+  /** Without an id, the client is a guest. `onOpen` runs in each of its lives. */
+  startClient(
+    name: string,
+    id?: number,
+    requestTimeoutMilliseconds?: number,
+    onOpen?: (connection: Connection) => void,
+  ): SimulatedNode<RaftkvsClient> {
+    const client = this.world.start(name, async () => {
+      const connection = await openConnection(this.config, {
         clientIds: id === undefined ? [] : [id],
         requestTimeoutMilliseconds,
         tls: { cert: 'missing.pem', key: 'missing.key' },
         ...this.options.hooks,
-      }),
-    );
+      });
+      onOpen?.(connection);
+      return connection.store;
+    });
     this.clients.push(client);
     return client;
   }

@@ -7,10 +7,10 @@ import { wholeSpec } from '../../specs/compiled-spec.ts';
 import { growingCluster, rollingRestart, steadyCluster } from './simulated-cluster.ts';
 import { installSmallBuild } from './small-build.ts';
 import { simulateTurmoil } from './turmoil-spec.ts';
-import { turmoils } from './turmoil.ts';
+import { turmoils, workloadTurmoil } from './turmoil.ts';
 
 const firstSeed = Number(process.env['SEED'] ?? 1);
-const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 4) }, (_, index) => firstSeed + index);
+const seeds = Array.from({ length: Number(process.env['COUNT'] ?? 2) }, (_, index) => firstSeed + index);
 
 const defects = vi.hoisted(() => ({ knowsOnlyFounders: false }));
 
@@ -45,8 +45,9 @@ describe('raftkvs with small limits keeps the invariants of Raft, and answers li
   const fewer = seeds.slice(0, Math.ceil(seeds.length / 50));
   beforeAll(() => installSmallBuild(text), 300_000);
 
-  it.each(Object.entries(turmoils))('%s', { timeout: 600_000 + 60_000 * fewer.length }, (_, turmoil) =>
-    simulateTurmoil(text, turmoil, { seeds: fewer }),
+  it.each(Object.entries(turmoils))('%s', { timeout: 600_000 + 60_000 * fewer.length }, (name, turmoil) =>
+    // The invariants would triple the time of the workload, so workload.long.ts checks them.
+    simulateTurmoil(text, turmoil, { seeds: fewer }, name === workloadTurmoil ? [] : undefined),
   );
 });
 

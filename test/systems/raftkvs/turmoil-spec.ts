@@ -23,7 +23,7 @@ function invariantsOf({ incidents, upgradeMilliseconds = 0 }: Turmoil): readonly
 }
 
 const serverSets = ['', 'RequestVote', 'AppendEntries', 'AdvanceCommitIndex', 'BecomeLeader']
-  .concat('Reconfigure', 'TakeSnapshot', 'Join')
+  .concat('Reconfigure', 'TakeSnapshot', 'Join', 'ExpireLeases')
   .map((name) => `Server${name}Set`);
 
 export const turmoilOptions = {
@@ -57,14 +57,15 @@ export function assumptionsOf({ spares = 0, hasGuests = false, incidents }: Turm
   };
 }
 
-/** Validates each run against `text`, with Raft's invariants. The small build of that text must be installed. */
+/** Validates each run against `text`, by default with Raft's invariants. The small build of that text must be installed. */
 export async function simulateTurmoil(
   text: string,
   turmoil: Turmoil,
   options: Partial<SimulationOptions>,
-): Promise<void> {
+  invariants = invariantsOf(turmoil),
+): ReturnType<typeof simulate> {
   const { ids, ...assumptions } = assumptionsOf(turmoil);
-  const { source, config, constants = [] } = specOf(text, turmoil, invariantsOf(turmoil));
+  const { source, config, constants = [] } = specOf(text, turmoil, invariants);
   const folder = mkdtempSync(join(tmpdir(), 'mpcal-ts-turmoil-'));
   const file = (name: string, content: string): string => {
     writeFileSync(join(folder, name), content);
@@ -76,7 +77,7 @@ export async function simulateTurmoil(
       config: file('recorded.cfg', config?.text ?? ''),
       assumptions: file('recorded.json', JSON.stringify(assumptions)),
     };
-    await simulate({ ...turmoilOptions, ...validation, constants, ids, ...options }, (world) =>
+    return await simulate({ ...turmoilOptions, ...validation, constants, ids, ...options }, (world) =>
       runTurmoil(world, turmoil),
     );
   } finally {

@@ -8,15 +8,20 @@ import {
   deafenLeader,
   handOver,
   isolateLeader,
+  jumpClocks,
   loseData,
+  muteLeader,
   pauseLeader,
   pick,
+  promoteLaggard,
   restartClient,
   splitVotes,
+  strandClient,
 } from './incidents.ts';
 import type { Incident } from './incidents.ts';
 import { receiptsModel } from './random-requests.ts';
 import type { Request } from './random-requests.ts';
+import { useRevisions } from './simulated-workload.ts';
 import { Site } from './simulated-site.ts';
 import { receiptsPerGeneration } from './small-build.ts';
 import { upgradeAt } from './simulated-upgrade.ts';
@@ -34,7 +39,11 @@ export interface Turmoil {
   readonly hasFailures?: boolean;
   /** Until this time, the servers speak the first version of the protocol. */
   readonly upgradeMilliseconds?: number;
+  /** The clients use transactions, leases, watches and locks. */
+  readonly usesRevisions?: boolean;
 }
+
+export const workloadTurmoil = 'transactions, leases, watches and locks';
 
 export const turmoils = {
   'one server that crashes': { founders: 1, incidents: [crash, restartClient] },
@@ -56,28 +65,35 @@ export const turmoils = {
     spares: 2,
     incidents: [changeServer, loseData, crash],
   },
+  [workloadTurmoil]: {
+    founders: 3,
+    usesRevisions: true,
+    hasGuests: true,
+    count: 3,
+    incidents: [
+      ...[crash, isolateLeader, pauseLeader, muteLeader, promoteLaggard],
+      ...[jumpClocks, restartClient, strandClient],
+    ],
+  },
 } as const satisfies Record<string, Turmoil>;
 
 export type TurmoilName = keyof typeof turmoils;
 
+const clientIds = [1, 2, 3];
+
 export const idsFrom = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
-/**
- * Two clients write and one reads, while incidents overlap. Afterwards every client must get its answer, every member
- * must catch up, and the answers must be linearizable. It needs the limits of small-build.ts.
- */
+/** Clients work while incidents overlap. Afterwards every member must catch up. It needs the limits of small-build.ts. */
 export async function runTurmoil(world: World, turmoil: Turmoil): Promise<void> {
   const {
     founders,
     spares = 0,
     incidents,
     count = 6,
-    hasGuests = false,
     hasFailures = false,
     upgradeMilliseconds = 0,
   } = turmoil;
-  const clientIds = [1, 2, 3];
   const site = new Site(world, idsFrom(1, founders), {
     ...(upgradeMilliseconds > 0 && upgradeAt(upgradeMilliseconds, idsFrom(1, founders))),
     spares: idsFrom(founders + 1, spares),
@@ -87,6 +103,26 @@ export async function runTurmoil(world: World, turmoil: Turmoil): Promise<void> 
       ...(hasFailures && { quota: '200B' }),
     },
   });
+  const disturb = async (): Promise<void> => {
+    await site.leader();
+    let milliseconds = 0;
+    await Promise.all(
+      idsFrom(1, count).map(async () => {
+        await world.sleep((milliseconds += 2_000 * world.random() ** 2));
+        await pick(site, incidents)(site);
+      }),
+    );
+    await world.sleep(1_000);
+    world.heal();
+  };
+  await (turmoil.usesRevisions === true ? useRevisions(site, disturb) : useKeys(site, turmoil, disturb));
+  await site.allCaughtUp();
+}
+
+/** Two clients write and one reads. Afterwards every client must get its answer, and the answers must be linearizable. */
+async function useKeys(site: Site, turmoil: Turmoil, disturb: () => Promise<void>): Promise<void> {
+  const { world } = site;
+  const { hasGuests = false, hasFailures = false, upgradeMilliseconds = 0 } = turmoil;
   let isOver = false;
   const keyed: Request[] = [];
   const nextRequest = (isReader: boolean): Request => {
@@ -103,21 +139,7 @@ export async function runTurmoil(world: World, turmoil: Turmoil): Promise<void> 
     const timeoutMilliseconds = hasFailures && id === 2 ? 700 : undefined;
     return use(site.startClient(`client${id}`, hasGuests ? undefined : id, timeoutMilliseconds), id === 3);
   });
-  const disturb = async (): Promise<void> => {
-    await site.leader();
-    let milliseconds = 0;
-    await Promise.all(
-      idsFrom(1, count).map(async () => {
-        await world.sleep((milliseconds += 2_000 * world.random() ** 2));
-        await pick(site, incidents)(site);
-      }),
-    );
-    await world.sleep(1_000);
-    world.heal();
-    isOver = true;
-  };
-  await Promise.all([disturb(), ...users]);
-  await site.allCaughtUp();
+  await Promise.all([disturb().then(() => (isOver = true)), ...users]);
   site.history.assertLinearizable(receiptsModel(receiptsPerGeneration));
 }
 

@@ -5,10 +5,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
 import type { TestContext } from 'vitest';
+import { openConnection } from '../../../systems/raftkvs/client/connect.ts';
 import { restoreBackup } from '../../../systems/raftkvs/index.ts';
 import type { RaftkvsClient } from '../../../systems/raftkvs/index.ts';
+import { wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
 import { unpack } from '../../archive.ts';
-import { freeAddresses, quickSettings, silentLogger, TestCluster, until } from './cluster.ts';
+import { freeAddresses, silentLogger, TestCluster, until } from './cluster.ts';
 import { startFirstVersion } from './first-version.ts';
 import { secondVersion } from './second-version.ts';
 
@@ -30,6 +32,30 @@ async function withStoredData(context: TestContext, format = 1): Promise<TestClu
   return cluster;
 }
 
+/** Starts the revisions. All pairs get the first one, and the next write gets the second on every server. */
+async function expectRevisions(cluster: TestCluster, config = cluster.config): Promise<void> {
+  const servers = [...cluster.servers.values()];
+  await until('level 5', () => servers.every((server) => server.status().featureLevel === 5));
+  const { store, operations } = await openConnection(config, { clientIds: [] });
+  try {
+    const pairs = (await store.list()).map(([key, value]) => ({
+      key,
+      value,
+      created: 1,
+      modified: 1,
+      version: 1,
+    }));
+    expect(await operations.execute(wholeRange({ key: '', end: [''] }))).toMatchObject({
+      revision: 1,
+      pairs,
+    });
+    await store.put('revised', '');
+    await until('revision 2', () => servers.every((server) => server.status().revision === 2));
+  } finally {
+    await store.close();
+  }
+}
+
 describe.concurrent('an upgrade from the first version', () => {
   it('preserves all data through a snapshot and a restart', async (context) => {
     const cluster = await withStoredData(context);
@@ -41,6 +67,8 @@ describe.concurrent('an upgrade from the first version', () => {
     for (const id of [1, 2, 3]) await cluster.stopServer(id);
     for (const id of [2, 3]) await cluster.startServer(id);
     expect(new Map(await store.list())).toEqual(stored);
+    await cluster.startServer(1);
+    await expectRevisions(cluster);
   });
 
   it('proceeds one server at a time while clients write', async (context) => {
@@ -83,6 +111,7 @@ describe.concurrent('an upgrade from the second version', () => {
       await cluster.settled();
       for (const id of [1, 2, 3])
         expect(cluster.statusOf(id)).toMatchObject({ cluster: name, servers, voters, keys: 165 });
+      await expectRevisions(cluster);
     },
   );
 
@@ -120,7 +149,9 @@ describe.concurrent('an upgrade from the second version', () => {
   });
 
   it('does not let an old client take a refused write for stored', async (context) => {
-    const cluster = await TestCluster.during(context, { settings: `${quickSettings}\nquota: 1KB` });
+    // A write that is sent again may be refused because of its own first copy.
+    const settings = 'clientRequestTimeout: 10s\nquota: 1KB';
+    const cluster = await TestCluster.during(context, { servers: 1, settings });
     const store = await secondVersion.connect(cluster.config, { clientIds: [] });
     context.onTestFinished(() => store.close());
     await store.put('large', 'x'.repeat(2_000));
@@ -197,6 +228,7 @@ describe('an upgrade from the third version', () => {
       await until('the voters', () => servers.every((id) => cluster.statusOf(id).voters.length === 3));
       for (const id of servers)
         expect(cluster.statusOf(id)).toMatchObject({ cluster: name, servers, keys: pairs.length + 1 });
+      await expectRevisions(cluster, config);
     },
   );
 

@@ -1,0 +1,155 @@
+/** `raftkvs-client lock`. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseDuration, showDuration } from '../../shared/duration.ts';
+import { durationFlag, FlagError } from '../../shared/flags.ts';
+import type { FlagValues } from '../../shared/flags.ts';
+import { exitCodes } from '../../shared/program.ts';
+import { codeOf, messageOf, showValue } from '../../shared/text.ts';
+import { defaultLockTtlSeconds } from './locks.ts';
+import type { Lock } from './locks.ts';
+import { errorData, pairLine } from './outcome.ts';
+import type { RaftkvsStore } from './store.ts';
+import { complain, exitCodeOf, Supervised } from './supervised.ts';
+import { onAbort } from './waiting.ts';
+
+export interface LockCommand {
+  readonly name: string;
+  /** The program and its arguments. It is empty if the lock is only to be held. */
+  readonly command: readonly string[];
+  readonly ttlSeconds: number;
+  readonly waitMilliseconds: number | undefined;
+  readonly isJson: boolean;
+}
+
+const ownCodes = { taken: 4, lost: 7 } as const;
+const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
+
+/** The lock's signal aborts a tenth of the time to live before the lease can end. */
+const [graceShare, longestGraceMilliseconds] = [1 / 10, 5_000];
+
+/** The release of a lost lock is a courtesy, and the cluster may be out of reach. */
+const courtesyMilliseconds = 1_000;
+
+/** Throws FlagError. */
+export function readLock([name = '', ...command]: readonly string[], values: FlagValues): LockCommand {
+  // In `lock $name -- make all`, an empty variable must not turn the program into the name.
+  const lacksName = values.words.length === 1 && command.length > 0;
+  if (name === '' || lacksName || command[0] === '')
+    throw new FlagError('expected lock NAME, or lock NAME -- PROGRAM...');
+  const ttl = values.text('ttl') ?? String(defaultLockTtlSeconds);
+  // etcdctl takes a bare number of seconds.
+  const ttlSeconds = (parseDuration(/^\d+$/u.test(ttl) ? `${ttl}s` : ttl) ?? NaN) / 1000;
+  if (!Number.isInteger(ttlSeconds))
+    throw new FlagError(`--ttl expects whole seconds from 1s to 24h, but got ${showValue(ttl)}`);
+  return {
+    name,
+    command,
+    ttlSeconds,
+    waitMilliseconds: durationFlag(values, 'wait'),
+    isJson: values.isSet('json'),
+  };
+}
+
+/** Waits for the lock, holds it, and returns the exit code. */
+export async function runLock(request: LockCommand, store: RaftkvsStore): Promise<number> {
+  const signals = new Signals();
+  let lock: Lock | undefined;
+  try {
+    const acquired = await acquire(request, store, signals);
+    if (typeof acquired === 'number') return acquired;
+    lock = acquired;
+    const code = await (request.command.length === 0 ? hold : supervise)(request, lock, signals);
+    lock.signal.throwIfAborted();
+    return code;
+  } catch (error) {
+    if (lock?.signal.aborted !== true && codeOf(error) !== 'RAFTKVS_LOCK_LOST') throw error;
+    report(request, 'RAFTKVS_LOCK_LOST', messageOf(error));
+    return ownCodes.lost;
+  } finally {
+    signals.close();
+    if (lock !== undefined) await release(lock);
+  }
+}
+
+/** Hands the signals that would end this process to one handler at a time. */
+class Signals {
+  handle: (signal: NodeJS.Signals) => void = () => undefined;
+  private readonly listener = (signal: NodeJS.Signals): void => this.handle(signal);
+
+  constructor() {
+    for (const signal of stopSignals) process.on(signal, this.listener);
+  }
+
+  close(): void {
+    for (const signal of stopSignals) process.off(signal, this.listener);
+  }
+}
+
+/** Returns an exit code if a signal or `--wait` ends the wait. */
+async function acquire(request: LockCommand, store: RaftkvsStore, signals: Signals): Promise<Lock | number> {
+  const { name, ttlSeconds, waitMilliseconds } = request;
+  const patience = new AbortController();
+  signals.handle = (signal) => patience.abort(exitCodeOf(signal));
+  const timer =
+    waitMilliseconds === undefined
+      ? undefined
+      : setTimeout(() => patience.abort(ownCodes.taken), waitMilliseconds);
+  try {
+    return await store.lock(name, { ttlSeconds, signal: patience.signal });
+  } catch (error) {
+    if (typeof error !== 'number') throw error;
+    if (error === ownCodes.taken)
+      report(
+        request,
+        'RAFTKVS_LOCK_TAKEN',
+        `did not get the lock ${showValue(name)} in ${showDuration(waitMilliseconds ?? 0)}`,
+      );
+    return error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function hold({ isJson }: LockCommand, { key, revision, signal }: Lock, signals: Signals): Promise<number> {
+  process.stdout.write(`${isJson ? JSON.stringify({ key, revision }) : pairLine(key, String(revision))}\n`);
+  return new Promise((resolve) => {
+    signals.handle = () => resolve(exitCodes.ok);
+    onAbort(signal, () => resolve(ownCodes.lost));
+  });
+}
+
+async function supervise(request: LockCommand, lock: Lock, signals: Signals): Promise<number> {
+  const [program = '', ...args] = request.command;
+  const variables = { RAFTKVS_LOCK_KEY: lock.key, RAFTKVS_LOCK_REVISION: String(lock.revision) };
+  const running = new Supervised(program, args, variables);
+  signals.handle = (signal) => void running.send(signal);
+  // Ctrl-Z would stop the renewals, but not the command.
+  process.on('SIGTSTP', () => undefined);
+  const code = await Promise.race([
+    running.exited,
+    new Promise<number>((resolve) => onAbort(lock.signal, () => resolve(ownCodes.lost))),
+  ]);
+  if (lock.signal.aborted)
+    await running.stop(Math.min(graceShare * request.ttlSeconds * 1000, longestGraceMilliseconds));
+  running.dismiss();
+  return code;
+}
+
+async function release(lock: Lock): Promise<void> {
+  if (lock.signal.aborted) {
+    await Promise.race([
+      lock.release().catch(() => undefined),
+      sleep(courtesyMilliseconds, 0, { ref: false }),
+    ]);
+    return;
+  }
+  await lock.release().catch((error: unknown) => {
+    complain(`the lock stays until its lease expires: ${messageOf(error)}`);
+  });
+}
+
+function report({ isJson, command }: LockCommand, code: string, message: string): void {
+  // The standard output belongs to the command.
+  if (isJson && command.length === 0) process.stdout.write(`${JSON.stringify(errorData(code, message))}\n`);
+  complain(message);
+}

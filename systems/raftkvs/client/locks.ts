@@ -1,0 +1,212 @@
+/**
+ * Locks, by the recipe of etcd's clients. Each contender puts the key NAME/LEASE with its lease. The key that was created
+ * first holds the lock, and each other contender waits for the one just ahead of it.
+ */
+import { codeOf, messageOf } from '../../shared/text.ts';
+import { RaftkvsError } from '../errors.ts';
+import { showStored } from '../protocol/bytes.ts';
+import { checkOperation } from '../protocol/operation-checks.ts';
+import { plainPut, wholeRange } from '../protocol/operations.ts';
+import type { Comparison, KeyOperation, Operation, Result, ResultOf } from '../protocol/operations.ts';
+import type { Feed } from './feed.ts';
+import { grantLease } from './leases.ts';
+import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
+import { badRequest, checkFields, prefixRange, requireResult, storedOf } from './pairs.ts';
+import type { Bytes } from './pairs.ts';
+import type { Condition } from './transactions.ts';
+import { onAbort, pause, persistently, unlessAborted } from './waiting.ts';
+
+export interface LockOptions {
+  /** The time to live of the lock's lease. The lock passes on about this long after its holder dies. Defaults to 10. */
+  readonly ttlSeconds?: number | undefined;
+  /** The value of the lock's key, such as the holder's address. */
+  readonly value?: Bytes | undefined;
+  /** Ends the wait. It has no effect once the lock is held. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Lock {
+  readonly key: string;
+  /** The revision that created `key`. Each later holder has a greater one, so it serves as a fencing token. */
+  readonly revision: number;
+  /** A condition for transactions. It holds exactly as long as the cluster counts this as the holder. */
+  readonly guard: Condition;
+  /** Other keys with this lease go together with the lock. */
+  readonly lease: Lease;
+  /**
+   * Aborts before the lease can expire, and soon after another client deletes the key. The reason is RAFTKVS_LOCK_LOST, or
+   * the error that ended the connection.
+   */
+  readonly signal: AbortSignal;
+  /** Aborts `signal`, and passes the lock on. Idempotent. */
+  release(): Promise<void>;
+}
+
+export interface LockHost extends LeaseHost {
+  readonly feed: Feed;
+}
+
+export const defaultLockTtlSeconds = 10;
+
+/** A failed attempt waits this long for the removal of its key and its lease. They expire if no server answers. */
+const cleanUpMilliseconds = 1_000;
+
+export async function acquireLock(host: LockHost, name: string, options: LockOptions = {}): Promise<Lock> {
+  checkFields('the options of lock', options, ['ttlSeconds', 'value', 'signal']);
+  const { ttlSeconds = defaultLockTtlSeconds, value = '', signal } = options;
+  if (typeof name !== 'string' || name === '')
+    throw badRequest('the name of a lock must be a string that is not empty');
+  const storedValue = storedOf('value', value);
+  checkOperation(plainPut(`${storedOf('name', name)}/${'0'.repeat(16)}`, storedValue));
+  signal?.throwIfAborted();
+  const granting = grantLease(host, ttlSeconds);
+  try {
+    const contender = new Contender(host, name, await unlessAborted(signal, granting));
+    await unlessAborted(signal, contender.acquire(storedValue));
+    contender.signal.throwIfAborted();
+    return contender;
+  } catch (error) {
+    // Without the lease, a put of the key that is still on its way fails.
+    const cleaned = new AbortController();
+    const stopWaiting = (): void => cleaned.abort();
+    void granting.then((lease) => lease.revoke()).then(stopWaiting, stopWaiting);
+    await pause(host.environment.clock, cleanUpMilliseconds, cleaned.signal).catch(() => undefined);
+    throw error;
+  }
+}
+
+class Contender implements Lock {
+  readonly key: string;
+  revision = 0;
+  readonly lease: RenewedLease;
+  readonly #host: LockHost;
+  readonly #name: string;
+  readonly #loss = new AbortController();
+
+  constructor(host: LockHost, name: string, lease: RenewedLease) {
+    this.key = `${name}/${lease.id}`;
+    this.lease = lease;
+    this.#host = host;
+    this.#name = name;
+    onAbort(lease.signal, (cause) => {
+      if (host.ended.aborted) this.#loss.abort(cause);
+      else this.#lose(`is lost: ${messageOf(cause)}`, { cause });
+    });
+  }
+
+  get guard(): Condition {
+    return { key: this.key, created: this.revision };
+  }
+
+  get signal(): AbortSignal {
+    this.lease.checkClock();
+    return this.#loss.signal;
+  }
+
+  release(): Promise<void> {
+    this.#lose('was released');
+    return this.lease.revoke();
+  }
+
+  async acquire(value: string): Promise<void> {
+    const queue = wholeRange(prefixRange(`${this.#name}/`));
+    // A repeat after an answer in doubt finds the key, and keeps its place.
+    const entry = await this.#ifCreatedAt(0, [
+      plainPut(this.key, value, this.lease.id),
+      { ...queue, shows: 'count' },
+    ]);
+    const found = entry.results.at(-1) as ResultOf<'pairs'>;
+    this.revision = entry.ok ? entry.revision : (found.pairs[0]?.created as number);
+    void this.#watchOwnKey(entry.revision);
+    if (entry.ok && found.count === 1) return;
+    const filters = [{ field: 'created', relation: '<', operand: this.revision }] as const;
+    const justAhead = {
+      ...queue,
+      filters,
+      order: 'created',
+      isDescending: true,
+      limit: 1,
+      shows: 'keys',
+    } as const;
+    for (;;) {
+      // Nobody may be ahead because this key is gone too, so one transaction looks at both.
+      const { ok, results, revision } = await this.#ifCreatedAt(this.revision, [justAhead]);
+      if (!ok) this.#lose('is lost: its key was deleted');
+      this.signal.throwIfAborted();
+      const [ahead] = (results[0] as ResultOf<'pairs'>).pairs;
+      if (ahead === undefined) return;
+      await this.#untilDeleted(ahead.key, ahead.created, revision);
+    }
+  }
+
+  /** Runs `success` if this contender's key was created at that revision, and otherwise reads the key. */
+  async #ifCreatedAt(operand: number, success: readonly KeyOperation[]): Promise<ResultOf<'txn'>> {
+    const { key } = this;
+    const compare: Comparison[] = [{ key, end: [], field: 'created', relation: '=', operand }];
+    return requireResult(
+      await this.#execute({ op: 'txn', compare, success, failure: [{ op: 'get', key }] }),
+      'txn',
+    );
+  }
+
+  async #watchOwnKey(revision: number): Promise<void> {
+    try {
+      await this.#untilDeleted(this.key, this.revision, revision);
+      this.#lose('is lost: its key was deleted');
+    } catch (cause) {
+      if (this.#loss.signal.aborted) return;
+      // The key may still exist, so the holder gets the rest of the lease to stop its work.
+      this.#lose(`is lost: its key cannot be watched: ${messageOf(cause)}`, { cause });
+      this.lease.abandon();
+      return;
+    }
+    await this.lease.revoke().catch(() => undefined);
+  }
+
+  /** Waits for the deletion of a key that existed at `revision`. */
+  async #untilDeleted(key: string, created: number, revision: number): Promise<void> {
+    const { feed, environment } = this.#host;
+    const { signal } = this.#loss;
+    for (let known = revision; ;) {
+      try {
+        return await persistently(environment.clock, signal, () =>
+          nextDeletion(feed, key, known + 1, signal),
+        );
+      } catch (error) {
+        if (codeOf(error) !== 'RAFTKVS_COMPACTED') throw error;
+      }
+      const present = requireResult(await this.#execute({ op: 'get', key }), 'pairs');
+      if (present.pairs[0]?.created !== created) return;
+      known = present.revision;
+    }
+  }
+
+  #execute(operation: Operation): Promise<Result> {
+    return persistently(this.#host.environment.clock, this.signal, () =>
+      this.#host.operations.execute(operation),
+    );
+  }
+
+  #lose(event: string, options?: ErrorOptions): void {
+    if (this.#loss.signal.aborted) return;
+    this.#loss.abort(
+      new RaftkvsError('RAFTKVS_LOCK_LOST', `the lock ${showStored(this.#name)} ${event}`, options),
+    );
+  }
+}
+
+/** Resolves when a key is deleted at the revision `start` or later. */
+async function nextDeletion(feed: Feed, key: string, start: number, signal: AbortSignal): Promise<void> {
+  let wake = (): void => undefined;
+  const watcher = feed.watch({ key, end: [] }, start, { revision: start - 1, first: 0 }, () => wake());
+  try {
+    for (;;) {
+      const changes = watcher.take();
+      if (changes === undefined)
+        await unlessAborted(signal, new Promise<void>((resolve) => (wake = resolve)));
+      else if (changes.some(({ pair }) => pair.version === 0)) return;
+    }
+  } finally {
+    watcher.close();
+  }
+}

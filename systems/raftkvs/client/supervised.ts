@@ -1,0 +1,85 @@
+/** Runs the command of `raftkvs-client lock`, so that neither it nor its children outlive the lock. */
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { codeOf, messageOf } from '../../shared/text.ts';
+
+const hasGroups = process.platform !== 'win32';
+const pollMilliseconds = 10;
+
+/** The exit codes of a shell. */
+const [notExecutableCode, notFoundCode] = [126, 127];
+
+export function exitCodeOf(signal: NodeJS.Signals): number {
+  return 128 + constants.signals[signal];
+}
+
+/** A command in a process group of its own, with this process's standard streams. */
+export class Supervised {
+  /** Resolves to the code that a shell would report. Never rejects. */
+  readonly exited: Promise<number>;
+  private child: ChildProcess | undefined = undefined;
+  /** It starts first, because a start takes long enough for a kill to fall into it. */
+  private readonly watchdog = hasGroups ? startWatchdog() : undefined;
+
+  constructor(program: string, args: readonly string[], variables: Readonly<Record<string, string>>) {
+    this.exited = this.run(program, args, { ...process.env, ...variables }).catch((error: unknown) => {
+      const isMissing = codeOf(error) === 'ENOENT';
+      complain(`cannot run ${program}: ${isMissing ? 'no such program' : messageOf(error)}`);
+      return isMissing ? notFoundCode : notExecutableCode;
+    });
+  }
+
+  private async run(program: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
+    const child = spawn(program, args, { env, stdio: 'inherit', detached: hasGroups });
+    if (child.pid !== undefined) this.watchdog?.stdin?.write(`${child.pid}\n`);
+    this.child = child;
+    await once(child, 'exit');
+    return child.exitCode ?? exitCodeOf(child.signalCode as NodeJS.Signals);
+  }
+
+  /** Signals the whole group. Returns false if none of its processes is left. */
+  send(signal: NodeJS.Signals | 0): boolean {
+    const pid = this.child?.pid;
+    if (pid === undefined) return false;
+    try {
+      return process.kill(hasGroups ? -pid : pid, signal);
+    } catch {
+      return false;
+    }
+  }
+
+  /** Sends SIGTERM, and SIGKILL to the processes that are left after the grace period. */
+  async stop(graceMilliseconds: number): Promise<void> {
+    const end = performance.now() + graceMilliseconds;
+    this.send('SIGTERM');
+    while (performance.now() < end && this.send(0)) await sleep(pollMilliseconds);
+    this.send('SIGKILL');
+    await this.exited;
+  }
+
+  /** Ends the supervision. Processes that the command has left in the background continue. */
+  dismiss(): void {
+    this.watchdog?.stdin?.end('\n');
+  }
+}
+
+/** A process that is killed cannot stop its command. This shell reads the group, and kills it unless another line follows. */
+function startWatchdog(): ChildProcess {
+  const script = 'read -r group && [ -n "$group" ] && ! read -r line && kill -s KILL -- "-$group"';
+  const watchdog = spawn('/bin/sh', ['-c', script], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
+  watchdog.on('error', (error) =>
+    complain(`the command will continue if this client is killed: ${error.message}`),
+  );
+  watchdog.stdin.on('error', () => undefined);
+  return watchdog;
+}
+
+export function complain(message: string): void {
+  process.stderr.write(`raftkvs-client: ${message}\n`);
+}

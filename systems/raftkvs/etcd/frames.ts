@@ -1,0 +1,58 @@
+/** gRPC puts five bytes before each message: a flag for compression, and the length. */
+import { Status } from './statuses.ts';
+
+export const prefixBytes = 5;
+
+/** Writes the prefix into the first bytes of `head`. */
+export function withPrefix(head: Buffer, messageBytes = head.length - prefixBytes): Buffer {
+  head.writeUInt32BE(messageBytes, 1);
+  return head;
+}
+
+/** Splits the bytes of a stream into messages. It copies what it keeps, so that it holds no larger buffer alive. */
+export class FrameReader {
+  private readonly limitBytes: number;
+  private buffer: Buffer | undefined = undefined;
+  private filled = 0;
+
+  constructor(limitBytes: number) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** The bytes of an incomplete message. */
+  get pendingBytes(): number {
+    return this.filled;
+  }
+
+  /** Returns the messages that a chunk completes. Throws a Status if one is too large or compressed. */
+  read(chunk: Buffer): Buffer[] {
+    const bytes = this.buffer === undefined ? chunk : this.append(this.buffer, chunk);
+    const messages: Buffer[] = [];
+    let start = 0;
+    while (bytes.length - start >= prefixBytes) {
+      const length = bytes.readUInt32BE(start + 1);
+      if (length > this.limitBytes) {
+        const text = `grpc: received message larger than max (${length} vs. ${this.limitBytes})`;
+        throw new Status('RESOURCE_EXHAUSTED', text);
+      }
+      if (bytes[start] !== 0)
+        throw new Status('INTERNAL', 'grpc: compressed flag set with identity or empty encoding');
+      const end = start + prefixBytes + length;
+      if (end > bytes.length) break;
+      messages.push(bytes.subarray(start + prefixBytes, end));
+      start = end;
+    }
+    this.filled = bytes.length - start;
+    if (this.filled === 0) this.buffer = undefined;
+    else if (start > 0 || this.buffer === undefined) this.buffer = Buffer.from(bytes.subarray(start));
+    return messages;
+  }
+
+  private append(buffer: Buffer, chunk: Buffer): Buffer {
+    const filled = this.filled + chunk.length;
+    this.buffer =
+      filled <= buffer.length ? buffer : Buffer.concat([buffer], Math.max(filled, 2 * buffer.length));
+    chunk.copy(this.buffer, this.filled);
+    return this.buffer.subarray(0, filled);
+  }
+}

@@ -1,0 +1,154 @@
+import { faultOf } from '../protocol/operation-checks.ts';
+import type { OperationFault } from '../protocol/operation-checks.ts';
+import { isReadOnly, noLease } from '../protocol/operations.ts';
+import type {
+  Comparison,
+  KeyOperation,
+  Operation,
+  OperationOf,
+  Result,
+  Transaction,
+} from '../protocol/operations.ts';
+import { compareResults, compareTargets } from './messages.ts';
+import type {
+  Compare,
+  DeleteRangeRequest,
+  DeleteRangeResponse,
+  PutRequest,
+  PutResponse,
+  RequestOp,
+  ResponseHeader,
+  ResponseOp,
+  TxnRequest,
+  TxnResponse,
+} from './messages.ts';
+import { readRange } from './paging.ts';
+import type { Draft } from './protobuf.ts';
+import { rangeOperation, rangeResponse } from './ranges.ts';
+import { accepted, keyRangeOf, requireKey } from './service.ts';
+import type { Backend, Service } from './service.ts';
+import { etcdError, ownError } from './statuses.ts';
+import type { Status } from './statuses.ts';
+
+type Header = Draft<ResponseHeader>;
+
+export function kvService(backend: Backend): Service {
+  return {
+    Range: { role: 'read', unary: (request, call) => readRange(backend, request, call) },
+    Put: {
+      role: 'write',
+      unary: async (request) => {
+        const result = await backend.execute(checked(putOperation(request)));
+        return putResponse(result, backend.header(result.revision));
+      },
+    },
+    DeleteRange: {
+      role: 'write',
+      unary: async (request) => {
+        const result = await backend.execute(checked(deleteOperation(request)));
+        return deleteResponse(result, backend.header(result.revision));
+      },
+    },
+    Txn: {
+      role: 'read',
+      unary: async (request, call) => {
+        const transaction = transactionOf(request);
+        if (!isReadOnly(transaction)) call.requireWriter();
+        const result = await backend.execute(checked(transaction));
+        return txnResponse(request, result, backend.header(result.revision));
+      },
+    },
+    Compact: {
+      role: 'write',
+      unary: async ({ revision }) => {
+        const result = accepted<'done'>(await backend.execute({ op: 'compact', revision }));
+        return { header: backend.header(result.revision) };
+      },
+    },
+  };
+}
+
+function checked(operation: Operation): Operation {
+  const fault = faultOf(operation);
+  if (fault !== undefined) throw statusOfFault(fault);
+  return operation;
+}
+
+function statusOfFault({ cause, message }: OperationFault): Status {
+  if (cause === 'too many operations' || cause === 'too deep') return etcdError('tooManyOperations');
+  if (cause === 'too large') return etcdError('requestTooLarge');
+  return cause === 'duplicate key' ? etcdError('duplicateKey') : ownError('INVALID_ARGUMENT', message);
+}
+
+function putOperation(request: PutRequest): OperationOf<'put'> {
+  const { key, value, lease, ignoreValue: keepsValue, ignoreLease: keepsLease, prevKv: withPairs } = request;
+  requireKey(request);
+  if (keepsValue && value !== '') throw etcdError('valueProvided');
+  if (keepsLease && lease !== noLease) throw etcdError('leaseProvided');
+  return { op: 'put', key, value, lease, keepsValue, keepsLease, withPairs };
+}
+
+function deleteOperation(request: DeleteRangeRequest): OperationOf<'delete'> {
+  requireKey(request);
+  return { op: 'delete', ...keyRangeOf(request), withPairs: request.prevKv };
+}
+
+function transactionOf({ compare, success, failure }: TxnRequest): Transaction {
+  return {
+    op: 'txn',
+    compare: compare.map(comparisonOf),
+    success: success.map(operationOf),
+    failure: failure.map(operationOf),
+  };
+}
+
+function operationOf({ requestRange, requestPut, requestDeleteRange, requestTxn }: RequestOp): KeyOperation {
+  if (requestRange !== undefined) return rangeOperation(requestRange);
+  if (requestPut !== undefined) return putOperation(requestPut);
+  if (requestDeleteRange !== undefined) return deleteOperation(requestDeleteRange);
+  if (requestTxn !== undefined) return transactionOf(requestTxn);
+  throw etcdError('keyNotFound');
+}
+
+function comparisonOf(compare: Compare): Comparison {
+  requireKey(compare);
+  const range = keyRangeOf(compare);
+  const [field, relation] = [compareTargets[compare.target], compareResults[compare.result]];
+  const versionIs = (test: '<' | '>', operand: number): Comparison => ({
+    ...range,
+    ...{ field: 'version', relation: test, operand },
+  });
+  // In etcd, an unknown relation holds, unless there is no value to compare. An unknown field equals its operand.
+  if (relation === undefined) return versionIs('>', field === 'value' ? 0 : -1);
+  if (field === undefined) return versionIs(relation === '=' ? '>' : '<', -1);
+  if (field === 'value' || field === 'lease') return { ...range, field, relation, operand: compare[field] };
+  const { version, createRevision: created, modRevision: modified } = compare;
+  return { ...range, field, relation, operand: { version, created, modified }[field] };
+}
+
+function putResponse(result: Result, header: Header): Draft<PutResponse> {
+  const outcome = accepted<'done' | 'pairs'>(result);
+  return { header, prevKv: outcome.kind === 'pairs' ? outcome.pairs[0] : undefined };
+}
+
+function deleteResponse(result: Result, header: Header): Draft<DeleteRangeResponse> {
+  const { count, pairs } = accepted<'pairs'>(result);
+  return { header, deleted: count, prevKvs: pairs };
+}
+
+function txnResponse(request: TxnRequest, result: Result, header: Header): Draft<TxnResponse> {
+  const { ok, results } = accepted<'txn'>(result);
+  const responses = (ok ? request.success : request.failure).map((inner, index) =>
+    responseOf(inner, results[index] as Result),
+  );
+  return { header, succeeded: ok, responses };
+}
+
+/** As in etcd, an inner header has only the revision, and that of a nested transaction is empty. */
+function responseOf({ requestRange, requestPut, requestTxn }: RequestOp, result: Result): Draft<ResponseOp> {
+  const header = { revision: result.revision };
+  if (requestRange !== undefined) return { responseRange: rangeResponse(requestRange, result, header) };
+  if (requestPut !== undefined) return { responsePut: putResponse(result, header) };
+  if (requestTxn !== undefined) return { responseTxn: txnResponse(requestTxn, result, {}) };
+  return { responseDeleteRange: deleteResponse(result, header) };
+}

@@ -1,0 +1,153 @@
+/** Reads a range of any size in pages at one revision, because a leader does nothing else while it reads. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { bytesOf, storedForm } from '../protocol/bytes.ts';
+import type { Result, ResultOf, StoredPair } from '../protocol/operations.ts';
+import { RangeResponse, sortTargets } from './messages.ts';
+import type { RangeRequest } from './messages.ts';
+import { orderOf, rangeOperation, rangeResponse, shown, sortsLate } from './ranges.ts';
+import type { Range } from './ranges.ts';
+import { accepted } from './service.ts';
+import type { Backend, Call, Reply } from './service.ts';
+import { ownError, Status } from './statuses.ts';
+
+type Page = ResultOf<'pairs'>;
+
+/** The pairs of the first page and of any, and the memory that a page should take. */
+const [firstPagePairs, mostPagePairs, pageBytes] = [1_024, 4_096, 1024 * 1024];
+
+/** The memory of a pair without its characters. */
+const pairBytes = 150;
+
+export async function readRange(
+  backend: Backend,
+  request: RangeRequest,
+  call: Call,
+): Promise<Reply<RangeResponse>> {
+  const operation = rangeOperation(request);
+  const respond = (result: Result) => rangeResponse(request, result, backend.header(result.revision));
+  if (operation.op === 'get' || operation.end.length === 0 || operation.shows === 'count')
+    return respond(await backend.execute(operation));
+  const isLate = sortsLate(request);
+  if (operation.order === 'key' && operation.filters.length === 0 && !isLate)
+    return await readInKeyOrder(backend, operation, call);
+  // The leader sorts a small range, so that the waiters of a lock do not each fetch all the others.
+  const { count } = accepted<'pairs'>(await backend.execute({ ...operation, shows: 'count' }));
+  const result = count <= mostPagePairs ? await backend.execute(operation) : undefined;
+  if (result !== undefined && !isTooLarge(result)) return respond(result);
+  return await readAndSort(backend, request, operation, call);
+}
+
+async function readInKeyOrder(backend: Backend, range: Range, call: Call): Promise<Buffer[]> {
+  const parts: Buffer[] = [];
+  const { revision, count, more } = await readPages(backend, range, call, (kvs) =>
+    parts.push(encoded(kvs, call)),
+  );
+  return [
+    RangeResponse.encode({ header: backend.header(revision) }),
+    ...parts,
+    RangeResponse.encode({ more, count }),
+  ];
+}
+
+async function readAndSort(
+  backend: Backend,
+  request: RangeRequest,
+  range: Range,
+  call: Call,
+): Promise<Buffer[]> {
+  const isLate = sortsLate(request);
+  const order = isLate ? (sortTargets[request.sortTarget] ?? 'key') : range.order;
+  const limit = request.limit > 0 ? request.limit : Infinity;
+  const passes = (pair: StoredPair): boolean =>
+    range.filters.every(({ field, relation, operand }) =>
+      relation === '<' ? pair[field] < operand : pair[field] > operand,
+    );
+  // Merging two sorted runs takes linear time, so no step is long. Pairs that tie stay in the order of their keys.
+  const runs: StoredPair[][] = [];
+  const best = (pairs: StoredPair[]): StoredPair[] => {
+    const dropped = pairs.sort(orderOf(order, range.isDescending)).splice(limit);
+    call.reserve(-sizeOf(dropped));
+    return pairs;
+  };
+  let passed = 0;
+  const shows = order === 'value' ? 'pairs' : range.shows;
+  const plain: Range = {
+    ...range,
+    order: 'key',
+    isDescending: false,
+    filters: [],
+    shows,
+    limit: isLate ? range.limit : 0,
+  };
+  const { revision, count } = await readPages(backend, plain, call, (pairs) => {
+    let run = pairs.filter(passes);
+    passed += run.length;
+    call.reserve(sizeOf(run));
+    run = best(run);
+    while ((runs.at(-1)?.length ?? Infinity) <= run.length)
+      run = best((runs.pop() as StoredPair[]).concat(run));
+    runs.push(run);
+  });
+  const sorted = runs.splice(0).reduceRight((later, earlier) => best(earlier.concat(later)));
+  const parts = [RangeResponse.encode({ header: backend.header(revision) })];
+  for (let start = 0; start < sorted.length; start += firstPagePairs) {
+    const pairs = sorted.slice(start, start + firstPagePairs);
+    call.reserve(-sizeOf(pairs));
+    parts.push(encoded(shown(request, pairs), call));
+    await nextTurn();
+  }
+  return [...parts, RangeResponse.encode({ more: passed > limit, count })];
+}
+
+/** Reads a range that is in key order and has no filters. Returns the first page's revision and count. */
+async function readPages(
+  backend: Backend,
+  range: Range,
+  call: Call,
+  take: (pairs: readonly StoredPair[]) => void,
+): Promise<Omit<Page, 'pairs'>> {
+  let [rest, size, wanted] = [range, firstPagePairs, range.limit === 0 ? Infinity : range.limit];
+  let first: Page | undefined;
+  for (;;) {
+    if (call.isOver) throw new Status('CANCELLED', 'context canceled');
+    const limit = Math.min(size, wanted);
+    const result = await backend.execute({
+      ...rest,
+      limit,
+      shows: range.shows === 'pairs' ? 'page' : range.shows,
+    });
+    // A page of pairs ends early by itself, but one of long keys does not.
+    if (isTooLarge(result) && limit > 1) {
+      size = Math.ceil(limit / 16);
+      continue;
+    }
+    // The caller has named no revision, so etcd's error about one would mislead it.
+    if (result.kind === 'error' && result.error === 'compacted' && range.revision === 0)
+      throw ownError('UNAVAILABLE', 'the history was compacted while this range was read; try again');
+    const page = accepted<'pairs'>(result);
+    first ??= page;
+    take(page.pairs);
+    wanted -= page.pairs.length;
+    if (!page.more || wanted === 0) return { ...first, more: page.more };
+    size = Math.min(mostPagePairs, Math.ceil((page.pairs.length * pageBytes) / sizeOf(page.pairs)));
+    const { key } = page.pairs.at(-1) as StoredPair;
+    const bound = range.isDescending
+      ? { end: [key] }
+      : { key: storedForm(Buffer.concat([bytesOf(key), Buffer.of(0)])) };
+    rest = { ...rest, ...bound, revision: range.revision === 0 ? first.revision : range.revision };
+  }
+}
+
+function encoded(kvs: readonly StoredPair[], call: Call): Buffer {
+  const part = RangeResponse.encode({ kvs });
+  call.reserve(part.length);
+  return part;
+}
+
+function isTooLarge(result: Result): boolean {
+  return result.kind === 'error' && result.error === 'too large';
+}
+
+function sizeOf(pairs: readonly StoredPair[]): number {
+  return pairs.reduce((sum, { key, value }) => sum + pairBytes + key.length + value.length, 0);
+}

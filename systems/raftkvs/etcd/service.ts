@@ -1,0 +1,92 @@
+/** The interface between the port and the services behind it. */
+import type { Gateway } from '../http/gateway.ts';
+import type { KeyRange, Operation, Result, ResultOf } from '../protocol/operations.ts';
+import type { RunningServer } from '../server/running-server.ts';
+import type { MethodName, RequestOf, ResponseHeader, ResponseOf } from './messages.ts';
+import type { Draft } from './protobuf.ts';
+import { etcdError, ownError } from './statuses.ts';
+import type { Status } from './statuses.ts';
+
+/** The server, as a service sees it. */
+export interface Backend {
+  readonly server: RunningServer;
+  readonly gateway: Gateway;
+  execute(operation: Operation): Promise<Result>;
+  header(revision: number): ResponseHeader;
+}
+
+/** A response, or the consecutive parts of its encoding. */
+export type Reply<Response> = Draft<Response> | readonly Buffer[];
+
+export interface Call {
+  /** True once the client has cancelled, the deadline has passed, or the server has ended the call. */
+  readonly isOver: boolean;
+  /** Throws unless the caller has the role `write`. */
+  requireWriter(): void;
+  /** Counts memory until the call ends, or returns it if `bytes` is negative. Throws if the server has no room. */
+  reserve(bytes: number): void;
+}
+
+export interface Stream<Request, Response> extends Call {
+  /** Aborts when the call is over. */
+  readonly signal: AbortSignal;
+  /** Ends when the client has sent its last request, or when the call is over. */
+  requests(): AsyncIterable<Request>;
+  /** Ends the call with the status of an error, unless it is over. */
+  fail(error: unknown): void;
+  /**
+   * Queues a response at once. Resolves when the connection takes more, or when the call is over. If the server has no
+   * room for the responses that wait, it ends the call. Never rejects.
+   */
+  send(response: Reply<Response>): Promise<void>;
+  /**
+   * Writes whole messages with their prefixes, and copies nothing. The caller bounds their memory. `onSent` follows
+   * later, once they have left or were discarded.
+   */
+  sendFrames(parts: readonly Buffer[], onSent: () => void): void;
+  /** Ends the call without a status, and discards what has not left. */
+  reset(code: number): void;
+}
+
+/** `role` is the least that a caller needs. The call ends when the promise settles; `statusOf` translates errors. */
+export type Handler<Request, Response> = { readonly role: 'read' | 'write' } & (
+  | { unary(request: Request, call: Call): Promise<Reply<Response>> }
+  | { stream(stream: Stream<Request, Response>): Promise<void> }
+);
+
+export type Service = { readonly [Name in MethodName]?: Handler<RequestOf<Name>, ResponseOf<Name>> };
+
+export function requireKey({ key }: { readonly key: string }): void {
+  if (key === '') throw etcdError('emptyKey');
+}
+
+/** In etcd, an empty end means one key, and a zero byte means no end. */
+export function keyRangeOf({ key, rangeEnd }: { readonly key: string; readonly rangeEnd: string }): KeyRange {
+  return { key, end: rangeEnd === '' ? [] : [rangeEnd === '\0' ? '' : rangeEnd] };
+}
+
+/** Returns a result as the kind that its operation has. Throws etcd's error if the store has refused it. */
+export function accepted<Kind extends Result['kind']>(result: Result): ResultOf<Kind> {
+  if (result.kind === 'error') throw refusalOf(result.error);
+  return result as ResultOf<Kind>;
+}
+
+function refusalOf(cause: ResultOf<'error'>['error']): Status {
+  switch (cause) {
+    case 'no key':
+      return etcdError('keyNotFound');
+    case 'no lease':
+      return etcdError('leaseNotFound');
+    case 'lease exists':
+      return etcdError('leaseExists');
+    case 'compacted':
+      return etcdError('compacted');
+    case 'future':
+      return etcdError('futureRevision');
+    default:
+      return ownError(
+        'RESOURCE_EXHAUSTED',
+        'the request would read too much in one step, and had no effect; use smaller ranges, or a Range call',
+      );
+  }
+}

@@ -1,0 +1,247 @@
+/** The watches of one gRPC stream. It takes changes from the feed only while its client reads. */
+import { messageOf } from '../../shared/text.ts';
+import { isEmptyRange } from '../client/feed-index.ts';
+import { CompactedError } from '../client/feed.ts';
+import type { Feed, Watcher } from '../client/feed.ts';
+import type { Change, ResultOf } from '../protocol/operations.ts';
+import { WatchResponse } from './messages.ts';
+import type { WatchCreateRequest, WatchRequest } from './messages.ts';
+import type { Draft } from './protobuf.ts';
+import { keyRangeOf } from './service.ts';
+import type { Stream } from './service.ts';
+import { ownError } from './statuses.ts';
+import { Batch, EventView } from './watch-events.ts';
+import type { WatchRoom } from './watch-room.ts';
+
+/** A write ends with the response at which it reaches this size. */
+const writeBytes = 64 * 1024;
+
+/** The id in a response that belongs to no watch. */
+const noWatch = -1n;
+
+/** The service, as a stream sees it. */
+export interface WatchHost {
+  readonly room: WatchRoom;
+  readonly progressMilliseconds: number;
+  /** The encoded header of a response. */
+  headOf(revision: number): Buffer;
+}
+
+/** A linearizable read that began after a request had arrived, and the feed that made it. */
+export type Present = ResultOf<'history'> & { readonly feed: Feed };
+
+interface Watch {
+  readonly id: bigint;
+  readonly encodedId: Buffer;
+  readonly view: EventView;
+  readonly mayFragment: boolean;
+  readonly keyCharacters: number;
+  readonly createdAt: number;
+  readonly feed: Feed;
+  /** Undefined once the history has left it behind. As in etcd, its id is in use until the client cancels it. */
+  watcher: Watcher | undefined;
+  /** It is `quiet` if it has had no event in this period, and `due` for a notification at the end of that. */
+  progress: 'unwanted' | 'busy' | 'quiet' | 'due';
+}
+
+/** A request for progress. Later changes wait until all watches have reached its revision. */
+interface Barrier {
+  readonly revision: number;
+  readonly lagging: Watch[];
+  readonly lift: () => void;
+}
+
+export class WatchStream {
+  private readonly host: WatchHost;
+  private readonly stream: Stream<WatchRequest, WatchResponse>;
+  private readonly watches = new Map<bigint, Watch>();
+  /** The watches that may have something to send. They take turns. */
+  private readonly ready = new Set<Watch>();
+  private readonly batch = new Batch();
+  private state: 'idle' | 'scheduled' | 'writing' = 'idle';
+  private onRoom: (() => void) | undefined = undefined;
+  private nextId = 0n;
+  /** The latest revision in a response. */
+  private announced = 0;
+  private barrier: Barrier | undefined = undefined;
+  private ticker: NodeJS.Timeout | undefined = undefined;
+
+  constructor(host: WatchHost, stream: Stream<WatchRequest, WatchResponse>) {
+    this.host = host;
+    this.stream = stream;
+  }
+
+  /** Handles a request. The next one must wait for the result. */
+  async handle({ createRequest, cancelRequest }: WatchRequest, present: Present): Promise<void> {
+    while (this.batch.bytes >= writeBytes && !this.stream.isOver)
+      await new Promise<void>((resolve) => (this.onRoom = resolve));
+    if (this.stream.isOver) return;
+    if (createRequest !== undefined) this.create(createRequest, present);
+    else if (cancelRequest !== undefined) this.cancel(cancelRequest.watchId, present);
+    else await this.reportProgress(present);
+  }
+
+  /** Call when the stream is over. */
+  close(): void {
+    for (const watch of this.watches.values()) this.remove(watch);
+    clearInterval(this.ticker);
+    this.barrier?.lift();
+    this.onRoom?.();
+  }
+
+  private create(request: WatchCreateRequest, { revision, first, feed }: Present): void {
+    const range = keyRangeOf({ ...request, key: request.key === '' ? '\0' : request.key });
+    const keyCharacters = request.key.length + request.rangeEnd.length;
+    const refuse = (cancelReason: string): void =>
+      this.respond(revision, { watchId: noWatch, created: true, canceled: true, cancelReason });
+    if (isEmptyRange(range)) return refuse('mvcc: watcher range is empty');
+    if (request.watchId !== 0n && this.watches.has(request.watchId))
+      return refuse('mvcc: duplicate watch ID provided on the WatchStream');
+    if (!this.host.room.enter(keyCharacters))
+      return refuse('raftkvs: this server has too many watches; watch a prefix, or use another server');
+    const id = request.watchId === 0n ? this.freeId() : request.watchId;
+    const watch: Watch = {
+      ...{ id, encodedId: WatchResponse.encode({ watchId: id }), view: EventView.of(request) },
+      ...{ mayFragment: request.fragment, keyCharacters, createdAt: revision, feed, watcher: undefined },
+      progress: request.progressNotify ? 'quiet' : 'unwanted',
+    };
+    this.watches.set(id, watch);
+    this.respond(revision, { watchId: id, created: true });
+    if (request.progressNotify)
+      this.ticker ??= setInterval(() => this.tick(), this.host.progressMilliseconds);
+    try {
+      const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
+      watch.watcher = feed.watch(range, start, { revision, first }, () => this.wake(watch));
+      this.wake(watch);
+    } catch (cause) {
+      this.end(watch, cause);
+    }
+  }
+
+  private freeId(): bigint {
+    while (this.watches.has(this.nextId)) this.nextId += 1n;
+    return this.nextId++;
+  }
+
+  private cancel(watchId: bigint, { revision }: Present): void {
+    const watch = this.watches.get(watchId);
+    if (watch === undefined) return;
+    this.remove(watch);
+    this.respond(revision, { watchId, canceled: true });
+  }
+
+  private remove(watch: Watch): void {
+    watch.watcher?.close();
+    watch.watcher = undefined;
+    this.watches.delete(watch.id);
+    this.ready.delete(watch);
+    this.host.room.leave(watch.keyCharacters);
+  }
+
+  private end(watch: Watch, cause: unknown): void {
+    watch.watcher?.close();
+    watch.watcher = undefined;
+    if (cause instanceof CompactedError)
+      this.respond(0, { watchId: watch.id, canceled: true, compactRevision: cause.first });
+    // This status makes a client continue at another server.
+    else this.stream.fail(ownError('UNAVAILABLE', `this server has lost its cluster: ${messageOf(cause)}`));
+  }
+
+  /** A client resumes all its watches after this revision, so it must be neither ahead of an event nor behind one. */
+  private async reportProgress(present: Present): Promise<void> {
+    const revision = Math.max(present.revision, this.announced);
+    const stopHurrying = present.feed.hurry(revision, () => this.schedule());
+    await new Promise<void>((lift) => {
+      this.barrier = { revision, lagging: [...this.watches.values()], lift };
+      this.schedule();
+    });
+    stopHurrying();
+  }
+
+  private passBarrier({ revision, lagging, lift }: Barrier): void {
+    while (lagging.length > 0 && (lagging.at(-1)?.watcher?.position ?? revision) >= revision) lagging.pop();
+    if (lagging.length > 0) return;
+    this.barrier = undefined;
+    this.respond(revision, { watchId: noWatch });
+    for (const watch of this.watches.values()) this.wake(watch);
+    lift();
+  }
+
+  private tick(): void {
+    for (const watch of this.watches.values()) {
+      if (watch.progress === 'busy') watch.progress = 'quiet';
+      else if (watch.progress === 'quiet') watch.progress = 'due';
+      if (watch.progress === 'due') this.wake(watch);
+    }
+  }
+
+  private respond(revision: number, fields: Draft<WatchResponse>): void {
+    this.batch.add(this.headOf(revision), WatchResponse.encode(fields), []);
+    this.schedule();
+  }
+
+  private headOf(revision: number): Buffer {
+    this.announced = Math.max(this.announced, revision);
+    return this.host.headOf(revision);
+  }
+
+  private wake(watch: Watch): void {
+    this.ready.add(watch);
+    this.schedule();
+  }
+
+  private schedule(): void {
+    if (this.state !== 'idle') return;
+    this.state = 'scheduled';
+    void Promise.resolve().then(this.flush);
+  }
+
+  private readonly flush = (): void => {
+    if (this.stream.isOver) return;
+    this.state = 'writing';
+    for (const watch of this.ready) {
+      if (this.batch.bytes >= writeBytes) break;
+      this.ready.delete(watch);
+      try {
+        this.serve(watch);
+      } catch (cause) {
+        this.end(watch, cause);
+      }
+    }
+    if (this.barrier !== undefined) this.passBarrier(this.barrier);
+    if (this.batch.bytes > 0) this.write();
+    else this.state = 'idle';
+  };
+
+  private write(): void {
+    const { stream, host } = this;
+    const parts = this.batch.take();
+    host.room.hold(stream, parts);
+    stream.sendFrames(parts, () => {
+      host.room.release(stream);
+      this.flush();
+    });
+    this.onRoom?.();
+  }
+
+  /** Adds the next response of a watch to the batch. */
+  private serve(watch: Watch): void {
+    const { watcher, encodedId, createdAt } = watch;
+    if (watcher === undefined) return;
+    const changes = watcher.take(this.barrier?.revision);
+    if (changes !== undefined) {
+      // Some clients resume after the header's revision, so it never passes an event that is still to come.
+      const last = (changes.at(-1) as Change).revision;
+      const head = this.headOf(last > createdAt ? last : Math.min(watcher.position, createdAt));
+      for (const events of watch.view.responsesOf(changes, watch.mayFragment)) {
+        this.batch.add(head, encodedId, events);
+        if (watch.progress !== 'unwanted') watch.progress = 'busy';
+      }
+      this.ready.add(watch);
+    } else if (watch.progress === 'due' && this.barrier === undefined) {
+      watch.progress = 'quiet';
+      const revision = Math.min(watcher.position, watch.feed.revision);
+      if (revision >= createdAt) this.batch.add(this.headOf(revision), encodedId, []);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+/** etcd's Watch service. All its streams share the feed of the server's gateway. */
+import { WatchResponse } from './messages.ts';
+import type { WatchRequest } from './messages.ts';
+import type { Backend, Service, Stream } from './service.ts';
+import { WatchRoom } from './watch-room.ts';
+import { WatchStream } from './watch-stream.ts';
+import type { Present, WatchHost } from './watch-stream.ts';
+
+const defaults = {
+  watches: 100_000,
+  keyCharacters: 32 * 1024 * 1024,
+  unreadBytes: 64 * 1024 * 1024,
+  /** The period of etcd's progress notifications. */
+  progressMilliseconds: 10 * 60_000,
+};
+
+export type WatchSettings = typeof defaults;
+
+/** A stream stops reading while this many of its requests, or this many characters of their keys, wait. */
+const [mostWaitingRequests, mostWaitingCharacters] = [512, 64 * 1024];
+
+export function watchService(backend: Backend, overrides: Partial<WatchSettings> = {}): Service {
+  const settings = { ...defaults, ...overrides };
+  const host: WatchHost = { ...settings, room: new WatchRoom(settings), headOf: headEncoder(backend) };
+  const readPresent = (): Promise<Present> =>
+    backend.gateway.run(async (_store, _operations, feed) => ({ ...(await feed.history()), feed }));
+  return { Watch: { role: 'read', stream: (stream) => serve(host, stream, readPresent) } };
+}
+
+/** Answers the requests in order. Each needs the present revision, and those reads overlap. */
+async function serve(
+  host: WatchHost,
+  stream: Stream<WatchRequest, WatchResponse>,
+  readPresent: () => Promise<Present>,
+): Promise<void> {
+  const watches = new WatchStream(host, stream);
+  const over = new Promise((resolve) => stream.signal.addEventListener('abort', resolve));
+  void over.then(() => watches.close());
+  let handled: Promise<void> = Promise.resolve();
+  let [requests, characters] = [0, 0];
+  for await (const request of stream.requests()) {
+    const { createRequest, cancelRequest, progressRequest } = request;
+    if ((createRequest ?? cancelRequest ?? progressRequest) === undefined) continue;
+    const size = (createRequest?.key.length ?? 0) + (createRequest?.rangeEnd.length ?? 0);
+    [requests, characters] = [requests + 1, characters + size];
+    handled = Promise.all([readPresent(), handled])
+      .then(([present]) => watches.handle(request, present))
+      .catch((error: unknown) => stream.fail(error))
+      .then(() => void ([requests, characters] = [requests - 1, characters - size]));
+    if (requests >= mostWaitingRequests || characters >= mostWaitingCharacters) await handled;
+  }
+  // A client that has sent its last request still gets its events.
+  if (!stream.isOver) await over;
+}
+
+/** Watchers that are served in the same turn share the encoding of a header. */
+function headEncoder(backend: Backend): WatchHost['headOf'] {
+  const heads = new Map<number, Buffer>();
+  return (revision) => {
+    let head = heads.get(revision);
+    if (head !== undefined) return head;
+    if (heads.size === 0) process.nextTick(() => heads.clear());
+    heads.set(revision, (head = WatchResponse.encode({ header: backend.header(revision) })));
+    return head;
+  };
+}

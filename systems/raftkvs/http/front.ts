@@ -1,0 +1,73 @@
+/** The parts that the HTTP API and the etcd API share. */
+import { once } from 'node:events';
+import type { Address } from 'mpcal-ts/runtime';
+import { parseAddress } from '../../shared/address.ts';
+import type { Logger } from '../../shared/log.ts';
+import { messageOf } from '../../shared/text.ts';
+import type { RaftkvsConfig } from '../config/config.ts';
+import { memoryBudget } from '../server/memory.ts';
+import type { RunningServer } from '../server/running-server.ts';
+import type { Port } from '../server/security.ts';
+import { startFailure } from '../start-failure.ts';
+import { Capacity } from './capacity.ts';
+import { Gateway } from './gateway.ts';
+import { bodyLimitBytes } from './input.ts';
+
+export interface ApiOptions {
+  /** `host:port` */
+  readonly address: string;
+  /** A request fails with RAFTKVS_NO_ANSWER if the cluster takes longer. */
+  readonly timeoutMilliseconds: number;
+  readonly logger: Logger;
+}
+
+export interface Api {
+  /** Answers the requests in progress, and closes the port and its connections. */
+  close(): Promise<void>;
+}
+
+/** For each port. */
+export const mostConnections = 4_096;
+
+const capacities = new WeakMap<RunningServer, Capacity>();
+
+/** The APIs of a server share one heap, and so one capacity. */
+export function capacityOf(server: RunningServer): Capacity {
+  const limitBytes = Math.max(2 * bodyLimitBytes, memoryBudget().mailboxBytes);
+  const capacity = capacities.get(server) ?? new Capacity(limitBytes);
+  capacities.set(server, capacity);
+  return capacity;
+}
+
+export function openGateway(config: RaftkvsConfig, server: RunningServer, options: ApiOptions): Gateway {
+  return new Gateway(config, server.id, {
+    ...server.security.clientOptions,
+    requestTimeoutMilliseconds: options.timeoutMilliseconds,
+  });
+}
+
+/**
+ * Opens the port of an API, and makes the server's readiness depend on it. If the address cannot be used, it closes the
+ * gateway and rejects with RAFTKVS_CANNOT_START.
+ */
+export async function listen(
+  port: Port,
+  { flag, title }: { readonly flag: string; readonly title: string },
+  server: RunningServer,
+  gateway: Gateway,
+  { address, logger }: ApiOptions,
+): Promise<void> {
+  try {
+    await once(port.listen(parseAddress(address) as Address), 'listening');
+  } catch (error) {
+    await gateway.close();
+    throw startFailure(error, `--${flag} ${address}`);
+  }
+  port.on('error', (error) =>
+    logger.warn({ event: `${flag}-accept` }, `the ${title} port: ${messageOf(error)}`),
+  );
+  server.requireForReadiness(() => {
+    const obstacle = port.listening ? gateway.obstacle() : 'its port is closed';
+    return obstacle && `the ${title} API cannot serve: ${obstacle}`;
+  });
+}

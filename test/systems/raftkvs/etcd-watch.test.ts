@@ -1,0 +1,231 @@
+import { once } from 'node:events';
+import { connect, constants } from 'node:http2';
+import type { ClientHttp2Stream } from 'node:http2';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { TestContext } from 'vitest';
+import { FrameReader, prefixBytes, withPrefix } from '../../../systems/raftkvs/etcd/frames.ts';
+import { pathOf, WatchRequest, WatchResponse } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { WatchCreateRequest } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import type { WatchSettings } from '../../../systems/raftkvs/etcd/watch.ts';
+import { quickSettings, TestCluster } from './cluster.ts';
+import { serveEtcdDuring } from './etcd-api.ts';
+
+/** A Watch stream on a connection of its own. It reads only when the test asks for a response. */
+class WatchCall {
+  readonly stream: ClientHttp2Stream;
+  private readonly frames = new FrameReader(Infinity);
+  private readonly chunks: AsyncIterator<Buffer, undefined>;
+  private readonly messages: Buffer[] = [];
+
+  constructor({ onTestFinished }: TestContext, address: string) {
+    const session = connect(`http://${address}`).on('error', () => undefined);
+    onTestFinished(() => session.destroy());
+    const headers = { ':method': 'POST', ':path': pathOf('Watch'), 'content-type': 'application/grpc' };
+    this.stream = session.request(headers).on('error', () => undefined);
+    this.chunks = this.stream[Symbol.asyncIterator]();
+  }
+
+  send(request: Draft<WatchRequest>): void {
+    this.stream.write(withPrefix(WatchRequest.encode(request, prefixBytes)));
+  }
+
+  create(createRequest: Draft<WatchCreateRequest>): Promise<WatchResponse> {
+    this.send({ createRequest });
+    return this.next();
+  }
+
+  async next(): Promise<WatchResponse> {
+    while (this.messages.length === 0) {
+      const { value } = await this.chunks.next();
+      if (value === undefined) throw new Error('the stream has ended');
+      this.messages.push(...this.frames.read(value));
+    }
+    return WatchResponse.decode(this.messages.shift() as Buffer);
+  }
+
+  /** Asks for progress, and returns the responses up to its answer, which is the last. */
+  async untilProgress(): Promise<WatchResponse[]> {
+    this.send({ progressRequest: {} });
+    const responses = [await this.next()];
+    while (responses.at(-1)?.watchId !== -1n) responses.push(await this.next());
+    return responses;
+  }
+}
+
+/** A watch's events, each in the form `put a=2 was 1`. */
+function eventsOf(responses: readonly WatchResponse[], id: bigint): string[] {
+  return responses
+    .flatMap(({ watchId, events }) => (watchId === id ? events : []))
+    .map(({ type, kv, prevKv }) => {
+      const was = prevKv === undefined ? '' : ` was ${prevKv.value}`;
+      return `${type === 0 ? `put ${kv?.key}=${kv?.value}` : `delete ${kv?.key}`}${was}`;
+    });
+}
+
+const large = 'x'.repeat(900_000);
+
+describe('the Watch service', () => {
+  let cluster: TestCluster;
+  beforeAll(async () => {
+    const settings = quickSettings.replace(/snapshotEntries.*/u, '');
+    cluster = await TestCluster.start({ servers: 1, clients: 1, settings });
+  });
+  afterAll(() => cluster.stop());
+
+  async function served(context: TestContext, watches: Partial<WatchSettings> = {}) {
+    const { address, client, close } = await serveEtcdDuring(context, cluster, 1, { watches });
+    const put = async (key: string, value = ''): Promise<number> =>
+      (await client.call('Put', { key, value })).header?.revision ?? 0;
+    const open = (): WatchCall => new WatchCall(context, address);
+    return { client, close, put, open, call: open() };
+  }
+
+  it('gives and takes ids as etcd does', async (context) => {
+    const { call, put } = await served(context);
+    const revision = await put('other');
+    const created = { header: { revision }, created: true, canceled: false };
+    expect(await call.create({ key: 'a', watchId: 1n })).toMatchObject({ ...created, watchId: 1n });
+    expect(await call.create({ key: 'a' })).toMatchObject({ ...created, watchId: 0n });
+    expect(await call.create({ key: 'a' })).toMatchObject({ ...created, watchId: 2n });
+    const refused = { ...created, canceled: true, watchId: -1n };
+    expect(await call.create({ key: 'a', watchId: 2n })).toMatchObject({
+      ...refused,
+      cancelReason: 'mvcc: duplicate watch ID provided on the WatchStream',
+    });
+    expect(await call.create({ key: 'b', rangeEnd: 'b' })).toMatchObject({
+      ...refused,
+      cancelReason: 'mvcc: watcher range is empty',
+    });
+    for (const watchId of [7n, 1n]) call.send({ cancelRequest: { watchId } });
+    call.send({});
+    expect(await call.next()).toMatchObject({ header: { revision }, watchId: 1n, canceled: true });
+    await put('a');
+    expect((await call.untilProgress()).map(({ watchId }) => watchId)).toEqual([0n, 2n, -1n]);
+  });
+
+  it('applies ranges, filters, previous pairs and start revisions', async (context) => {
+    const { call, client, put } = await served(context);
+    const first = await put('f/1', 'a');
+    const range = { key: 'f/', rangeEnd: 'f0' };
+    const requests = [
+      { key: 'f/1', prevKv: true },
+      { ...range, filters: [0] },
+      { ...range, filters: [1, 9] },
+      { key: '', rangeEnd: '\0', startRevision: first + 3 },
+      { ...range, startRevision: first, prevKv: true },
+    ];
+    for (const request of requests) await call.create(request);
+    await put('f/1', 'b');
+    await put('f/2', 'c');
+    await client.call('DeleteRange', range);
+    const responses = await call.untilProgress();
+    expect(requests.map((_, id) => eventsOf(responses, BigInt(id)))).toEqual([
+      ['put f/1=b was a', 'delete f/1 was b'],
+      ['delete f/1', 'delete f/2'],
+      ['put f/1=b', 'put f/2=c'],
+      ['delete f/1', 'delete f/2'],
+      ['put f/1=a', 'put f/1=b was a', 'put f/2=c', 'delete f/1 was b', 'delete f/2 was c'],
+    ]);
+    expect(responses.at(-1)?.header?.revision).toBe(first + 3);
+  });
+
+  it('cancels a watch that starts below the compacted revision', async (context) => {
+    const { call, client, put } = await served(context);
+    const revision = await put('a');
+    await client.call('Compact', { revision });
+    expect(await call.create({ key: 'a', startRevision: revision - 1 })).toMatchObject({ canceled: false });
+    expect(await call.next()).toMatchObject({ watchId: 0n, canceled: true, compactRevision: revision });
+  });
+
+  it('reports progress that is neither ahead of an event nor behind one', async (context) => {
+    const { call, put } = await served(context);
+    await call.create({ key: 'quiet' });
+    const startRevision = await put('p', large);
+    await put('p', large);
+    await put('p', large);
+    call.send({ createRequest: { key: 'p', startRevision } });
+    let last = startRevision + 2;
+    const writing = (async () => {
+      while (last < startRevision + 60) last = await put('p');
+    })();
+    for (let seen = startRevision - 1; seen < startRevision + 60;) {
+      const [least, responses] = [last, await call.untilProgress()];
+      for (const { kv } of responses.flatMap(({ events }) => events)) expect(kv?.modified).toBe(++seen);
+      expect(responses.at(-1)?.header?.revision).toBe(seen);
+      expect(seen).toBeGreaterThanOrEqual(least);
+    }
+    await writing;
+  });
+
+  it('notifies a quiet watch of progress, if it has asked for that', async (context) => {
+    const { call, put } = await served(context, { progressMilliseconds: 20 });
+    await call.create({ key: 'quiet' });
+    await call.create({ key: 'quiet', progressNotify: true });
+    for (let [revision, seen] = [await put('other'), 0]; seen < revision;) {
+      const response = await call.next();
+      expect(response).toMatchObject({ watchId: 1n, events: [] });
+      seen = response.header?.revision ?? 0;
+    }
+  });
+
+  it('splits a large revision only for a watch that takes fragments', async (context) => {
+    const { call, client, put } = await served(context);
+    for (const key of ['g1', 'g2', 'g3']) await put(key, large);
+    const range = { key: 'g', rangeEnd: 'h', prevKv: true };
+    for (const fragment of [true, false]) await call.create({ ...range, fragment });
+    await client.call('DeleteRange', { ...range, prevKv: false });
+    const responses = (await call.untilProgress()).slice(0, -1);
+    expect(responses.map(({ watchId, fragment, events }) => [watchId, fragment, events.length])).toEqual([
+      [0n, true, 2],
+      [0n, false, 1],
+      [1n, false, 3],
+    ]);
+  });
+
+  it('serves thousands of watches on a stream that has sent its last request, up to the limit', async (context) => {
+    const { call, open, put } = await served(context, { watches: 2_000, keyCharacters: 5_000 });
+    for (let count = 0; count < 2_001; count++) call.send({ createRequest: { key: 'm' } });
+    call.stream.end();
+    const ids = async (): Promise<number[]> => {
+      const found: number[] = [];
+      while (found.length < 2_000) found.push(Number((await call.next()).watchId));
+      return found;
+    };
+    expect(await ids()).toEqual([...Array(2_000).keys()]);
+    const full = { canceled: true, cancelReason: expect.stringContaining('too many watches') as string };
+    expect(await call.next()).toMatchObject(full);
+    await put('m');
+    expect(new Set(await ids()).size).toBe(2_000);
+    call.stream.close(constants.NGHTTP2_CANCEL);
+    const other = open();
+    await expect
+      .poll(async () => (await other.create({ key: 'm' })).canceled, { timeout: 20_000 })
+      .toBe(false);
+    expect(await other.create({ key: 'm'.repeat(5_000) })).toMatchObject(full);
+  });
+
+  it('waits for clients that do not read, and resets the slowest when their responses fill the memory', async (context) => {
+    const { call, open, put } = await served(context, { unreadBytes: 2.5 * large.length });
+    const [oldest, sharing] = [open(), [open(), open(), open()]];
+    await Promise.all([oldest.create({ key: 's0' }), call.create({ key: 's', rangeEnd: 't' })]);
+    for (const slow of sharing) await slow.create({ key: 's1' });
+    const reset = new Promise((resolve) => oldest.stream.on('close', resolve));
+    for (const key of ['s0', 's1', 's1', 's1', 's1']) {
+      await put(key, large);
+      expect((await call.next()).events).toMatchObject([{ kv: { key } }]);
+    }
+    await reset;
+    expect(oldest.stream.rstCode).toBe(constants.NGHTTP2_INTERNAL_ERROR);
+    for (const slow of sharing) expect(eventsOf(await slow.untilProgress(), 0n)).toHaveLength(4);
+  });
+
+  it('ends its streams with a status that makes clients move when the server stops', async (context) => {
+    const { call, close } = await served(context);
+    await call.create({ key: 'a' });
+    const ended = Promise.all([once(call.stream, 'trailers'), close()]);
+    await expect(call.next()).rejects.toThrow('the stream has ended');
+    call.stream.close();
+    expect((await ended)[0][0]).toMatchObject({ 'grpc-status': '14' });
+  });
+});

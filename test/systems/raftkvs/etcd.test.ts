@@ -1,0 +1,238 @@
+import { once } from 'node:events';
+import { status } from '@grpc/grpc-js';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
+import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
+import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
+import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
+import type { EtcdClient, TestEtcd } from './etcd-api.ts';
+import { dial, framed, openCall, outcomeOf } from './etcd-wire.ts';
+
+const [someLease, noSuchLease] = ['ffffffffffffffff', '0000000000000001'];
+const invalid = (text: string): object => etcdRefusal(status.INVALID_ARGUMENT, text);
+const put = (key: string, value = '') => ({ requestPut: { key, value } });
+
+describe('the etcd API of one server', () => {
+  const endings: (() => unknown)[] = [];
+  let [cluster, api, client] = [] as unknown as [TestCluster, TestEtcd, EtcdClient];
+
+  beforeAll(async () => {
+    cluster = await TestCluster.start({ servers: 1, clients: 1, settings: quickSettings });
+    api = await serveEtcdDuring(
+      { onTestFinished: (end) => void endings.push(end as () => unknown) },
+      cluster,
+    );
+    client = api.client;
+    await client.call('LeaseGrant', { ttl: 600, id: someLease });
+  });
+
+  afterAll(async () => {
+    await Promise.all(endings.map((end) => end()));
+    await cluster.stop();
+  });
+
+  it('stores bytes in byte order, and text reads the same through the library', async () => {
+    const keys = [[0x7f], [0x80], [0xc3, 0xa9], [0xff, 0]].map(
+      (bytes) => `b/${storedForm(Buffer.from(bytes))}`,
+    );
+    for (const key of keys.toReversed()) await client.call('Put', { key, value: key });
+    const { kvs } = await client.call('Range', { key: 'b/', rangeEnd: 'b0' });
+    expect(kvs).toMatchObject(keys.map((key) => ({ key, value: key, version: 1 })));
+    expect(await (await cluster.open()).store.get('b/é')).toBe('b/é');
+    expect(await client.call('DeleteRange', { key: 'b/', rangeEnd: 'b0', prevKv: true })).toMatchObject({
+      deleted: 4,
+      prevKvs: kvs,
+    });
+  });
+
+  it('runs a nested transaction at one revision', async () => {
+    const revision = (await client.call('Put', { key: 't', value: '1' })).header?.revision ?? 0;
+    const success = [put('t', '2'), { requestTxn: { success: [{ requestRange: { key: 't' } }] } }];
+    expect(
+      await client.call('Txn', { compare: [{ key: 't', target: 2, modRevision: revision }], success }),
+    ).toMatchObject({
+      header: { memberId: 1, revision: revision + 1 },
+      succeeded: true,
+      responses: [
+        { responsePut: { header: { memberId: 0, revision: revision + 1 } } },
+        { responseTxn: { responses: [{ responseRange: { kvs: [{ value: '2', version: 2 }] } }] } },
+      ],
+    });
+  });
+
+  it("grants, renews, lists and revokes leases within etcd's bounds", async () => {
+    expect(await client.call('LeaseGrant', { ttl: -5 })).toMatchObject({ ttl: 2 });
+    const { id } = await client.call('LeaseGrant', { ttl: 9e9 });
+    await client.call('Put', { key: 'leased', lease: id });
+    const { ttl, grantedTtl, keys } = await client.call('LeaseTimeToLive', { id, keys: true });
+    expect([ttl < 9e9 && ttl > 9e9 - 100, grantedTtl, keys]).toEqual([true, 9e9, ['leased']]);
+    expect((await client.call('LeaseLeases', {})).leases).toContainEqual({ id });
+    await client.call('LeaseRevoke', { id });
+    expect(await client.call('LeaseTimeToLive', { id })).toMatchObject({ id, ttl: -1 });
+    expect(await client.call('Range', { key: 'leased' })).toMatchObject({ count: 0 });
+    const stream = client.stream('LeaseKeepAlive');
+    const answers = Array.from({ length: 300 }, (_, n) =>
+      n % 3 ? { id: someLease, ttl: 600 } : { id, ttl: 0 },
+    );
+    for (const answer of answers) stream.write({ id: answer.id });
+    expect(await stream.end().toArray()).toMatchObject(answers);
+  });
+
+  const nested = (depth: number): Draft<TxnRequest> =>
+    depth === 1 ? {} : { success: [{ requestTxn: nested(depth - 1) }] };
+  const tooMany = invalid('too many operations in txn request');
+
+  it.for([
+    ['Range', {}, invalid('key is not provided')],
+    ['Txn', { compare: [{}] }, invalid('key is not provided')],
+    ['Range', { key: 'a', sortTarget: 9 }, invalid('invalid sort option')],
+    ['Put', { key: 'none', ignoreValue: true }, invalid('key not found')],
+    ['Put', { key: 'a', value: '1', ignoreValue: true }, invalid('value is provided')],
+    ['Put', { key: 'a', lease: someLease, ignoreLease: true }, invalid('lease is provided')],
+    ['Put', { key: 'a', lease: noSuchLease }, etcdRefusal(status.NOT_FOUND, 'requested lease not found')],
+    ['Put', { key: 'a', value: 'x'.repeat(1_572_864) }, invalid('request is too large')],
+    ['Put', { key: 'a', value: 'x'.repeat(2_097_152) }, { code: status.RESOURCE_EXHAUSTED }],
+    ['Txn', { success: [put('a'), put('a')] }, invalid('duplicate key given in txn request')],
+    ['Txn', { failure: Array.from({ length: 129 }, (_, n) => put(`k${n}`)) }, tooMany],
+    ['Txn', nested(9), tooMany],
+    ['Txn', nested(500), tooMany],
+    ['Txn', Buffer.alloc(2_000_000, Buffer.of(0x12, 0)), tooMany],
+    [
+      'Txn',
+      { success: [put('a'), { requestRange: { key: 'a', revision: 2 ** 63 - 1024 } }] },
+      { code: status.OUT_OF_RANGE },
+    ],
+    [
+      'Compact',
+      { revision: 2 ** 62 },
+      etcdRefusal(status.OUT_OF_RANGE, 'mvcc: required revision is a future revision'),
+    ],
+    ['LeaseGrant', { ttl: 9e9 + 1 }, etcdRefusal(status.OUT_OF_RANGE, 'too large lease TTL')],
+    ['LeaseGrant', { id: someLease }, etcdRefusal(status.FAILED_PRECONDITION, 'lease already exists')],
+    ['Range', Buffer.of(0x0a, 5, 1), { code: status.INTERNAL }],
+    ['Range', Buffer.of(0x08, 1), { code: status.INTERNAL }],
+    ['Range', Buffer.alloc(100_000, 0x7b), { code: status.INTERNAL }],
+  ] as const)('refuses a wrong request (%#: %s)', async ([name, request, refusal]) => {
+    await expect(client.call(name, request)).rejects.toMatchObject(refusal);
+  });
+
+  it('accepts eight levels of transactions, unknown fields and the extreme numbers', async () => {
+    expect(await client.call('Txn', nested(8))).toMatchObject({ succeeded: true });
+    await client.call('Put', Buffer.concat([methods.Put.request.encode({ key: 'e' }), Buffer.of(0x78, 1)]));
+    const [least, most] = [-(2 ** 63), 2 ** 63 - 1024];
+    const request = {
+      key: 'e',
+      limit: most,
+      revision: least,
+      minModRevision: least,
+      maxCreateRevision: most,
+    };
+    expect((await client.call('Range', request)).kvs).toHaveLength(1);
+  });
+
+  it('reads a range of many pages whole, in any order and at one revision', async () => {
+    const keys = Array.from({ length: 4_224 }, (_, n) => `p/${String(n).padStart(4, '0')}`);
+    for (let start = keys.length - 128; start >= 0; start -= 128) {
+      const success = keys.slice(start, start + 128).map((key) => put(key, key.slice(-1)));
+      await client.call('Txn', { success });
+    }
+    const range = { key: 'p/', rangeEnd: 'p0' };
+    const read = async (options: Draft<RangeRequest>) => {
+      const { kvs, more, count } = await client.call('Range', { ...range, ...options });
+      return [kvs.map(({ key }) => key), more, count];
+    };
+    expect(await read({ sortOrder: 2, limit: 2_000 })).toEqual([
+      keys.toReversed().slice(0, 2_000),
+      true,
+      4_224,
+    ]);
+    const byValue = keys.toSorted((a, b) => Number(b.slice(-1)) - Number(a.slice(-1)));
+    expect(await read({ sortOrder: 2, sortTarget: 4, keysOnly: true })).toEqual([byValue, false, 4_224]);
+    const { header } = await client.call('Range', { key: 'p/' });
+    const newest = { minCreateRevision: header?.revision, sortTarget: 2, limit: 3 };
+    expect(await read(newest)).toEqual([keys.slice(0, 3), true, 4_224]);
+    // Without a direction, etcd sorts only one key more than the limit.
+    expect(await read({ sortTarget: 2, limit: 128 })).toEqual([
+      [keys[128], ...keys.slice(0, 127)],
+      true,
+      4_224,
+    ]);
+    const [whole] = await Promise.all([
+      client.call('Range', range),
+      client.call('Put', { key: 'p/4223', value: 'new' }),
+    ]);
+    expect(whole.kvs.map(({ key }) => key)).toEqual(keys);
+    expect(whole.kvs.at(-1)?.modified).toBeLessThanOrEqual(whole.header?.revision ?? 0);
+  });
+
+  it('answers malformed and unknown calls, enforces deadlines, and counts them', async ({
+    onTestFinished,
+  }) => {
+    const session = dial(api.address);
+    onTestFinished(() => session.destroy());
+    const outcome = (path: string, body: Buffer, headers = {}) =>
+      outcomeOf(openCall(session, path, headers).end(body));
+    const [range, request] = [pathOf('Range'), framed(methods.Range.request.encode({ key: 'a' }))];
+    expect(await outcome('/etcdserverpb.Auth/Authenticate', request)).toMatch(
+      /^12 .*Authenticate is not implemented/u,
+    );
+    expect(await outcome(range, request, { 'grpc-encoding': 'gzip' })).toMatch(/^12 /u);
+    expect(await outcome(range, request, { 'content-type': 'text/plain' })).toBe('HTTP 415');
+    expect(await outcome(range, request.subarray(0, 6))).toMatch(/^13 /u);
+    expect(await outcomeOf(openCall(session, range, { 'grpc-timeout': '5m' }))).toBe(
+      '4 context deadline exceeded',
+    );
+    // Go's clients ping an idle connection, and etcd would end it for this many.
+    for (let pings = 0; pings < 20; pings += 1) await new Promise((resolve) => session.ping(resolve));
+    const bytewise = openCall(session, range);
+    for (const byte of request) await new Promise((resolve) => bytewise.write(Buffer.of(byte), resolve));
+    expect(await outcomeOf(bytewise.end())).toBe('0');
+    expect(await cluster.servers.get(1)?.metrics()).toContain(
+      'raftkvs_etcd_call_seconds_count{method="Range",code="DEADLINE_EXCEEDED"} 1',
+    );
+  });
+
+  it('names the flag, the cause and the remedy if its address is busy', async (context) => {
+    await expect(serveEtcdDuring(context, cluster, 1, { address: api.address })).rejects.toMatchObject({
+      code: 'RAFTKVS_CANNOT_START',
+      message: `--etcd ${api.address} is in use by another process: stop that process, or configure another address`,
+    });
+  });
+});
+
+it('lists the URL of each member, and ends the calls that require a leader when there is none', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 2 });
+  const advertisedAddress = (await freeAddresses()).mailboxAddr;
+  const one = await serveEtcdDuring(context, cluster, 1);
+  const two = await serveEtcdDuring(context, cluster, 2, { advertisedAddress });
+  const urls = async () =>
+    (await one.client.call('MemberList', {})).members.flatMap(({ clientUrls }) => clientUrls);
+  await until('both URLs', async () => (await urls()).length === 2);
+  const { header } = await one.client.call('Put', { key: 'a' });
+  expect((await two.client.call('Range', { key: 'a' })).header).toMatchObject({
+    clusterId: header?.clusterId,
+    memberId: 2,
+    revision: 2,
+  });
+  expect(header?.raftTerm).toBeGreaterThan(0);
+
+  const stopped = two.client.stream('LeaseKeepAlive');
+  await once(stopped, 'metadata');
+  const [[error]] = await Promise.all([once(stopped.resume(), 'error') as Promise<unknown[]>, two.close()]);
+  expect(error).toMatchObject(etcdRefusal(status.UNAVAILABLE, 'server stopped'));
+  expect(cluster.servers.get(2)?.health().isReady).toBe(false);
+
+  const [needsLeader, noLeader] = [{ hasleader: 'true' }, etcdRefusal(status.UNAVAILABLE, 'no leader')];
+  const ended = once(one.client.stream('LeaseKeepAlive', needsLeader).resume(), 'error');
+  await cluster.stopServer(2);
+  expect(await ended).toMatchObject([noLeader]);
+  await expect(one.client.call('Range', { key: 'a' }, needsLeader)).rejects.toMatchObject(noLeader);
+  expect(await one.client.call('Status', {})).toMatchObject({ leader: 0, errors: ['etcdserver: no leader'] });
+  expect(await urls()).toEqual([`http://${one.address}`, `http://${advertisedAddress}`]);
+  const hasty = await serveEtcdDuring(context, cluster, 1, { timeoutMilliseconds: 50 });
+  await expect(hasty.client.call('Put', { key: 'a' })).rejects.toMatchObject(
+    etcdRefusal(status.UNAVAILABLE, 'request timed out'),
+  );
+});

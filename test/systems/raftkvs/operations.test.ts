@@ -1,0 +1,81 @@
+import { expect, it } from 'vitest';
+import { plainPut, wholeRange } from '../../../systems/raftkvs/protocol/operations.ts';
+import type { ResultOf } from '../../../systems/raftkvs/protocol/operations.ts';
+import { TestCluster } from './cluster.ts';
+
+const everything = { key: '', end: [''] };
+const never = new AbortController().signal;
+
+it('each write gets a revision, and earlier ones can be read', async (context) => {
+  const { store, operations } = await (await TestCluster.during(context)).open();
+  expect(await operations.execute(plainPut('a', '1'))).toEqual({ kind: 'done', revision: 2 });
+  await store.put('a', '2');
+  const compare = [{ key: 'a', end: [], field: 'version', relation: '=', operand: 2 }] as const;
+  const success = [{ op: 'delete', key: 'a', end: [], withPairs: false } as const, plainPut('b', '3')];
+  expect(await operations.execute({ op: 'txn', compare, success, failure: [] })).toMatchObject({
+    ok: true,
+    revision: 4,
+  });
+  const at = async (revision: number) =>
+    ((await operations.execute({ ...wholeRange(everything), revision })) as ResultOf<'pairs'>).pairs;
+  expect(await Promise.all([1, 2, 3, 4].map(at))).toEqual([
+    [],
+    [{ key: 'a', value: '1', created: 2, modified: 2, version: 1, lease: '' }],
+    [{ key: 'a', value: '2', created: 2, modified: 3, version: 2, lease: '' }],
+    [{ key: 'b', value: '3', created: 4, modified: 4, version: 1, lease: '' }],
+  ]);
+});
+
+it('a page ends with the pair that reaches a megabyte, or at its limit', async (context) => {
+  const { operations } = await (await TestCluster.during(context, { servers: 1 })).open();
+  const lengths = { a: 2 ** 20 - 3, b: 1, c: 1, d: 1 };
+  for (const [key, length] of Object.entries(lengths))
+    await operations.execute(plainPut(key, 'x'.repeat(length)));
+  const page = async (key: string, limit: number): Promise<unknown> => {
+    const range = { ...wholeRange({ key, end: [''] }), shows: 'page', limit } as const;
+    const { pairs, more } = (await operations.execute(range)) as ResultOf<'pairs'>;
+    return [pairs.map((pair) => pair.key).join(''), more];
+  };
+  expect([await page('a', 0), await page('b', 2), await page('b', 3)]).toEqual([
+    ['ab', true],
+    ['bc', true],
+    ['bcd', false],
+  ]);
+});
+
+it('a watch waits until the keys of an expired lease go, at one revision', async (context) => {
+  const { operations } = await (await TestCluster.during(context)).open();
+  const id = '00000000000000ab';
+  const start = performance.now();
+  await operations.execute({ op: 'grant', id, ttl: 1, at: 0 });
+  const success = ['a', 'b'].map((key) => plainPut(key, 'x', id));
+  const { revision } = await operations.execute({ op: 'txn', compare: [], success, failure: [] });
+  let result = await operations.changes(everything, revision + 1, never);
+  while (result.revision === revision) result = await operations.changes(everything, revision + 1, never);
+  expect(performance.now() - start).toBeGreaterThan(1_000);
+  expect(result).toMatchObject({
+    changes: ['a', 'b'].map((key) => ({ revision: revision + 1, pair: { key, version: 0 } })),
+  });
+});
+
+it('comparisons order the ids of leases as numbers with a sign', async (context) => {
+  const { operations } = await (await TestCluster.during(context, { servers: 1 })).open();
+  const ascending = ['8000000000000000', 'ffffffffffffffff', '', '0000000000000001', '7fffffffffffffff'];
+  for (const id of ascending.filter(Boolean)) await operations.execute({ op: 'grant', id, ttl: 1000, at: 0 });
+  for (const [position, id] of ascending.entries()) {
+    await operations.execute(plainPut('a', '', id));
+    for (const [other, operand] of ascending.entries()) {
+      const compare = [{ key: 'a', end: [], field: 'lease', relation: '<', operand }] as const;
+      const result = await operations.execute({ op: 'txn', compare, success: [], failure: [] });
+      expect(result, `${id} < ${operand}`).toMatchObject({ ok: position < other });
+    }
+  }
+});
+
+it("a put's missing lease comes before its missing key, except in a transaction", async (context) => {
+  const { operations } = await (await TestCluster.during(context, { servers: 1 })).open();
+  const put = { ...plainPut('a', '', '0000000000000001'), keepsValue: true };
+  expect(await operations.execute(put)).toMatchObject({ error: 'no lease' });
+  const transaction = { op: 'txn', compare: [], success: [put], failure: [] } as const;
+  expect(await operations.execute(transaction)).toMatchObject({ error: 'no key' });
+});

@@ -1,0 +1,100 @@
+import { describe, expect, it } from 'vitest';
+import { nodeEnvironment } from '../../../runtime/index.ts';
+import { Packer } from '../../../systems/raftkvs/client/packer.ts';
+import { plainPut } from '../../../systems/raftkvs/protocol/operations.ts';
+import type { Answer, Failure, Request } from '../../../systems/raftkvs/protocol/requests.ts';
+import { TestCluster, until } from './cluster.ts';
+
+const put = (key: string, value = ''): Request => ({ type: 'put', key, value });
+const done = (count: number): Answer => ({
+  ...{ ok: true, value: '', found: [] },
+  results: Array.from({ length: count }, () => ({ kind: 'done', revision: 2 })),
+});
+const countOf = (request: Request): number => ('ops' in request ? request.ops.length : 0);
+
+/** Submits the requests in one turn. `sent` has the type of each request that left, and the size of a pack. */
+async function packed(
+  requests: readonly Request[],
+  reply: (request: Request) => Answer | Failure = (request) => done(countOf(request)),
+  hasRevisions = true,
+) {
+  const sent: string[] = [];
+  const send = (request: Request): Promise<Answer | Failure> => {
+    sent.push(`${request.type}${countOf(request) || ''}`);
+    return Promise.resolve(reply(request));
+  };
+  const packer = new Packer({ environment: nodeEnvironment(), send, hasRevisions: () => hasRevisions });
+  return { answers: await Promise.all(requests.map((request) => packer.submit(request))), sent };
+}
+
+describe('a packer', () => {
+  const three = [put('a'), put('b'), put('c')];
+
+  it('keeps reads, long values and keyed writes apart, and bounds a pack', async () => {
+    const others = [put('long', 'x'.repeat(70_000)), { ...put('keyed'), idempotencyKey: 'k' }];
+    const gets = ['a', 'b'].map((key) => ({ type: 'get', key }) as const);
+    const many = Array.from({ length: 34 }, () => put('a'));
+    expect((await packed([...gets, ...others, ...many])).sent.join()).toBe('put,put,batch32,batch2,query2');
+  });
+
+  it('does not start the revisions of an upgraded cluster', async () => {
+    expect((await packed(three, undefined, false)).sent.join()).toBe('put,put,put');
+  });
+
+  it('sends again only the operations that were cut off', async () => {
+    expect((await packed(three, () => done(1))).sent.join()).toBe('batch3,batch2,put');
+  });
+
+  it('gives each caller its own verdict after a refusal', async () => {
+    const full = { failure: 'full', isInDoubt: false } as const;
+    const { answers } = await packed(three, ({ key }) => (key === 'b' ? done(0) : full));
+    expect(answers).toEqual([full, done(0), full]);
+  });
+
+  it('never repeats a write that is in doubt', async () => {
+    const ended = { failure: 'ended', isInDoubt: true } as const;
+    expect(await packed(three, () => ended)).toEqual({ sent: ['batch3'], answers: [ended, ended, ended] });
+  });
+});
+
+describe.concurrent('concurrent calls', () => {
+  it('share log entries, and each gets its own result and revision', async (context) => {
+    const cluster = await TestCluster.during(context, { servers: 1 });
+    await until('revisions', () => cluster.statusOf(1).revision !== undefined);
+    const { store, operations } = await cluster.open();
+    const keys = Array.from({ length: 64 }, (_, index) => `key${index}`);
+    const results = await Promise.all(keys.map((key) => operations.execute(plainPut(key, key))));
+    expect(results.map(({ revision }) => revision).sort((a, b) => a - b)).toEqual(
+      keys.map((_, at) => at + 2),
+    );
+    const before = cluster.statusOf(1).logLength;
+    expect(await Promise.all([...keys, 'none'].map((key) => store.get(key)))).toEqual([...keys, undefined]);
+    const deleted = await Promise.all(['none', ...keys].map((key) => store.delete(key)));
+    expect(deleted).toEqual([false, ...keys.map(() => true)]);
+    expect(cluster.statusOf(1).logLength - before).toBeLessThan(32);
+  });
+
+  it('get values that do not fit into one answer', async (context) => {
+    const { store } = await (await TestCluster.during(context, { servers: 1 })).open();
+    await store.put('large', 'x'.repeat(600_000));
+    const values = await Promise.all(Array.from({ length: 7 }, () => store.get('large')));
+    expect(values.map((value) => value?.length)).toEqual(values.map(() => 600_000));
+  });
+
+  it('keep their order on a connection with one client', async (context) => {
+    const store = await (await TestCluster.during(context, { servers: 1 })).connect();
+    await store.put('a', 'first');
+    const calls = [
+      store.get('a'),
+      store.put('a', 'second'),
+      store.put('a', 'x'.repeat(70_000)),
+      store.get('a'),
+    ];
+    expect((await Promise.all(calls)).map((value) => value?.length)).toEqual([
+      5,
+      undefined,
+      undefined,
+      70_000,
+    ]);
+  });
+});

@@ -1,0 +1,196 @@
+/**
+ * Searches for one order of the calls that respects real time, and in which the reference store gives their results.
+ * Each result has a revision, so there is seldom a choice. The calls in doubt fill the revisions that no answer claims.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { KeyRange, Operation, Result } from '../../../../systems/raftkvs/protocol/operations.ts';
+import { contains, emptyStore, execute, revisionsAfter } from './reference-store.ts';
+import type { KeyChange, Revision, Store } from './reference-store.ts';
+
+/** A call without a result may take effect at any time after its start, or never. */
+export interface Call {
+  readonly operation: Operation;
+  readonly startMilliseconds: number;
+  readonly endMilliseconds: number;
+  readonly result?: Result;
+}
+
+/** By this time, a watcher knew that these are all changes of its range at a revision. */
+export interface Sighting {
+  readonly watcher: string;
+  readonly range: KeyRange;
+  readonly revision: number;
+  readonly changes: readonly KeyChange[];
+  readonly milliseconds: number;
+}
+
+export interface Evidence {
+  readonly calls: readonly Call[];
+  readonly sightings: readonly Sighting[];
+  /** The history must have at least this many of the latest changes. */
+  readonly keptChanges: number;
+}
+
+/** A prefix of an order. */
+interface Prefix {
+  readonly store: Store;
+  /** The answered calls that may come next, and the position of the first one that starts later. */
+  readonly open: readonly Call[];
+  readonly next: number;
+  /** The calls in doubt that it lacks. */
+  readonly doubts: readonly Call[];
+  /** Names the calls in doubt that it has, and their revisions. */
+  readonly guesses: string;
+}
+
+const mostPrefixes = 200_000;
+
+/** Returns the last revision of such an order, or else a text that shows how far the best attempt came. */
+export function findOrder(evidence: Evidence): Revision | string {
+  return new Search(evidence).run();
+}
+
+class Search {
+  private readonly evidence: Evidence;
+  private readonly answered: readonly Call[];
+  private readonly names: ReadonlyMap<Call, number>;
+  private readonly sightings = new Map<number, Sighting[]>();
+  /** For each revision, the earliest time at which a watcher knew of it or a later one. */
+  private readonly knownBy: number[] = [];
+  private mismatch = { revision: 0, text: '' };
+
+  constructor(evidence: Evidence) {
+    const { calls, sightings } = evidence;
+    this.evidence = evidence;
+    this.names = new Map(calls.map((call, position) => [call, position]));
+    this.answered = calls
+      .filter(({ result }) => result)
+      .sort((a, b) => a.startMilliseconds - b.startMilliseconds);
+    for (const sighting of sightings) {
+      const { revision, milliseconds } = sighting;
+      this.sightings.set(revision, [...(this.sightings.get(revision) ?? []), sighting]);
+      this.knownBy[revision] = Math.min(milliseconds, this.knownBy[revision] ?? Infinity);
+    }
+    for (let revision = this.knownBy.length - 2; revision >= 0; revision -= 1)
+      this.knownBy[revision] = Math.min(
+        this.knownBy[revision] ?? Infinity,
+        this.knownBy[revision + 1] ?? Infinity,
+      );
+  }
+
+  run(): Revision | string {
+    const doubts = this.evidence.calls.filter(({ result }) => result === undefined);
+    let best: Prefix = { store: emptyStore, open: [], next: 0, doubts, guesses: '' };
+    const [stack, seen] = [[best], new Set<string>()];
+    const lengthOf = ({ store, open, next }: Prefix): number => store.latest.number + next - open.length;
+    for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
+      const prefix = this.withReads(top);
+      const { store, open, next, guesses } = prefix;
+      const isWhole = open.length === 0 && next === this.answered.length;
+      if (isWhole && store.latest.number >= this.knownBy.length - 1) return store.latest;
+      const name = `${next} ${open.map((call) => this.names.get(call)).join()} ${guesses}`;
+      if (seen.has(name)) continue;
+      if (seen.add(name).size > mostPrefixes) return `The search gave up. ${this.describe(best)}`;
+      if (lengthOf(prefix) >= lengthOf(best)) best = prefix;
+      if (open.every(({ result }) => (result as Result).revision >= store.latest.number))
+        stack.push(...this.withGuess(prefix), ...this.withWrite(prefix));
+    }
+    return this.describe(best);
+  }
+
+  /** The next call must have started by this time. */
+  private deadlineOf(store: Store, open: readonly Call[]): number {
+    const known = this.knownBy[store.latest.number + 1] ?? Infinity;
+    return Math.min(known, ...open.map(({ endMilliseconds }) => endMilliseconds));
+  }
+
+  /** It is never wrong to take a call that changes nothing as early as possible. */
+  private withReads(prefix: Prefix): Prefix {
+    const { store } = prefix;
+    const isDue = (call: Call): boolean => this.after(call, store) !== store;
+    const open = prefix.open.filter(isDue);
+    let { next } = prefix;
+    for (let call; (call = this.answered[next]); next += 1) {
+      if (call.startMilliseconds > this.deadlineOf(store, open)) break;
+      if (isDue(call)) open.push(call);
+    }
+    return { ...prefix, open, next };
+  }
+
+  private withWrite(prefix: Prefix): Prefix[] {
+    return prefix.open.flatMap((call) => {
+      const store = this.after(call, prefix.store);
+      if (store === undefined || !this.wasSeen(prefix.store, store)) return [];
+      return [{ ...prefix, store, open: prefix.open.filter((other) => other !== call) }];
+    });
+  }
+
+  private withGuess(prefix: Prefix): Prefix[] {
+    const { store: before, open, doubts } = prefix;
+    const { number } = before.latest;
+    const deadline = this.deadlineOf(before, open);
+    const mayAdvance = open.every(({ result }) => (result as Result).revision > number);
+    return doubts.flatMap((call) => {
+      if (call.startMilliseconds > deadline) return [];
+      const [, store] = execute(before, call.operation);
+      const isUseful =
+        store.latest === before.latest
+          ? store !== before && open.some((other) => mayReveal(other, call.operation))
+          : mayAdvance && this.wasSeen(before, store);
+      if (!isUseful) return [];
+      const guesses = `${prefix.guesses} ${this.names.get(call)}@${store.latest.number}`;
+      return [{ ...prefix, store, guesses, doubts: doubts.filter((other) => other !== call) }];
+    });
+  }
+
+  /** The store after an answered call, or undefined if the call would have another result there. */
+  private after({ operation, result: given }: Call, store: Store): Store | undefined {
+    const result = given as Result;
+    const { latest } = store;
+    if (result.revision !== latest.number && result.revision !== latest.number + 1) return undefined;
+    if (operation.op === 'range' && isCompacted(result) && result.revision === latest.number)
+      if (operation.revision > 0 && changesAfter(latest, operation.revision) > this.evidence.keptChanges)
+        return store;
+    const [expected, after] = execute(store, operation);
+    const unknown = {
+      ...(result.kind === 'lease' && { at: 0 }),
+      ...(result.kind === 'history' && { first: 0 }),
+    };
+    return isDeepStrictEqual({ ...result, ...unknown }, expected) ? after : undefined;
+  }
+
+  /** True if all watchers agree with the step between two stores. */
+  private wasSeen(before: Store, { latest }: Store): boolean {
+    const sightings = latest === before.latest ? undefined : this.sightings.get(latest.number);
+    return (sightings ?? []).every(({ watcher, range, revision, changes }) => {
+      const expected = latest.changes.filter(({ pair }) => contains(range, pair.key));
+      if (isDeepStrictEqual(changes, expected)) return true;
+      const text = `At revision ${revision}, ${watcher} got ${show(changes)} instead of ${show(expected)}.`;
+      if (revision > this.mismatch.revision) this.mismatch = { revision, text };
+      return false;
+    });
+  }
+
+  private describe({ store, open }: Prefix): string {
+    const { number, pairs } = store.latest;
+    return [
+      `No order gets past revision ${number}, which has ${show([...pairs.values()])}.`,
+      ...(this.mismatch.revision > number ? [this.mismatch.text] : []),
+      ...open.map((call) => `${show(call)} would get ${show(execute(store, call.operation)[0])}`),
+    ].join('\n  ');
+  }
+}
+
+export function changesAfter(latest: Revision, number: number): number {
+  return revisionsAfter(latest, number).reduce((sum, { changes }) => sum + changes.length, 0);
+}
+
+/** An operation that makes no revision can wait until a call shows its effect. That spares the search their subsets. */
+function mayReveal({ operation, result }: Call, quiet: Operation): boolean {
+  if (!('id' in quiet)) return isCompacted(result);
+  return show(operation).includes(quiet.id) && (quiet.op === 'grant' || result?.kind === 'error');
+}
+
+const isCompacted = (result?: Result): boolean => result?.kind === 'error' && result.error === 'compacted';
+
+const show = (value: unknown): string => JSON.stringify(value);
