@@ -8,7 +8,7 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
-SPECS := $(foreach system,$(filter-out replication,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
+SPECS := $(foreach system,$(filter-out replication handover,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 
@@ -59,7 +59,7 @@ clean: ## Remove the build output
 
 ### Run
 
-run: $(DIST) ## Start three raftkvs servers, put, get, kill the leader and recover; then a prompt
+run: $(DIST) ## Start three raftkvs servers, put, get, kill the leader and a lock's holder; then a prompt
 	@node dist/cli/main.js compile specs/raftkvs/raftkvs.tla -o generated/raftkvs/raftkvs.ts
 	@node dist/systems/raftkvs/demo.js
 
@@ -71,6 +71,9 @@ run-pbstore: $(MODULES) ## Start a primary-backup store, put, stop the primary, 
 
 run-cart: $(MODULES) ## Let a phone and a laptop share a shopping cart, online and offline
 	@npx tsx systems/cart/demo.ts
+
+run-orders: $(MODULES) ## Run an order service: ship an order, kill the server during another, and refund a third
+	@npx tsx systems/orders/demo.ts
 
 ### Check a change
 
@@ -91,6 +94,12 @@ test: $(DIST) ## Run every test but the long ones and those that need a browser
 
 test-browser: $(DIST) ## Test the playground and the diagrams in Chromium (CHROMIUM=path)
 	npx vitest run --project chromium
+
+test-postgres: $(DIST) ## Test on a PostgreSQL server of its own, or in a new schema of DATABASE_URL
+	npx vitest run --project postgres $(VITEST_FLAGS)
+
+test-etcd: $(DIST) ## Compare raftkvs with the etcd on the PATH: random requests, etcdctl and the package etcd3
+	npx vitest run --project etcd $(VITEST_FLAGS)
 
 ### Check at length
 
@@ -136,7 +145,7 @@ oracle-ci: $(DIST)
 oracle-orders: $(MODULES)
 	ORACLE=all npx vitest run test/checker/oracle.test.ts --testTimeout 900000
 
-# Run raftkvs and the job queue under seeded delays, kills, partitions and losses of data (SEED=n to replay).
+# Run raftkvs, the job queue and the orders under seeded delays, kills, partitions and losses of data (SEED=n to replay).
 racetest: $(DIST)
 	npx vitest run --project race
 
@@ -169,6 +178,10 @@ explorer-oracle: $(MODULES)
 # Walk at random through the models that are too large to check.
 sim: $(MODULES)
 	npx tsx test/specs/check-models.ts walks
+
+# Give 100,000 random requests to etcd and to raftkvs, and compare the answers (COUNT=n, SEED=n).
+etcd-oracle: $(MODULES)
+	COUNT=$(or $(COUNT),100000) npx vitest run --project etcd random-requests.etcd.ts
 
 # Write specs/*/mutants/: the specs, each with a defect from test/specs/mutants.
 mutants: $(MODULES)
@@ -215,6 +228,10 @@ bench-raftkvs: $(DIST)
 bench-http: $(DIST)
 	npx tsx bench/raftkvs-http.ts
 
+# Measure the delay of events with 1,000 watchers, beside etcd.
+bench-watch: $(DIST)
+	npx tsx bench/raftkvs-watch.ts $(ARGS)
+
 # Measure raftkvs with mutual TLS beside plain TCP.
 bench-tls: $(DIST)
 	npx tsx bench/raftkvs.ts --tls
@@ -228,6 +245,14 @@ bench-net: $(DIST)
 bench-calls: $(DIST)
 	npx tsx bench/calls.ts
 
+# Measure a million waiting instances on LevelDB and PostgreSQL (ARGS='--count 50000 --only leveldb').
+bench-instances: $(DIST)
+	npx tsx bench/instances.ts $(ARGS)
+
+# Measure workflows of three tasks on PostgreSQL, beside the DBOS that is installed in DBOS_DIR.
+bench-workflows: $(DIST)
+	npx tsx bench/workflows.ts $(ARGS)
+
 # Measure a replicated variable with one writer, and with five that contend.
 bench-replicated: $(DIST)
 	npx tsx bench/replicated.ts
@@ -238,7 +263,7 @@ bench-crdt: $(DIST)
 
 # Measure raftkvs under the workloads A to F of YCSB.
 bench-ycsb: $(DIST)
-	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100
+	npx tsx bench/raftkvs.ts --workloads A,B,C,D,E,F --clients 100 --ways library
 
 # Measure the checker beside the TLC in TLA2TOOLS_JAR, and update docs/reference/performance.md (ARGS='--profile --only Bakery').
 bench-checker: $(DIST)

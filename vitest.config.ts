@@ -26,6 +26,7 @@ const beyondCi = [
   'systems/raftkvs/client-scripts',
   'systems/raftkvs/http-limits',
   'systems/raftkvs/mutants',
+  'systems/raftkvs/workload',
 ].map((name) => `test/${name}.long.ts`);
 
 /** The tests that run only on request, as in `vitest run --project long`. A project has the name of its suffix. */
@@ -36,6 +37,8 @@ const onRequest = {
   ci: { ...slow, include: ['test/**/*.long.ts'], exclude: [...oracle, ...beyondCi] },
   race: slow,
   chromium: {},
+  postgres: { testTimeout: 60_000, isolate: false, globalSetup: 'test/runtime/postgres/server-setup.ts' },
+  etcd: { testTimeout: 120_000, globalSetup: 'test/systems/raftkvs/etcd-oracle/programs-setup.ts' },
   tlc: { testTimeout: 120_000 },
   editor: { testTimeout: 300_000, hookTimeout: 300_000 },
 };
@@ -50,6 +53,7 @@ export default defineConfig({
     alias: [
       { find: 'mpcal-ts/runtime/generated', replacement: at('./runtime/generated.ts') },
       { find: 'mpcal-ts/runtime', replacement: at('./runtime/index.ts') },
+      { find: 'mpcal-ts/postgres', replacement: at('./runtime/postgres/index.ts') },
       { find: 'mpcal-ts/checker', replacement: at('./checker/index.ts') },
       { find: 'mpcal-ts/testing', replacement: at('./simulation/index.ts') },
       { find: /^mpcal-ts$/, replacement: at('./compiler/index.ts') },

@@ -13,7 +13,7 @@ import { until } from '../systems/raftkvs/cluster.ts';
 import { send } from '../systems/raftkvs/http-api.ts';
 import { programArguments } from '../systems/raftkvs/run-program.ts';
 import { access, tlsSection, tokens } from '../systems/raftkvs/secure-cluster.ts';
-import { captures, read, wordsOf } from './pages.ts';
+import { captures, firstBlock, read, wordsOf } from './pages.ts';
 
 const shipped = read('systems/raftkvs/configs/local-3.yaml');
 const address = /127\.0\.0\.1:\d+/gu;
@@ -24,7 +24,8 @@ const localised = (text: string): string =>
 
 const examplesOf = (page: string): readonly string[] =>
   blocksOf(localised(read(page))).map(({ text }) => text);
-const [start = '', curl = '', python = '', secureCurl = ''] = examplesOf('docs/raftkvs/http.md');
+const [start = '', curl = '', conditions = '', python = '', secureCurl = ''] =
+  examplesOf('docs/raftkvs/http.md');
 const [script = ''] = examplesOf('docs/raftkvs/client.md');
 const client = [process.execPath, ...programArguments('client')].map((word) => `'${word}'`).join(' ');
 
@@ -63,8 +64,10 @@ it('the examples with curl, Python and raftkvs-client print their documented out
   const folder = newFolder();
   await startCluster(folder);
   await expectOutput(folder, 'bash', curl);
+  await expectOutput(folder, 'bash', conditions);
   await expectOutput(folder, 'python3', python);
   await expectOutput(folder, 'bash', script);
+  await expectOutput(folder, 'bash', localised(firstBlock('docs/raftkvs/locks.md', 'sh')));
 });
 
 it('the examples with HTTPS work, and raftkvs-client takes the same credentials', async () => {

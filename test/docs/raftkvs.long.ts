@@ -63,12 +63,18 @@ it('the raftkvs pages start a cluster, use both clients, and replace a server', 
   const session = firstBlock('docs/raftkvs/README.md', 'text');
   expect(await typeIntoClient(captures(session, /^> (.*)$/gmu))).toBe(session.replace(/^> .*\n/gmu, ''));
 
-  const program = localised(firstBlock('docs/raftkvs/README.md', 'ts'));
-  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program], {
-    cwd: root,
-    timeout: 20_000,
-  });
-  expect(stdout).toBe(captures(program, /\/\/ => (.*\n)/gu).join(''));
+  const manual = ['README', 'transactions', 'locks'].map((page) => read(`docs/raftkvs/${page}.md`));
+  for (const program of captures(localised(manual.join('')), /^```ts\n([^]*?)^```/gmu)) {
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ['--input-type=module', '--eval', program],
+      {
+        cwd: root,
+        timeout: 20_000,
+      },
+    );
+    expect(stdout).toBe(captures(program, /\/\/ => (.*\n)/gu).join(''));
+  }
 
   const added = captures(operations, /```yaml\n([^]*?)```/gu)
     .join('')

@@ -32,7 +32,7 @@ function importsOf(file: string, pattern: RegExp): Loaded {
   };
 }
 
-const statically = /^(?:import|export|\}) .*?"([^"\n]+)";$/gmu;
+const statically = /^(?:import|export|\}) .*?"([^"\n]+)";/gmu;
 const anyhow = /(?:^(?:import|export|\}) .*?|\bimport\()"([^"\n]+)"/gmu;
 
 /** Returns a built file and its transitive static imports. */
@@ -97,7 +97,9 @@ describe('the build', () => {
   it('imports only libraries that are declared as dependencies', () => {
     const libraries = built.flatMap((file) => importsOf(file, anyhow).libraries);
     expect(libraries).toContain('level');
-    const declared = Object.keys(manifest.dependencies as object);
+    const declared = [manifest.dependencies, manifest.peerDependencies].flatMap((one) =>
+      Object.keys(one as object),
+    );
     const isDeclared = (path: string): boolean => declared.some((name) => `${path}/`.startsWith(`${name}/`));
     expect(libraries.filter((path) => !isDeclared(path))).toEqual([]);
   });
@@ -146,6 +148,16 @@ describe('the build', () => {
     expect(readFileSync(join(root, 'dist', folder, 'LICENSES.txt'), 'utf8')).toContain(
       '===== chevrotain =====',
     );
+  });
+
+  it('raftkvs-server loads the etcd API and its library only on demand', () => {
+    const { files, libraries } = loadedWith('dist/systems/raftkvs/server.js');
+    const isOfEtcd = (module: string): boolean => module.startsWith('systems/raftkvs/etcd/');
+    expect([
+      files.flatMap(modulesIn).filter(isOfEtcd),
+      libraries.filter((name) => /protobuf|grpc/u.test(name)),
+    ]).toEqual([[], []]);
+    expect(built.flatMap((file) => importsOf(file, statically).libraries)).toContain('protobufjs/minimal.js');
   });
 
   it('a search thread does not load the parser', () => {

@@ -136,6 +136,9 @@ describe('the npm package, in an empty folder', () => {
   it('has the shipped configurations and models, and no generated mutants', () => {
     const installed = join(folder, 'node_modules/mpcal-ts');
     expect(readdirSync(join(installed, 'systems/raftkvs/configs'))).toContain('local-3.yaml');
+    // docs/orders.md copies from these.
+    for (const file of ['systems/orders/host.ts', 'specs/orders/models/LIVE.cfg'])
+      expect(readFileSync(join(installed, file), 'utf8')).not.toBe('');
     const shipped = readdirSync(join(installed, 'specs/raftkvs'));
     expect(shipped).toEqual(expect.arrayContaining(['README.md', 'models', 'recorded.json', 'v1']));
     expect(shipped).not.toContain('mutants');

@@ -23,7 +23,11 @@ const named: readonly Campaign[] = [
   },
   { name: 'fuzz-http', files: [`${raftkvs}/http-limits.long.ts`], count: 20_000 },
   { name: 'mailbox-schedules', files: ['test/runtime/net/promise.test.ts'], count: 200 },
-  { name: 'raftkvs-faults', files: [`${raftkvs}/simulation.long.ts`], count: 4 },
+  {
+    name: 'raftkvs-faults',
+    files: [`${raftkvs}/simulation.long.ts`, `${raftkvs}/workload.long.ts`],
+    count: 4,
+  },
   {
     name: 'crdt-faults',
     files: [
@@ -47,10 +51,13 @@ const named: readonly Campaign[] = [
     files: [
       `${raftkvs}/cluster.race.ts`,
       `${raftkvs}/mixed-faults.race.ts`,
+      `${raftkvs}/workload.race.ts`,
       `${raftkvs}/http-failures.long.ts`,
       'test/systems/jobqueue/kills.race.ts',
+      'test/systems/orders/kills.race.ts',
     ],
   },
+  { name: 'instance-faults', files: ['test/checker/conformance/instances/simulated.test.ts'], count: 250 },
   { name: 'random-specs', files: ['test/checker/model/packed/random-specs.long.ts'], count: 20 },
   { name: 'random-reductions', files: ['test/checker/reduction/random.long.ts'], count: 300 },
   { name: 'random-expressions', files: ['test/naive/random.long.ts'], count: 500 },

@@ -1,8 +1,11 @@
 import { checkerMutants } from './checker.ts';
 import { crdtMutants } from './crdt.ts';
+import { instancesMutants } from './instances.ts';
 import { kernelMutants } from './kernel.ts';
 import { nestedMutants } from './nested.ts';
 import { networkMutants } from './network.ts';
+import { profileMutants } from './profile.ts';
+import { raftkvsClientMutants } from './raftkvs-clients.ts';
 import { reductionMutants } from './reduction.ts';
 import { resourcesMutants } from './resources.ts';
 import { validatorMutants } from './validator.ts';
@@ -10,9 +13,12 @@ import { validatorMutants } from './validator.ts';
 const areas = {
   checker: checkerMutants,
   crdt: crdtMutants,
+  instances: instancesMutants,
   kernel: kernelMutants,
   nested: nestedMutants,
   network: networkMutants,
+  profile: profileMutants,
+  'raftkvs-clients': raftkvsClientMutants,
   reduction: reductionMutants,
   resources: resourcesMutants,
   validator: validatorMutants,

@@ -6,6 +6,12 @@ const rules = 'checker/reduction/rules.test.ts';
 const threads = 'checker/reduction/threads.test.ts';
 const rival = 'takes no step alone if another process later %s';
 const stays = 'stay if they are written or read %s';
+const hidden = 'find a violation in %s';
+const beyond = 'find no violation beyond a constraint';
+const together = 'see variables together %s';
+const byNumber = 'see variables together if one is read by number, and another by name';
+const order = 'keep every order of %s';
+const refused = 'do not commute if %s';
 
 type Row = readonly [name: string, file: string, find: string, replace: string, title: string, test?: string];
 
@@ -74,13 +80,13 @@ const rows: readonly Row[] = [
     'plan.ts',
     'return observer === undefined;',
     'return true;',
-    'stay if a formula reads them, and the report names it',
+    'stay if a constraint reads them, and the report names it',
   ],
   [
     'dead-on-watched-stack',
     'plan.ts',
-    'layout.stack && watcherOf(layout.stack)',
-    'undefined',
+    "procedures.includes(body) && isReadBy(watcher, 'stack')",
+    'false',
     'of procedures stay if a formula reads the stack',
   ],
   ['reduces-view', 'plan.ts', 'if (model.hasView)', 'if (false)', 'says that nothing was reduced if %s'],
@@ -113,12 +119,18 @@ const rows: readonly Row[] = [
     'if (temporal === null)',
     'says that nothing was reduced if %s',
   ],
-  ['merges-visible', 'reduction.ts', 'visible.has(part) || ', '', 'hides no state from an invariant'],
+  [
+    'merges-visible',
+    'visibility.ts',
+    'isCheckable && !this.ledger.showsAll',
+    '!this.ledger.showsAll',
+    'hides no state from a constraint',
+  ],
   [
     'merges-watched-label',
-    'sight.ts',
-    'this.sets.push(',
-    'void (',
+    'visibility.ts',
+    'labels.includes(label) === labels.includes(next)',
+    'true',
     'keeps the labels that a formula names, and merges the others',
   ],
   [
@@ -138,14 +150,14 @@ const rows: readonly Row[] = [
   [
     'merges-against-constraint',
     'reduction.ts',
-    'ledger.forbidAll();',
-    'void ledger;',
+    'this.ledger.forbidAll();',
+    'void state;',
     'merges no step that an action constraint forbids',
   ],
   [
     'merges-excluded-step',
-    'merger.ts',
-    ' || tools.allowed?.[step] === false',
+    'shortcuts.ts',
+    ' || model.allowed?.[step] === false',
     '',
     'merges no step that the specification leaves out',
   ],
@@ -159,27 +171,27 @@ const rows: readonly Row[] = [
   [
     'drops-endless-loop',
     'merger.ts',
-    '(earlier.isEnd || !earlier.isOnTrail)',
-    'true',
+    "here.status !== 'closed'",
+    "here.status === 'new'",
     'lets other processes move beside a %s endless loop',
   ],
   ['merges-blocked-step', 'shortcuts.ts', 'outcomes.length === 0 || ', '', 'keeps deadlocks'],
   [
     'claims-no-reads',
     'shortcuts.ts',
-    'for (const part of read) ledger.claim(process, part, READ);',
-    '',
+    'ledger.claim(process, part, access);',
+    'if (access !== Access.read) ledger.claim(process, part, access);',
     rival,
   ],
   [
     'claims-no-writes',
     'shortcuts.ts',
-    'for (const part of written) ledger.claim(process, part, WRITE);',
-    '',
+    'ledger.claim(process, part, access);',
+    'if (access !== Access.write) ledger.claim(process, part, access);',
     rival,
   ],
-  ['notes-no-writes', 'reduction.ts', 'if (next[part] !== state[part])', 'if (false)', rival],
-  ['notes-no-touches', 'accesses.ts', 'machine.onTouch = (base', 'machine.onWait = (base', rival],
+  ['notes-no-writes', 'accesses.ts', 'if (after[part] !== before[part])', 'if (false)', rival],
+  ['notes-no-touches', 'accesses.ts', 'if (slot < layout.sharedSize)', 'if (slot < 0)', rival],
   [
     'notes-no-procedures',
     'accesses.ts',
@@ -187,12 +199,18 @@ const rows: readonly Row[] = [
     ']',
     'takes no step alone if a procedure of another process uses its variable',
   ],
-  ['readers-do-not-conflict', 'ledger.ts', ' || (access === WRITE && hasOther(READ))', '', rival],
+  [
+    'readers-do-not-conflict',
+    'ledger.ts',
+    '[Access.write]: accesses',
+    '[Access.write]: accesses.slice(1)',
+    rival,
+  ],
   [
     'notes-no-images',
     'ledger.ts',
-    'this.add(image, each, access);',
-    'void [image, each];',
+    'for (const targets of images)',
+    'for (const targets of images.slice(0, 1))',
     'counts the accesses that a SYMMETRY hides',
   ],
   [
@@ -224,12 +242,102 @@ const rows: readonly Row[] = [
     'const backedUp = false ?',
     'lets a backup come between two steps of a durable archetype',
   ],
+  [
+    'notes-no-own-writes',
+    'accesses.ts',
+    'if (process !== undefined) this.note',
+    'if (false) this.note',
+    'takes no step alone if another process reads its label',
+  ],
+  ['dead-in-conjunct', 'plan.ts', 'isCheckable && isAlone', 'isCheckable', together],
+  ['dead-across-processes', 'plan.ts', "place.kind === 'shared' || whole.size === 0", 'true', together],
+  [
+    'dead-under-constraint',
+    'plan.ts',
+    'isCheckable && isAlone',
+    'isAlone',
+    'stay if a constraint reads them, and the report names it',
+  ],
+  ['resets-unchecked', 'resets.ts', 'if (!this.visibility.mayHide(row)) return false;', '', hidden],
+  ['hides-unchecked', 'shortcuts.ts', '[row, ...successors].every', 'successors.every', hidden],
+  ['enters-unchecked', 'shortcuts.ts', '[row, ...successors].every', '[row].every', beyond],
+  ['hides-from-instance', 'shortcuts.ts', '[...trial.parts, ...(watched ?? [])]', 'trial.parts', together],
+  [
+    'instance-of-two-names',
+    'sight.ts',
+    'index !== undefined && index === first',
+    'index !== undefined',
+    together,
+  ],
+  ['instance-without-bounds', 'sight.ts', 'within(sets)', 'around', together],
+  ['instance-without-arguments', 'sight.ts', 'within(core.args)', 'around', together],
+  [
+    'instance-without-whole',
+    'visibility.ts',
+    'whole.has(changed.variable) ? undefined : changed.key',
+    'changed.key',
+    byNumber,
+  ],
+  ['enqueues-commute', 'ledger.ts', 'Access.write, Access.enqueue]', 'Access.write]', order],
+  ['dequeues-commute', 'ledger.ts', 'Access.write, Access.dequeue]', 'Access.write]', order],
+  ['picks-commute', 'ledger.ts', '[Access.pick]: accesses', '[Access.pick]: [Access.write]', order],
+  ['other-macro-commutes', 'accesses.ts', 'access?.macro !== macro', 'access === undefined', order],
+  ['merges-awaited', 'accesses.ts', 'isLost || !isDone', 'isLost', order],
+  ['merges-lost', 'accesses.ts', 'isLost || !isDone', '!isDone', order],
+  [
+    'mailbox-in-code',
+    'plan.ts',
+    '!mentions.isInCode(variable) && ',
+    '',
+    'do not commute with a process that names the variable',
+  ],
+  [
+    'mailbox-with-branch',
+    'mailboxes.ts',
+    'isStable(step.condition) && allows(step.then)',
+    'allows(step.then)',
+    refused,
+  ],
+  [
+    'mailbox-with-any-guard',
+    'mailboxes.ts',
+    '(isRead ? this.isNotEmpty(each) : this.hasRoom(each))',
+    'true',
+    refused,
+  ],
+  [
+    'mailbox-without-guard',
+    'mailboxes.ts',
+    'let held = heldBefore;',
+    "let held: Held = this.isQueue ? 'head' : heldBefore;",
+    refused,
+  ],
+  ['mailbox-with-any-result', 'mailboxes.ts', 'isRead ? isStable(step.value) :', 'isRead ||', refused],
+  ['mailbox-with-any-message', 'mailboxes.ts', ' && this.isStable(message)', '', refused],
+  ['mailbox-with-any-removal', 'mailboxes.ts', 'set.elements.every(isChosen)', 'true', refused],
+  ['mailbox-with-other-fields', 'mailboxes.ts', 'isField(value, name)', 'true', refused],
+  [
+    'mailbox-by-name',
+    'mailboxes.ts',
+    'isOfLibrary(macro.span.source) && ',
+    '',
+    'do not commute just because they have the name of a macro of Resources',
+  ],
 ];
 
-export const reductionMutants = rows.map(([name, file, find, replace, title, test = rules]): CodeMutant => ({
-  name,
-  promise: 'check --reduce skips only states that cannot change the verdict.',
-  file: posix.join(folder, file),
-  edit: [find, replace],
-  caughtBy: [[test, title]],
-}));
+function fileOf(title: string): string {
+  if ([hidden, together, byNumber, beyond].includes(title)) return 'checker/reduction/invariants.test.ts';
+  return title === order || title.startsWith('do not commute')
+    ? 'checker/reduction/mailboxes.test.ts'
+    : rules;
+}
+
+export const reductionMutants = rows.map(
+  ([name, file, find, replace, title, test = fileOf(title)]): CodeMutant => ({
+    name,
+    promise: 'check --reduce skips only states that cannot change the verdict.',
+    file: posix.join(folder, file),
+    edit: [find, replace],
+    caughtBy: [[test, title]],
+  }),
+);

@@ -5,7 +5,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'task-before-sync',
     promise: "The start of a task waits until its section's changes are on disk.",
     file: 'runtime/resources/calls/task.ts',
-    edit: ['scope.release(() => this.start(written.input));', 'this.start(written.input);'],
+    edit: ['() => this.start(written.input),', '(this.start(written.input), () => undefined),'],
     caughtBy: [
       [
         'runtime/node/guarantees.test.ts',
@@ -135,6 +135,76 @@ export const resourcesMutants: readonly CodeMutant[] = [
     ],
   },
   {
+    name: 'task-timeout-no-abort',
+    promise: 'A time limit aborts the signal of a call.',
+    file: 'runtime/resources/calls/task.ts',
+    edit: ['controller.abort(new ResourceError(', 'void (new ResourceError('],
+    caughtBy: [['runtime/node/grace.test.ts', 'aborts the signal, and gives a failure']],
+  },
+  {
+    name: 'task-late-result',
+    promise: 'A result that comes after the time limit is dropped.',
+    file: 'runtime/resources/calls/task.ts',
+    edit: ['if (this.running === call) this.end(', 'if (this.running !== undefined) this.end('],
+    caughtBy: [['runtime/node/grace.test.ts', 'drops a late result, and starts anew for each call']],
+  },
+  {
+    name: 'grace-starts-calls',
+    promise: 'In a grace period, a section that would start a call blocks.',
+    file: 'runtime/node/grace.ts',
+    edit: ['return this.isExcused;', 'return true;'],
+    caughtBy: [
+      ['runtime/node/grace.test.ts', 'lets a call end and starts no other, so that none is interrupted'],
+    ],
+  },
+  {
+    name: 'grace-loses-result',
+    promise: 'A grace period lasts until the results are taken.',
+    file: 'runtime/node/grace.ts',
+    edit: ['if (!hasResult && !isRunning) this.end();', 'if (!isRunning) this.end();'],
+    caughtBy: [
+      ['runtime/node/grace.test.ts', 'admits a section that takes a result and starts the next call'],
+    ],
+  },
+  {
+    name: 'effects-lost-in-crash',
+    promise: 'The effects of a task survive crashes and restored backups.',
+    file: 'compiler/resolve/library-resources.ts',
+    edit: ['[effects |-> task.effects, key', '[effects |-> <<>>, key'],
+    caughtBy: [['compiler/library/resources.test.ts', 'survive the crash of %s']],
+  },
+  {
+    name: 'effects-without-key',
+    promise: 'Without a key, each call of a task is an effect.',
+    file: 'compiler/resolve/library-resources.ts',
+    edit: [
+      '$variable.effects : $variable.key # "" /\\ $variable.effects[i].input[$variable.key]',
+      '$variable.effects : $variable.key = "" \\/ $variable.effects[i].input[$variable.key]',
+    ],
+    caughtBy: [['compiler/library/resources.test.ts', 'charges at most once with %s: %s']],
+  },
+  {
+    name: 'retry-without-pause',
+    promise: 'Retry pauses after a failure, also across a restart.',
+    file: 'compiler/resolve/library-resources.ts',
+    edit: ['retryPause: await clock >= deadline;', 'retryPause:'],
+    caughtBy: [['simulation/task-faults.test.ts', 'the pause of Retry survives a restart']],
+  },
+  {
+    name: 'late-call-dies',
+    promise: 'A late call of a task lands after the restart.',
+    file: 'simulation/machine.ts',
+    edit: ['this.former?.tasks.abandon();', ''],
+    caughtBy: [['simulation/task-faults.test.ts', 'a late effect lands after the restart']],
+  },
+  {
+    name: 'task-faults-in-all',
+    promise: 'The faults of tasks strike only if they are named.',
+    file: 'simulation/options.ts',
+    edit: ["'all' ? machineFaults", "'all' ? allFaults"],
+    caughtBy: [['simulation/task-faults.test.ts', 'do not strike with faults: %s']],
+  },
+  {
     name: 'task-restart-idle',
     promise: 'A task runs one call at a time.',
     file: 'runtime/resources/calls/task.ts',
@@ -150,7 +220,7 @@ export const resourcesMutants: readonly CodeMutant[] = [
     name: 'close-forgets-read-calls',
     promise: 'A call is rejected if its endpoint closes.',
     file: 'runtime/resources/calls/endpoint.ts',
-    edit: ['[...this.unanswered.values(), ...unread]', 'unread'],
+    edit: ['if (this.settle(call)) call.reject(error);', 'void call;'],
     caughtBy: [
       [
         'runtime/resources/calls/calls.test.ts',

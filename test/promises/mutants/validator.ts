@@ -157,7 +157,7 @@ export const validatorMutants: readonly CodeMutant[] = [
   {
     name: 'truncated-differs',
     promise: 'If missing events might explain the stuck event, the result is undecided.',
-    file: 'checker/conformance/validate.ts',
+    file: 'checker/conformance/judgement.ts',
     edit: ['(mayNeedUnjudged || (isTruncated && blamed.size > 0) ? [truncationNote] : [])', '[]'],
     caughtBy: [
       [
@@ -199,6 +199,49 @@ export const validatorMutants: readonly CodeMutant[] = [
       [
         'checker/conformance/rejections.test.ts',
         'checks the invariants on the whole run, however long that takes',
+      ],
+    ],
+  },
+  {
+    name: 'confirmed-step-of-instance-lost',
+    promise: 'A stay that resumes without a confirmed step is rejected.',
+    file: 'checker/conformance/instances/stays.ts',
+    edit: ['if (lost !== undefined) {', 'if (lost === null) {'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/stays.test.ts',
+        'is rejected if both owners get a step confirmed, as by %j',
+      ],
+    ],
+  },
+  {
+    name: 'instance-lost-whole',
+    promise: 'A new start of a stored instance is rejected, unless a log has its deletion.',
+    file: 'checker/conformance/instances/stays.ts',
+    edit: ['repeated ??= root;', 'repeated ??= undefined;'],
+    caughtBy: [['checker/conformance/instances/stays.test.ts', 'is rejected with %s']],
+  },
+  {
+    name: 'sharing-instances-split',
+    promise: 'Instances that share a variable are judged together.',
+    file: 'checker/conformance/instances/sharing.ts',
+    edit: ['if (isLink(uses)) yield uses.users;', 'if (isLink(uses)) yield [];'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/stays.test.ts',
+        'conforms without any option, in groups that share no state',
+      ],
+    ],
+  },
+  {
+    name: 'resumed-state-always-assumed',
+    promise: 'A resumed state must follow from the earlier life in the logs.',
+    file: 'checker/conformance/instances/stays.ts',
+    edit: ['(!follows || isMigrated === true)', 'true'],
+    caughtBy: [
+      [
+        'checker/conformance/instances/stored-state.test.ts',
+        'is rejected if a later life resumes from a state that the recorded one has left behind',
       ],
     ],
   },
