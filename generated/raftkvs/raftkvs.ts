@@ -11,7 +11,7 @@ import {
   memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate, newBoundContext, notEquals,
   notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema, selectSeq, seqSet,
   setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, sortSeq, subSeq, subsetOf,
-  subtract, tail, toStringOf, union, unionOfMap, unionWith, withConstants,
+  subtract, tail, timedComparison, toStringOf, union, unionOfMap, unionWith, withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -21,7 +21,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '2a14490c',
+  digest: '88f898e6',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -3034,6 +3034,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Revoked: [revoked, ['xsm', 'id']],
       Expired: [expired, ['xsm', 'stamps']],
       WithDeadlines: [withDeadlines, ['deadlines', 'leases', 'timed', 'now']],
+      OverdueAfter: [overdueAfter, ['deadlines', 'now', 'found']],
       Overdue: [overdue, ['deadlines', 'now']],
       CurrentStamps: [currentStamps, ['overdue', 'leases']],
       NoSuchKey: [noSuchKey, [], schema.string],
@@ -3112,7 +3113,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       MayGrow: [mayGrow, ['op', 'data'], schema.boolean],
       MaxAnswer: [maxAnswer, [], schema.integer],
       MaxKeptResults: [maxKeptResults, [], schema.integer],
-      ExecutedFrom: [executedFrom, ['ops', 'xsm', 'results', 'weight']],
+      ExecutedFrom: [executedFrom, ['ops', 'xsm', 'results', 'weight', 'lastSize']],
       ExecutedAll: [executedAll, ['ops', 'xsm']],
       WithResults: [withResults, ['xsm', 'client', 'results', 'weight']],
       ResultsFor: [resultsFor, ['client', 'xsm']],
@@ -4011,6 +4012,7 @@ const record$71 = (session: Value, idx: Value, type_: Value, key: Value, value: 
   shape$71,
   [idx, key, once_2, session, type_, value]
 );
+const rates$1 = { clock: [1, 1] } as const;
 const shape$72 = recordShape(['stamps']);
 const record$72 = (stamps: Value): Value => makeRecord(shape$72, [stamps]);
 const shape$73 = recordShape(['cmd', 'cnt']);
@@ -6977,36 +6979,50 @@ export function withDeadlines(
   );
 }
 
-/**
- * Overdue, RaftLeases.tla:61
- * The first deadlines that are before `now`. A clock rounds down, so one that equals `now` may not have passed.
- */
+/** OverdueAfter, RaftLeases.tla:63 */
+export function overdueAfter(iface: ArchetypeInterface, deadlines: Value, now: Value, found_2: Value): Value {
+  let next_found_2 = found_2;
+  for (;;) {
+    const found_2 = next_found_2;
+    if (equals(
+      len(found_2, $RaftLeases_64_6),
+      lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_64_36)),
+      $RaftLeases_64_6b
+    )) {
+      return found_2;
+    }
+    const next = keyAt(iface, deadlines, add(len(found_2, $RaftLeases_65_37), 1, $RaftLeases_65_37b));
+    if (greaterThan(now, applyFunction(next, 1, $RaftLeases_66_20), $RaftLeases_66_14)) {
+      next_found_2 = append(found_2, next, $RaftLeases_66_62);
+      continue;
+    }
+    return found_2;
+  }
+}
+
+/** Overdue, RaftLeases.tla:68 */
 export function overdue(iface: ArchetypeInterface, deadlines: Value, now: Value): Value {
-  return makeFunction(
-    interval(1, lesser(iface, maxApply(iface), rank(iface, deadlines, makeTuple(now, 0))), $RaftLeases_61_35),
-    (n) => keyAt(iface, deadlines, n),
-    $RaftLeases_61_28
-  );
+  return overdueAfter(iface, deadlines, now, emptyTuple);
 }
 
 /**
- * CurrentStamps, RaftLeases.tla:64
+ * CurrentStamps, RaftLeases.tla:71
  * The stamps of those deadlines that their leases still have.
  */
 export function currentStamps(_iface: ArchetypeInterface, overdue_2: Value, leases: Value): Value {
   return selectSeq(
     makeFunction(
-      interval(1, len(overdue_2, $RaftLeases_65_23), $RaftLeases_65_20),
-      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_65_40), 2, $RaftLeases_65_40b),
-      $RaftLeases_65_13
+      interval(1, len(overdue_2, $RaftLeases_72_23), $RaftLeases_72_20),
+      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_72_40), 2, $RaftLeases_72_40b),
+      $RaftLeases_72_13
     ),
     (stamp) => inDomain(
       stamp,
-      fieldOf(leases, 'renewals', $RaftLeases_65_88),
-      $RaftLeases_65_81,
-      $RaftLeases_65_71
+      fieldOf(leases, 'renewals', $RaftLeases_72_88),
+      $RaftLeases_72_81,
+      $RaftLeases_72_71
     ),
-    $RaftLeases_65_3
+    $RaftLeases_72_3
   );
 }
 
@@ -7680,23 +7696,31 @@ export function mayGrow(iface: ArchetypeInterface, op: Value, data: Value): bool
 }
 
 /**
- * MaxAnswer, RaftBatches.tla:9
- * A batch ends with the operation at which its weight reaches this. The client sends the others again.
+ * MaxAnswer, RaftBatches.tla:10
+ * A batch ends with the operation at which the weight of its results, or of its changes, reaches this. So one batch
+ * of small requests cannot flush the history. The client sends the others again.
  */
 export function maxAnswer(_iface: ArchetypeInterface): Value {
   return 1048576;
 }
 
 /**
- * MaxKeptResults, RaftBatches.tla:12
+ * MaxKeptResults, RaftBatches.tla:13
  * Results outlast this weight of other clients' results.
  */
 export function maxKeptResults(_iface: ArchetypeInterface): Value {
   return 8388608;
 }
 
-/** ExecutedFrom, RaftBatches.tla:16 */
-export function executedFrom(iface: ArchetypeInterface, ops: Value, xsm: Value, results: Value, weight: Value): Value {
+/** ExecutedFrom, RaftBatches.tla:17 */
+export function executedFrom(
+  iface: ArchetypeInterface,
+  ops: Value,
+  xsm: Value,
+  results: Value,
+  weight: Value,
+  lastSize: Value
+): Value {
   let next_xsm = xsm;
   let next_results = results;
   let next_weight = weight;
@@ -7704,28 +7728,46 @@ export function executedFrom(iface: ArchetypeInterface, ops: Value, xsm: Value, 
     const xsm = next_xsm;
     const results = next_results;
     const weight = next_weight;
-    if (equals(len(results, $RaftBatches_17_6), len(ops, $RaftBatches_17_21), $RaftBatches_17_6b) ||
-      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_17_33)) {
+    if (equals(len(results, $RaftBatches_18_6), len(ops, $RaftBatches_18_21), $RaftBatches_18_6b) ||
+      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_18_33) ||
+      greaterOrEqual(
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_18_56), 'size', $RaftBatches_18_56b),
+        lastSize,
+        $RaftBatches_18_56c
+      )) {
       return makeTuple(xsm, results, weight);
     }
     const next = executed(
       iface,
-      applyFunction(ops, add(len(results, $RaftBatches_18_33), 1, $RaftBatches_18_33b), $RaftBatches_18_29),
+      applyFunction(ops, add(len(results, $RaftBatches_19_33), 1, $RaftBatches_19_33b), $RaftBatches_19_29),
       xsm
     );
-    next_xsm = applyFunction(next, 1, $RaftBatches_19_29);
-    next_results = append(results, applyFunction(next, 2, $RaftBatches_19_54), $RaftBatches_19_38);
-    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_19_73), $RaftBatches_19_64);
+    next_xsm = applyFunction(next, 1, $RaftBatches_20_29);
+    next_results = append(results, applyFunction(next, 2, $RaftBatches_20_54), $RaftBatches_20_38);
+    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_20_73), $RaftBatches_20_64);
     continue;
   }
 }
 
-/** ExecutedAll, RaftBatches.tla:21 */
+/** ExecutedAll, RaftBatches.tla:22 */
 export function executedAll(iface: ArchetypeInterface, ops: Value, xsm: Value): Value {
-  return executedFrom(iface, ops, xsm, emptyTuple, 0);
+  return executedFrom$lazy(
+    iface,
+    ops,
+    xsm,
+    emptyTuple,
+    0,
+    lazy(
+      () => add(
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_22_58), 'size', $RaftBatches_22_58b),
+        maxAnswer(iface),
+        $RaftBatches_22_58c
+      )
+    )
+  );
 }
 
-/** WithResults, RaftBatches.tla:23 */
+/** WithResults, RaftBatches.tla:24 */
 export function withResults(
   iface: ArchetypeInterface,
   xsm: Value,
@@ -7733,74 +7775,74 @@ export function withResults(
   results: Value,
   weight: Value
 ): Value {
-  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_24_17));
+  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_25_17));
   const others = lazy(
     () => subtract(
-      fieldOf(had(), 'size', $RaftBatches_25_17),
-      inDomain(client, fieldOf(had(), 'recent', $RaftBatches_25_49), $RaftBatches_25_42, $RaftBatches_25_31)
+      fieldOf(had(), 'size', $RaftBatches_26_17),
+      inDomain(client, fieldOf(had(), 'recent', $RaftBatches_26_49), $RaftBatches_26_42, $RaftBatches_26_31)
         ? fieldOf(
-          applyFunction(fieldOf(had(), 'recent', $RaftBatches_25_65), client, $RaftBatches_25_65b),
+          applyFunction(fieldOf(had(), 'recent', $RaftBatches_26_65), client, $RaftBatches_26_65b),
           'size',
-          $RaftBatches_25_65c
+          $RaftBatches_26_65c
         )
         : 0,
-      $RaftBatches_25_17b
+      $RaftBatches_26_17b
     )
   );
   const own = lazy(() => singletonFunction(client, record$41(/* size: */ weight, /* results: */ results)));
   return except(
     xsm,
     'results',
-    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_27_33)
+    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_28_33)
       ? except(
-        except(had(), 'size', () => add(others(), weight, $RaftBatches_28_56), $RaftBatches_28_35),
+        except(had(), 'size', () => add(others(), weight, $RaftBatches_29_56), $RaftBatches_29_35),
         'recent',
-        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_28_84),
-        $RaftBatches_28_35
+        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
+        $RaftBatches_29_35
       )
       : record$40(
         /* size: */ weight,
         /* recent: */ own(),
-        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_29_81)
+        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
       ),
-    $RaftBatches_27_6
+    $RaftBatches_28_6
   );
 }
 
 /**
- * ResultsFor, RaftBatches.tla:32
+ * ResultsFor, RaftBatches.tla:33
  * The results of a client's last batch, or <<>> if they are gone.
  */
 export function resultsFor(_iface: ArchetypeInterface, client: Value, xsm: Value): Value {
   return inDomain(
     client,
-    fieldOf(fieldOf(xsm, 'results', $RaftBatches_33_24), 'recent', $RaftBatches_33_24b),
-    $RaftBatches_33_17,
-    $RaftBatches_33_6
+    fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_24), 'recent', $RaftBatches_34_24b),
+    $RaftBatches_34_17,
+    $RaftBatches_34_6
   )
     ? fieldOf(
       applyFunction(
-        fieldOf(fieldOf(xsm, 'results', $RaftBatches_33_48), 'recent', $RaftBatches_33_48b),
+        fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_48), 'recent', $RaftBatches_34_48b),
         client,
-        $RaftBatches_33_48c
+        $RaftBatches_34_48c
       ),
       'results',
-      $RaftBatches_33_48d
+      $RaftBatches_34_48d
     )
     : inDomain(
       client,
-      fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_29), 'earlier', $RaftBatches_34_29b),
-      $RaftBatches_34_22,
-      $RaftBatches_34_11
+      fieldOf(fieldOf(xsm, 'results', $RaftBatches_35_29), 'earlier', $RaftBatches_35_29b),
+      $RaftBatches_35_22,
+      $RaftBatches_35_11
     )
       ? fieldOf(
         applyFunction(
-          fieldOf(fieldOf(xsm, 'results', $RaftBatches_34_54), 'earlier', $RaftBatches_34_54b),
+          fieldOf(fieldOf(xsm, 'results', $RaftBatches_35_54), 'earlier', $RaftBatches_35_54b),
           client,
-          $RaftBatches_34_54c
+          $RaftBatches_35_54c
         ),
         'results',
-        $RaftBatches_34_54d
+        $RaftBatches_35_54d
       )
       : emptyTuple;
 }
@@ -11964,6 +12006,43 @@ function renewed$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, at
   );
 }
 
+/** ExecutedFrom, with arguments that are evaluated only when needed. */
+function executedFrom$lazy(
+  iface: ArchetypeInterface,
+  ops: Value,
+  xsm: Value,
+  results: Value,
+  weight: Value,
+  lastSize: () => Value
+): Value {
+  let next_xsm = xsm;
+  let next_results = results;
+  let next_weight = weight;
+  for (;;) {
+    const xsm = next_xsm;
+    const results = next_results;
+    const weight = next_weight;
+    if (equals(len(results, $RaftBatches_18_6), len(ops, $RaftBatches_18_21), $RaftBatches_18_6b) ||
+      greaterOrEqual(weight, maxAnswer(iface), $RaftBatches_18_33) ||
+      greaterOrEqual(
+        fieldOf(fieldOf(xsm, 'history', $RaftBatches_18_56), 'size', $RaftBatches_18_56b),
+        lastSize(),
+        $RaftBatches_18_56c
+      )) {
+      return makeTuple(xsm, results, weight);
+    }
+    const next = executed(
+      iface,
+      applyFunction(ops, add(len(results, $RaftBatches_19_33), 1, $RaftBatches_19_33b), $RaftBatches_19_29),
+      xsm
+    );
+    next_xsm = applyFunction(next, 1, $RaftBatches_20_29);
+    next_results = append(results, applyFunction(next, 2, $RaftBatches_20_54), $RaftBatches_20_38);
+    next_weight = add(weight, applyFunction(next, 3, $RaftBatches_20_73), $RaftBatches_20_64);
+    continue;
+  }
+}
+
 /** WithReceipt, with arguments that are evaluated only when needed. */
 function withReceipt$lazy(iface: ArchetypeInterface, cmd: () => Value, ok: () => Value, xsm: Value): Value {
   const had = receiptsOf(iface, xsm);
@@ -12022,18 +12101,18 @@ function withResults$lazy(
   results: () => Value,
   weight: () => Value
 ): Value {
-  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_24_17));
+  const had = lazy(() => fieldOf(xsm, 'results', $RaftBatches_25_17));
   const others = lazy(
     () => subtract(
-      fieldOf(had(), 'size', $RaftBatches_25_17),
-      inDomain(client(), fieldOf(had(), 'recent', $RaftBatches_25_49), $RaftBatches_25_42, $RaftBatches_25_31)
+      fieldOf(had(), 'size', $RaftBatches_26_17),
+      inDomain(client(), fieldOf(had(), 'recent', $RaftBatches_26_49), $RaftBatches_26_42, $RaftBatches_26_31)
         ? fieldOf(
-          applyFunction(fieldOf(had(), 'recent', $RaftBatches_25_65), client(), $RaftBatches_25_65b),
+          applyFunction(fieldOf(had(), 'recent', $RaftBatches_26_65), client(), $RaftBatches_26_65b),
           'size',
-          $RaftBatches_25_65c
+          $RaftBatches_26_65c
         )
         : 0,
-      $RaftBatches_25_17b
+      $RaftBatches_26_17b
     )
   );
   const own = lazy(
@@ -12042,19 +12121,19 @@ function withResults$lazy(
   return except(
     xsm,
     'results',
-    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_27_33)
+    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_28_33)
       ? except(
-        except(had(), 'size', () => add(others(), weight(), $RaftBatches_28_56), $RaftBatches_28_35),
+        except(had(), 'size', () => add(others(), weight(), $RaftBatches_29_56), $RaftBatches_29_35),
         'recent',
-        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_28_84),
-        $RaftBatches_28_35
+        (old_2) => mergeFunctions(own(), old_2, $RaftBatches_29_84),
+        $RaftBatches_29_35
       )
       : record$40(
         /* size: */ weight(),
         /* recent: */ own(),
-        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_29_81)
+        /* earlier: */ fieldOf(had(), 'recent', $RaftBatches_30_81)
       ),
-    $RaftBatches_27_6
+    $RaftBatches_28_6
   );
 }
 
@@ -12458,17 +12537,17 @@ function appliedResponse$lazy(
 function currentStamps$lazy(_iface: ArchetypeInterface, overdue_2: Value, leases: () => Value): Value {
   return selectSeq(
     makeFunction(
-      interval(1, len(overdue_2, $RaftLeases_65_23), $RaftLeases_65_20),
-      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_65_40), 2, $RaftLeases_65_40b),
-      $RaftLeases_65_13
+      interval(1, len(overdue_2, $RaftLeases_72_23), $RaftLeases_72_20),
+      (n) => applyFunction(applyFunction(overdue_2, n, $RaftLeases_72_40), 2, $RaftLeases_72_40b),
+      $RaftLeases_72_13
     ),
     (stamp) => inDomain(
       stamp,
-      fieldOf(leases(), 'renewals', $RaftLeases_65_88),
-      $RaftLeases_65_81,
-      $RaftLeases_65_71
+      fieldOf(leases(), 'renewals', $RaftLeases_72_88),
+      $RaftLeases_72_81,
+      $RaftLeases_72_71
     ),
-    $RaftLeases_65_3
+    $RaftLeases_72_3
   );
 }
 
@@ -14590,9 +14669,38 @@ function AServerExpireLeases_serverExpireLeasesLoop(
         const now = iface.read(frame.clock);
         if (now === undefined) return BLOCKED;
         // raftkvs.tla:769
-        if (!greaterThan(now, applyFunction(keyAt(iface, deadlines, 1), 1, $769_23), $769_17)) return BLOCKED;
+        if (!timedComparison(
+          iface,
+          rates$1,
+          greaterThan,
+          now,
+          applyFunction(keyAt(iface, deadlines, 1), 1, $769_23),
+          $769_17
+        ))
+          return BLOCKED;
         // raftkvs.tla:770
-        const overdue_2 = overdue(iface, deadlines, now);
+        const found_2 = emptyTuple;
+        const OverdueAfter = (found_3: Value): Value => {
+          if (equals(
+            len(found_3, $RaftLeases_64_6),
+            lesser(iface, maxApply(iface), cardinality(deadlines, $RaftLeases_64_36)),
+            $RaftLeases_64_6b
+          )) {
+            return found_3;
+          }
+          const next = keyAt(iface, deadlines, add(len(found_3, $RaftLeases_65_37), 1, $RaftLeases_65_37b));
+          return timedComparison(
+            iface,
+            rates$1,
+            greaterThan,
+            now,
+            applyFunction(next, 1, $RaftLeases_66_20),
+            $RaftLeases_66_14
+          )
+            ? OverdueAfter(append(found_3, next, $RaftLeases_66_62))
+            : found_3;
+        };
+        const overdue_2 = OverdueAfter(found_2);
         const stamps = currentStamps$lazy(iface, overdue_2, leases);
         // raftkvs.tla:771
         deadlines = difference(
@@ -17970,7 +18078,7 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:691', timed: ['reqCh', 'servers'] },
   { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:696' },
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:716' },
-  { name: 'AServerExpireLeases.serverExpireLeasesLoop', fairness: 'none', body: AServerExpireLeases_serverExpireLeasesLoop, place: 'raftkvs.tla:756' },
+  { name: 'AServerExpireLeases.serverExpireLeasesLoop', fairness: 'none', body: AServerExpireLeases_serverExpireLeasesLoop, place: 'raftkvs.tla:756', timed: ['clock'] },
   { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:788' },
   { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:904' },
   { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:1033' },
@@ -18783,19 +18891,15 @@ const $RaftBase_25_51 = site('RaftBase.tla', 25, 51, 'CHOOSE e \\in s : TRUE');
 const $RaftClients_17_98 = site('RaftClients.tla', 17, 98, 'req.value');
 const $RaftTypes_15_76 = site('RaftTypes.tla', 15, 76, 'Seq([name: STRING, index: Nat])');
 const $RaftTypes_15_80 = site('RaftTypes.tla', 15, 80, '[name: STRING, index: Nat]');
-const $RaftBatches_17_6 = site('RaftBatches.tla', 17, 6, 'Len(results)');
-const $RaftBatches_17_6b = site('RaftBatches.tla', 17, 6, 'Len(results) = Len(ops)');
 const $RaftStateMachine_14_6 = site('RaftStateMachine.tla', 14, 6, 'client \\in DOMAIN sessions');
 const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN sessions');
 const $RaftBase_25_83 = site('RaftBase.tla', 25, 83, 's \\ {e2}');
-const $RaftBatches_17_21 = site('RaftBatches.tla', 17, 21, 'Len(ops)');
 const $RaftRanges_17_85 = site('RaftRanges.tla', 17, 85, 'range.end');
 const $RaftRanges_17_85b = site('RaftRanges.tla', 17, 85, 'range.end[1]');
 const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
 const $RaftClients_18_22 = site('RaftClients.tla', 18, 22, 'req.type');
 const $RaftClients_18_22b = site('RaftClients.tla', 18, 22, 'req.type = Put');
 const $RaftReceipts_15_45 = site('RaftReceipts.tla', 15, 45, 'xsm.receipts');
-const $RaftBatches_17_33 = site('RaftBatches.tla', 17, 33, 'weight >= MaxAnswer');
 const $RaftWatches_14_18 = site('RaftWatches.tla', 14, 18, 'xsm.history');
 const $RaftTypes_16_19 = site('RaftTypes.tla', 16, 19, 'SUBSET ServerId');
 const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
@@ -18815,22 +18919,23 @@ const $RaftTypes_17_6b = site('RaftTypes.tla', 17, 6, 'Len(c.incarnations) = Len
 const $RaftSnapshots_16_28 = site('RaftSnapshots.tla', 16, 28, '[EmptyStateMachine EXCEPT !.data = saved.data]');
 const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
-const $RaftBatches_18_29 = site('RaftBatches.tla', 18, 29, 'ops[Len(results) + 1]');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
+const $RaftBatches_18_6 = site('RaftBatches.tla', 18, 6, 'Len(results)');
 const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
+const $RaftBatches_18_6b = site('RaftBatches.tla', 18, 6, 'Len(results) = Len(ops)');
 const $RaftLeases_15_44 = site('RaftLeases.tla', 15, 44, 'xsm.leases');
-const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'Len(results)');
-const $RaftBatches_18_33b = site('RaftBatches.tla', 18, 33, 'Len(results) + 1');
 const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
 const $RaftWatches_16_21 = site('RaftWatches.tla', 16, 21, 'first = history.next');
 const $RaftTypes_17_32 = site('RaftTypes.tla', 17, 32, 'c.servers');
+const $RaftBatches_18_21 = site('RaftBatches.tla', 18, 21, 'Len(ops)');
 const $RaftWatches_16_29 = site('RaftWatches.tla', 16, 29, 'history.next');
 const $RaftRanges_22_6 = site('RaftRanges.tla', 22, 6, 'range.end');
 const $RaftRanges_22_6b = site('RaftRanges.tla', 22, 6, 'range.end = <<>>');
 const $RaftSnapshots_16_63 = site('RaftSnapshots.tla', 16, 63, 'saved.data');
 const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
+const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'weight >= MaxAnswer');
 const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
 const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
@@ -18840,9 +18945,11 @@ const $RaftSnapshots_17_6 = site('RaftSnapshots.tla', 17, 6, 'saved @@ [xsm EXCE
 const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
 const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
 const $RaftLeases_17_22 = site('RaftLeases.tla', 17, 22, 'id \\in DOMAIN xsm.leases.granted');
+const $RaftBatches_18_56 = site('RaftBatches.tla', 18, 56, 'xsm.history');
+const $RaftBatches_18_56b = site('RaftBatches.tla', 18, 56, 'xsm.history.size');
+const $RaftBatches_18_56c = site('RaftBatches.tla', 18, 56, 'xsm.history.size >= lastSize');
 const $RaftRanges_22_32 = site('RaftRanges.tla', 22, 32, 'range.key');
 const $RaftRanges_22_32b = site('RaftRanges.tla', 22, 32, 'range.key \\in keys');
-const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'next[1]');
 const $RaftSnapshots_17_15 = site('RaftSnapshots.tla', 17, 15, '[xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE save...');
 const $RaftLeases_17_29 = site('RaftLeases.tla', 17, 29, 'DOMAIN xsm.leases.granted');
 const $RaftTypes_17_76 = site('RaftTypes.tla', 17, 76, 'c.voters');
@@ -18850,17 +18957,13 @@ const $RaftLeases_17_36 = site('RaftLeases.tla', 17, 36, 'xsm.leases');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
 const $RaftLeases_17_36b = site('RaftLeases.tla', 17, 36, 'xsm.leases.granted');
-const $RaftBatches_19_38 = site('RaftBatches.tla', 19, 38, 'Append(results, next[2])');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
 const $RaftWatches_17_30 = site('RaftWatches.tla', 17, 30, 'history.changes');
 const $RaftRanges_22_58 = site('RaftRanges.tla', 22, 58, 'range.key');
-const $RaftBatches_19_54 = site('RaftBatches.tla', 19, 54, 'next[2]');
 const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
 const $RaftStateMachine_18_8b = site('RaftStateMachine.tla', 18, 8, 'cmd.session >= 0');
 const $RaftSnapshots_17_49 = site('RaftSnapshots.tla', 17, 49, 'saved.revision');
 const $RaftSnapshots_17_49b = site('RaftSnapshots.tla', 17, 49, 'saved.revision = 1');
-const $RaftBatches_19_64 = site('RaftBatches.tla', 19, 64, 'weight + next[3]');
-const $RaftBatches_19_73 = site('RaftBatches.tla', 19, 73, 'next[3]');
 const $RaftWatches_17_57 = site('RaftWatches.tla', 17, 57, 'history.changes');
 const $RaftWatches_17_57b = site('RaftWatches.tla', 17, 57, 'history.changes[first]');
 const $RaftWatches_17_57c = site('RaftWatches.tla', 17, 57, 'history.changes[first].offset');
@@ -18877,8 +18980,11 @@ const $RaftOperations_24_54 = site('RaftOperations.tla', 24, 54, 'xsm.revision')
 const $RaftStateMachine_20_28 = site('RaftStateMachine.tla', 20, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
 const $RaftRanges_23_34 = site('RaftRanges.tla', 23, 34, 'range.key');
 const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
+const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'ops[Len(results) + 1]');
 const $RaftReceipts_20_19 = site('RaftReceipts.tla', 20, 19, 'cmd.once');
 const $RaftReceipts_20_19b = site('RaftReceipts.tla', 20, 19, 'cmd.once.key');
+const $RaftBatches_19_33 = site('RaftBatches.tla', 19, 33, 'Len(results)');
+const $RaftBatches_19_33b = site('RaftBatches.tla', 19, 33, 'Len(results) + 1');
 const $RaftMembership_20_26 = site('RaftMembership.tla', 20, 26, 'entry.cmd');
 const $RaftMembership_20_26b = site('RaftMembership.tla', 20, 26, 'entry.cmd.type');
 const $RaftMembership_20_26c = site('RaftMembership.tla', 20, 26, 'entry.cmd.type = Members');
@@ -18904,6 +19010,7 @@ const $RaftMessages_32_22 = site('RaftMessages.tla', 32, 22, '{AppendEntriesRequ
 const $RaftTypes_22_13 = site('RaftTypes.tla', 22, 13, 'STRING \\ {NoLease}');
 const $RaftLevels_19_31 = site('RaftLevels.tla', 19, 31, '[Command(Members) EXCEPT !.session = index, !.idx = level]');
 const $RaftWatches_18_30 = site('RaftWatches.tla', 18, 30, 'history.next');
+const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
 const $RaftRanges_23_95 = site('RaftRanges.tla', 23, 95, 'skipped + n');
 const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
 const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
@@ -18912,16 +19019,19 @@ const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[k
 const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftOperations_25_55 = site('RaftOperations.tla', 25, 55, 'xsm.revision');
 const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
+const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
 const $RaftWatches_18_48 = site('RaftWatches.tla', 18, 48, 'xsm.revision');
-const $RaftBatches_24_17 = site('RaftBatches.tla', 24, 17, 'xsm.results');
+const $RaftBatches_20_54 = site('RaftBatches.tla', 20, 54, 'next[2]');
 const $RaftWatches_18_66 = site('RaftWatches.tla', 18, 66, 'history.changes');
 const $RaftWatches_18_66b = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1]');
 const $RaftWatches_18_66c = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1].revision');
+const $RaftBatches_20_64 = site('RaftBatches.tla', 20, 64, 'weight + next[3]');
 const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
 const $RaftReplication_22_9 = site('RaftReplication.tla', 22, 9, 'cmd.type');
 const $RaftReplication_22_9b = site('RaftReplication.tla', 22, 9, 'cmd.type # Batch');
 const $RaftRanges_25_23 = site('RaftRanges.tla', 25, 23, '[n \\in 1..Len(keys) |-> PairAt(xsm, keys[n])]');
 const $RaftReceipts_22_14 = site('RaftReceipts.tla', 22, 14, 'key \\in DOMAIN receipts.earlier');
+const $RaftBatches_20_73 = site('RaftBatches.tla', 20, 73, 'next[3]');
 const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
 const $RaftRanges_25_30 = site('RaftRanges.tla', 25, 30, '1..Len(keys)');
 const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
@@ -18929,26 +19039,21 @@ const $RaftRanges_25_33 = site('RaftRanges.tla', 25, 33, 'Len(keys)');
 const $RaftReceipts_22_22 = site('RaftReceipts.tla', 22, 22, 'DOMAIN receipts.earlier');
 const $RaftWatches_18_82 = site('RaftWatches.tla', 18, 82, 'beyond - 1');
 const $RaftReceipts_22_29 = site('RaftReceipts.tla', 22, 29, 'receipts.earlier');
-const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'had.size');
-const $RaftBatches_25_17b = site('RaftBatches.tla', 25, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
 const $RaftRanges_25_59 = site('RaftRanges.tla', 25, 59, 'keys[n]');
 const $RaftLevels_21_20 = site('RaftLevels.tla', 21, 20, 'ClusterClient \\in DOMAIN xsm.sessions');
 const $RaftBase_36_32 = site('RaftBase.tla', 36, 32, '1..Greater(n, Len(s))');
-const $RaftBatches_25_31 = site('RaftBatches.tla', 25, 31, 'client \\in DOMAIN had.recent');
 const $RaftMembership_22_66 = site('RaftMembership.tla', 22, 66, 'entries[k]');
 const $RaftWatches_19_9 = site('RaftWatches.tla', 19, 9, 'cmd.start');
 const $RaftReceipts_22_53 = site('RaftReceipts.tla', 22, 53, 'receipts.earlier');
 const $RaftReceipts_22_53b = site('RaftReceipts.tla', 22, 53, 'receipts.earlier[key]');
 const $RaftWatches_19_9b = site('RaftWatches.tla', 19, 9, 'cmd.start < history.oldest');
-const $RaftBatches_25_42 = site('RaftBatches.tla', 25, 42, 'DOMAIN had.recent');
 const $RaftReplication_23_11 = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops)');
 const $RaftReplication_23_11b = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops) > 1');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
 const $RaftReplication_23_15 = site('RaftReplication.tla', 23, 15, 'cmd.ops');
 const $RaftWatches_19_21 = site('RaftWatches.tla', 19, 21, 'history.oldest');
 const $RaftLevels_21_38 = site('RaftLevels.tla', 21, 38, 'DOMAIN xsm.sessions');
-const $RaftBatches_25_49 = site('RaftBatches.tla', 25, 49, 'had.recent');
 const $RaftLeases_23_15 = site('RaftLeases.tla', 23, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
 const $RaftMessages_33_22 = site('RaftMessages.tla', 33, 22, '{AppendEntriesResponse, ReadIndexResponse, InstallSnapshotResponse}');
 const $RaftLeases_23_18 = site('RaftLeases.tla', 23, 18, 'granted[id]');
@@ -18964,15 +19069,15 @@ const $RaftReplication_23_31b = site('RaftReplication.tla', 23, 31, 'cmd.ops[1]'
 const $RaftReplication_23_31c = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op');
 const $RaftReplication_23_31d = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op = "txn"');
 const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
-const $RaftBatches_25_65 = site('RaftBatches.tla', 25, 65, 'had.recent');
-const $RaftBatches_25_65b = site('RaftBatches.tla', 25, 65, 'had.recent[client]');
-const $RaftBatches_25_65c = site('RaftBatches.tla', 25, 65, 'had.recent[client].size');
 const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
 const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
 const $RaftLevels_21_63 = site('RaftLevels.tla', 21, 63, 'xsm.sessions');
 const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient]');
 const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
+const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
+const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
+const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
 const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'granted[id]');
 const $RaftLeases_23_45b = site('RaftLeases.tla', 23, 45, 'granted[id].ttl');
 const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
@@ -18998,23 +19103,26 @@ const $RaftOperations_30_28b = site('RaftOperations.tla', 30, 28, 'pair.version 
 const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[key: STRING, end: RangeEnd, field: {"value", "lease"}, relation: Rel...');
 const $RaftRevisions_28_8 = site('RaftRevisions.tla', 28, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
-const $RaftBatches_27_6 = site('RaftBatches.tla', 27, 6, '[xsm EXCEPT !.results = IF others < MaxKeptResults THEN [had EXCEPT !...');
 const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
 const $RaftClients_26_43 = site('RaftClients.tla', 26, 43, 'type = Get');
+const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'xsm.results');
 const $RaftWatches_20_87 = site('RaftWatches.tla', 20, 87, 'cmd.start');
 const $RaftLeases_24_25 = site('RaftLeases.tla', 24, 25, 'DOMAIN granted');
 const $RaftRanges_29_18 = site('RaftRanges.tla', 29, 18, 'PositionOf(history, first) - 1');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
-const $RaftBatches_27_33 = site('RaftBatches.tla', 27, 33, 'others < MaxKeptResults');
 const $RaftLeases_25_6 = site('RaftLeases.tla', 25, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
+const $RaftBatches_26_17 = site('RaftBatches.tla', 26, 17, 'had.size');
+const $RaftBatches_26_17b = site('RaftBatches.tla', 26, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
 const $RaftLeases_25_13 = site('RaftLeases.tla', 25, 13, '1..Cardinality(ends)');
 const $RaftLeases_25_16 = site('RaftLeases.tla', 25, 16, 'Cardinality(ends)');
+const $RaftBatches_26_31 = site('RaftBatches.tla', 26, 31, 'client \\in DOMAIN had.recent');
 const $RaftWatches_22_30 = site('RaftWatches.tla', 22, 30, 'result.kind');
 const $RaftWatches_22_30b = site('RaftWatches.tla', 22, 30, 'result.kind = "changes"');
+const $RaftBatches_26_42 = site('RaftBatches.tla', 26, 42, 'DOMAIN had.recent');
 const $RaftReceipts_27_47 = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftReceipts_27_47b = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest');
 const $RaftReceipts_27_47c = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
@@ -19024,11 +19132,15 @@ const $RaftRanges_30_18 = site('RaftRanges.tla', 30, 18, '[n \\in 1..(PositionOf
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
+const $RaftBatches_26_49 = site('RaftBatches.tla', 26, 49, 'had.recent');
 const $RaftRanges_30_25 = site('RaftRanges.tla', 30, 25, '1..(PositionOf(history, last + 1) - 1 - skipped)');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftRanges_30_29 = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1');
 const $RaftRanges_30_29b = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1 - skipped');
 const $RaftLevels_24_44 = site('RaftLevels.tla', 24, 44, 'DOMAIN xsm.sessions');
+const $RaftBatches_26_65 = site('RaftBatches.tla', 26, 65, 'had.recent');
+const $RaftBatches_26_65b = site('RaftBatches.tla', 26, 65, 'had.recent[client]');
+const $RaftBatches_26_65c = site('RaftBatches.tla', 26, 65, 'had.recent[client].size');
 const $RaftWatches_22_57 = site('RaftWatches.tla', 22, 57, 'result.changes');
 const $RaftWatches_22_57b = site('RaftWatches.tla', 22, 57, 'result.changes = <<>>');
 const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
@@ -19036,7 +19148,6 @@ const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessi
 const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
 const $RaftStateMachine_26_39d = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session + 1');
 const $RaftLevels_24_51 = site('RaftLevels.tla', 24, 51, 'xsm.sessions');
-const $RaftBatches_28_35 = site('RaftBatches.tla', 28, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftRanges_30_49 = site('RaftRanges.tla', 30, 49, 'last + 1');
 const $RaftReceipts_27_80 = site('RaftReceipts.tla', 27, 80, 'cmd.once');
 const $RaftReceipts_27_80b = site('RaftReceipts.tla', 27, 80, 'cmd.once.digest');
@@ -19049,7 +19160,6 @@ const $RaftLevels_24_67c = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterC
 const $RaftLevels_24_67d = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient].session = 1');
 const $RaftWatches_22_82 = site('RaftWatches.tla', 22, 82, 'result.revision');
 const $RaftWatches_22_82b = site('RaftWatches.tla', 22, 82, 'result.revision = xsm.revision');
-const $RaftBatches_28_56 = site('RaftBatches.tla', 28, 56, 'others + weight');
 const $RaftLog_27_17 = site('RaftLog.tla', 27, 17, '"once" \\in DOMAIN cmd');
 const $RaftMessages_37_27 = site('RaftMessages.tla', 37, 27, 'learner = Unknown');
 const $RaftRanges_30_78 = site('RaftRanges.tla', 30, 78, 'history.changes');
@@ -19063,7 +19173,6 @@ const $RaftReplication_26_36 = site('RaftReplication.tla', 26, 36, 'from < last'
 const $RaftLog_27_28 = site('RaftLog.tla', 27, 28, 'DOMAIN cmd');
 const $RaftTypes_32_8 = site('RaftTypes.tla', 32, 8, '[op: {"range"}, key: STRING, end: RangeEnd, revision: Nat, limit: Nat...');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
-const $RaftBatches_28_84 = site('RaftBatches.tla', 28, 84, 'own @@ @');
 const $RaftRanges_30_94 = site('RaftRanges.tla', 30, 94, 'skipped + n');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
 const $RaftReplication_26_53 = site('RaftReplication.tla', 26, 53, 'from + Fitting(EntriesFrom(xlog, from + 1, last))');
@@ -19075,6 +19184,7 @@ const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.serve
 const $RaftLog_29_27 = site('RaftLog.tla', 29, 27, 'cmd.type');
 const $RaftLog_29_27b = site('RaftLog.tla', 29, 27, 'cmd.type = Get');
 const $RaftReplication_26_86 = site('RaftReplication.tla', 26, 86, 'from + 1');
+const $RaftBatches_28_6 = site('RaftBatches.tla', 28, 6, '[xsm EXCEPT !.results = IF others < MaxKeptResults THEN [had EXCEPT !...');
 const $RaftOperations_34_38 = site('RaftOperations.tla', 34, 38, 'xsm.revision');
 const $RaftLog_29_45 = site('RaftLog.tla', 29, 45, 'cmd.type');
 const $RaftLog_29_45b = site('RaftLog.tla', 29, 45, 'cmd.type = List');
@@ -19090,6 +19200,7 @@ const $RaftRevisions_30_43 = site('RaftRevisions.tla', 30, 43, 'xsm.data');
 const $RaftLog_29_64 = site('RaftLog.tla', 29, 64, 'cmd.type');
 const $RaftOperations_34_60 = site('RaftOperations.tla', 34, 60, 'lease.ttl');
 const $RaftLog_29_64b = site('RaftLog.tla', 29, 64, 'cmd.type = Query');
+const $RaftBatches_28_33 = site('RaftBatches.tla', 28, 33, 'others < MaxKeptResults');
 const $RaftLeases_30_6 = site('RaftLeases.tla', 30, 6, '[xsm EXCEPT !.leases = [stamp |-> stamp, granted |-> (id :> [lease EX...');
 const $RaftOperations_34_78 = site('RaftOperations.tla', 34, 78, 'lease.at');
 const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
@@ -19099,7 +19210,6 @@ const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessi
 const $RaftLog_29_84 = site('RaftLog.tla', 29, 84, 'cmd.type');
 const $RaftLog_29_84b = site('RaftLog.tla', 29, 84, 'cmd.type = Watch');
 const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
-const $RaftBatches_29_81 = site('RaftBatches.tla', 29, 81, 'had.recent');
 const $RaftWatches_25_23 = site('RaftWatches.tla', 25, 23, 'cmd.value');
 const $RaftWatches_25_23b = site('RaftWatches.tla', 25, 23, 'cmd.value = "urgent"');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
@@ -19113,6 +19223,7 @@ const $RaftClients_30_26 = site('RaftClients.tla', 30, 26, 'cmd.type');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
+const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftLog_30_27 = site('RaftLog.tla', 30, 27, 'cmd.type');
 const $RaftLog_30_27b = site('RaftLog.tla', 30, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire}');
 const $RaftLeases_30_59 = site('RaftLeases.tla', 30, 59, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @.granted');
@@ -19123,16 +19234,17 @@ const $RaftLeases_30_66 = site('RaftLeases.tla', 30, 66, '[lease EXCEPT !.stamp 
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
 const $RaftLog_30_40 = site('RaftLog.tla', 30, 40, '{Batch, Query, Watch, Revisions, Expire}');
 const $RaftLevels_27_26 = site('RaftLevels.tla', 27, 26, '"levels" \\in DOMAIN versions');
+const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
 const $RaftLevels_27_39 = site('RaftLevels.tla', 27, 39, 'DOMAIN versions');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
 const $RaftLeases_30_101 = site('RaftLeases.tla', 30, 101, '@.granted');
+const $RaftBatches_29_84 = site('RaftBatches.tla', 29, 84, 'own @@ @');
 const $RaftLevels_27_60 = site('RaftLevels.tla', 27, 60, 'versions.levels');
 const $RaftClients_31_31 = site('RaftClients.tla', 31, 31, 'cmd.session');
 const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
 const $RaftTypes_34_18 = site('RaftTypes.tla', 34, 18, 'Seq([field: Counter, relation: Relation, operand: Int])');
 const $RaftTypes_34_22 = site('RaftTypes.tla', 34, 22, '[field: Counter, relation: Relation, operand: Int]');
-const $RaftBatches_33_6 = site('RaftBatches.tla', 33, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftLevels_27_81 = site('RaftLevels.tla', 27, 81, '[j \\in versions.current |-> KeysLevel]');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
@@ -19140,9 +19252,6 @@ const $RaftClients_31_52 = site('RaftClients.tla', 31, 52, 'cmd.idx');
 const $RaftLevels_27_88 = site('RaftLevels.tla', 27, 88, 'versions.current');
 const $RaftLog_31_27 = site('RaftLog.tla', 31, 27, 'cmd.type');
 const $RaftLog_31_27b = site('RaftLog.tla', 31, 27, 'cmd.type = Get');
-const $RaftBatches_33_17 = site('RaftBatches.tla', 33, 17, 'DOMAIN xsm.results.recent');
-const $RaftBatches_33_24 = site('RaftBatches.tla', 33, 24, 'xsm.results');
-const $RaftBatches_33_24b = site('RaftBatches.tla', 33, 24, 'xsm.results.recent');
 const $RaftClients_31_69 = site('RaftClients.tla', 31, 69, 'cmd.key');
 const $RaftReceipts_34_65 = site('RaftReceipts.tla', 34, 65, 'xsm.revision');
 const $RaftLeases_31_43 = site('RaftLeases.tla', 31, 43, '(stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)');
@@ -19151,10 +19260,6 @@ const $RaftLog_31_46b = site('RaftLog.tla', 31, 46, 'cmd.type = Put');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
-const $RaftBatches_33_48 = site('RaftBatches.tla', 33, 48, 'xsm.results');
-const $RaftBatches_33_48b = site('RaftBatches.tla', 33, 48, 'xsm.results.recent');
-const $RaftBatches_33_48c = site('RaftBatches.tla', 33, 48, 'xsm.results.recent[client]');
-const $RaftBatches_33_48d = site('RaftBatches.tla', 33, 48, 'xsm.results.recent[client].results');
 const $RaftMembership_32_38 = site('RaftMembership.tla', 32, 38, '{k \\in members.voters : k \\in s}');
 const $RaftMembership_32_45 = site('RaftMembership.tla', 32, 45, 'members.voters');
 const $RaftWatches_28_33 = site('RaftWatches.tla', 28, 33, '[request EXCEPT !.mcmd.start = Greater(@, revision + 1)]');
@@ -19163,10 +19268,10 @@ const $RaftOperations_39_37 = site('RaftOperations.tla', 39, 37, 'xsm.revision')
 const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
 const $RaftLeases_31_83 = site('RaftLeases.tla', 31, 83, 'lease.stamp');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
+const $RaftBatches_30_81 = site('RaftBatches.tla', 30, 81, 'had.recent');
 const $RaftMessages_42_41 = site('RaftMessages.tla', 42, 41, 'DOMAIN message');
 const $RaftRanges_39_6 = site('RaftRanges.tla', 39, 6, 'field = "lease"');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
-const $RaftBatches_34_11 = site('RaftBatches.tla', 34, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftLevels_30_6 = site('RaftLevels.tla', 30, 6, 'server \\in DOMAIN LevelsIn(versions)');
 const $RaftOperations_39_69 = site('RaftOperations.tla', 39, 69, 'xsm.history');
 const $RaftWatches_28_75 = site('RaftWatches.tla', 28, 75, 'revision + 1');
@@ -19174,19 +19279,12 @@ const $RaftOperations_39_69b = site('RaftOperations.tla', 39, 69, 'xsm.history.o
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftReceipts_35_40 = site('RaftReceipts.tla', 35, 40, 'receipt.ok');
-const $RaftBatches_34_22 = site('RaftBatches.tla', 34, 22, 'DOMAIN xsm.results.earlier');
 const $RaftRanges_39_25 = site('RaftRanges.tla', 39, 25, 'IsNegative(a) # IsNegative(b)');
 const $RaftLevels_30_17 = site('RaftLevels.tla', 30, 17, 'DOMAIN LevelsIn(versions)');
-const $RaftBatches_34_29 = site('RaftBatches.tla', 34, 29, 'xsm.results');
-const $RaftBatches_34_29b = site('RaftBatches.tla', 34, 29, 'xsm.results.earlier');
 const $RaftOperations_39_89 = site('RaftOperations.tla', 39, 89, 'xsm.history');
 const $RaftOperations_39_89b = site('RaftOperations.tla', 39, 89, 'xsm.history.compacted');
 const $RaftTypes_38_3 = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
 const $RaftTypes_38_3b = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
-const $RaftBatches_34_54 = site('RaftBatches.tla', 34, 54, 'xsm.results');
-const $RaftBatches_34_54b = site('RaftBatches.tla', 34, 54, 'xsm.results.earlier');
-const $RaftBatches_34_54c = site('RaftBatches.tla', 34, 54, 'xsm.results.earlier[client]');
-const $RaftBatches_34_54d = site('RaftBatches.tla', 34, 54, 'xsm.results.earlier[client].results');
 const $RaftLevels_30_48 = site('RaftLevels.tla', 30, 48, 'LevelsIn(versions)[server]');
 const $RaftReceipts_36_28 = site('RaftReceipts.tla', 36, 28, '"revision" \\in DOMAIN receipt');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
@@ -19201,10 +19299,14 @@ const $RaftReceipts_36_63 = site('RaftReceipts.tla', 36, 63, 'receipt.revision')
 const $RaftReplication_32_32 = site('RaftReplication.tla', 32, 32, 'prev + known');
 const $RaftRanges_40_28 = site('RaftRanges.tla', 40, 28, 'field = "value"');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
+const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
+const $RaftBatches_34_17 = site('RaftBatches.tla', 34, 17, 'DOMAIN xsm.results.recent');
 const $RaftSnapshots_32_6 = site('RaftSnapshots.tla', 32, 6, 'part >= transfer.part');
 const $RaftRanges_40_47 = site('RaftRanges.tla', 40, 47, 'field = "lease"');
 const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
+const $RaftBatches_34_24 = site('RaftBatches.tla', 34, 24, 'xsm.results');
+const $RaftBatches_34_24b = site('RaftBatches.tla', 34, 24, 'xsm.results.recent');
 const $RaftReplication_33_11 = site('RaftReplication.tla', 33, 11, 'prev + known');
 const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
 const $RaftReplication_33_11b = site('RaftReplication.tla', 33, 11, 'prev + known = LastIndex(xlog)');
@@ -19218,8 +19320,12 @@ const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessi
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
 const $RaftLeases_35_42 = site('RaftLeases.tla', 35, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
 const $RaftLeases_35_43 = site('RaftLeases.tla', 35, 43, 'xsm.leases');
+const $RaftBatches_34_48 = site('RaftBatches.tla', 34, 48, 'xsm.results');
 const $RaftLeases_35_43b = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted');
+const $RaftBatches_34_48b = site('RaftBatches.tla', 34, 48, 'xsm.results.recent');
 const $RaftLeases_35_43c = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted[id]');
+const $RaftBatches_34_48c = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client]');
+const $RaftBatches_34_48d = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client].results');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
 const $RaftReplication_33_47 = site('RaftReplication.tla', 33, 47, 'prev + known');
@@ -19240,15 +19346,19 @@ const $RaftSnapshots_33_11 = site('RaftSnapshots.tla', 33, 11, 'part = transfer.
 const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftSnapshots_33_18 = site('RaftSnapshots.tla', 33, 18, 'transfer.part');
 const $RaftSnapshots_33_18b = site('RaftSnapshots.tla', 33, 18, 'transfer.part - 1');
+const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftRanges_43_3 = site('RaftRanges.tla', 43, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
 const $RaftRanges_43_8 = site('RaftRanges.tla', 43, 8, 'test.relation');
 const $RaftRanges_43_8b = site('RaftRanges.tla', 43, 8, 'test.relation = "="');
 const $RaftReplication_34_27 = site('RaftReplication.tla', 34, 27, 'xlog.index');
+const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
 const $RaftClients_37_3 = site('RaftClients.tla', 37, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
 const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
+const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
+const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
 const $RaftWatches_32_21 = site('RaftWatches.tla', 32, 21, 'xsm.history');
 const $RaftSnapshots_33_39 = site('RaftSnapshots.tla', 33, 39, 'part > 0');
 const $RaftReplication_34_41 = site('RaftReplication.tla', 34, 41, 'EntryAt(xlog, prev + known + 1).term');
@@ -19262,7 +19372,11 @@ const $RaftReplication_34_55 = site('RaftReplication.tla', 34, 55, 'prev + known
 const $RaftReplication_34_55b = site('RaftReplication.tla', 34, 55, 'prev + known + 1');
 const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $RaftLevels_34_7 = site('RaftLevels.tla', 34, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
+const $RaftBatches_35_54 = site('RaftBatches.tla', 35, 54, 'xsm.results');
 const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
+const $RaftBatches_35_54b = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier');
+const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client]');
+const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
 const $RaftRanges_43_51 = site('RaftRanges.tla', 43, 51, 'test.operand');
 const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].pair.key : n \\in PositionOf(history, watched + 1)...');
@@ -19767,10 +19881,8 @@ const $RaftTypes_71_3 = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision:
 const $RaftTypes_71_3b = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat] \\cup [kind: {"pairs"}, revision: Nat,...');
 const $RaftStateMachine_59_36 = site('RaftStateMachine.tla', 59, 36, 'cmd.ops');
 const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
-const $RaftLeases_61_28 = site('RaftLeases.tla', 61, 28, '[n \\in 1..Lesser(MaxApply, Rank(deadlines, <<now, 0>>)) |-> KeyAt(dea...');
 const $RaftLog_66_47 = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex');
 const $RaftLog_66_47b = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
-const $RaftLeases_61_35 = site('RaftLeases.tla', 61, 35, '1..Lesser(MaxApply, Rank(deadlines, <<now, 0>>))');
 const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision: Nat, count: Nat, pairs: Seq(StoredPair), ...');
 const $RaftReplication_58_6 = site('RaftReplication.tla', 58, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
@@ -19797,6 +19909,8 @@ const $RaftStateMachine_61_19 = site('RaftStateMachine.tla', 61, 19, 'executed[2
 const $RaftStateMachine_61_19b = site('RaftStateMachine.tla', 61, 19, 'executed[2][1]');
 const $RaftClients_59_28 = site('RaftClients.tla', 59, 28, 'DOMAIN xsm.sessions');
 const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
+const $RaftLeases_64_6 = site('RaftLeases.tla', 64, 6, 'Len(found)');
+const $RaftLeases_64_6b = site('RaftLeases.tla', 64, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
 const $RaftTypes_74_33 = site('RaftTypes.tla', 74, 33, '[kind: {"txn"}, revision: Nat, ok: BOOLEAN, results: Seq(Results)]');
 const $RaftRanges_72_25 = site('RaftRanges.tla', 72, 25, 'view.keys');
 const $RaftStateMachine_62_22 = site('RaftStateMachine.tla', 62, 22, 'result.kind');
@@ -19804,6 +19918,7 @@ const $RaftStateMachine_62_22b = site('RaftStateMachine.tla', 62, 22, 'result.ki
 const $RaftRanges_72_36 = site('RaftRanges.tla', 72, 36, 'op.key');
 const $ModelEnvironment_87_39 = site('ModelEnvironment.tla', 87, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftSnapshots_60_14 = site('RaftSnapshots.tla', 60, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
+const $RaftLeases_64_36 = site('RaftLeases.tla', 64, 36, 'Cardinality(deadlines)');
 const $RaftRevisions_66_6 = site('RaftRevisions.tla', 66, 6, 'low = high');
 const $RaftClients_60_24 = site('RaftClients.tla', 60, 24, 'xsm.sessions');
 const $RaftClients_60_24b = site('RaftClients.tla', 60, 24, 'xsm.sessions[client]');
@@ -19813,16 +19928,12 @@ const $RaftSnapshots_60_24b = site('RaftSnapshots.tla', 60, 24, 'had.data @@ con
 const $RaftStateMachine_62_47 = site('RaftStateMachine.tla', 62, 47, 'result.ok');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
 const $RaftSnapshots_60_36 = site('RaftSnapshots.tla', 60, 36, 'content.data');
-const $RaftLeases_65_3 = site('RaftLeases.tla', 65, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftTypes_74_86 = site('RaftTypes.tla', 74, 86, 'Seq(Results)');
-const $RaftLeases_65_13 = site('RaftLeases.tla', 65, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
 const $RaftRanges_73_37 = site('RaftRanges.tla', 73, 37, 'view.keys');
-const $RaftLeases_65_20 = site('RaftLeases.tla', 65, 20, '1..Len(overdue)');
 const $RaftStateMachine_63_24 = site('RaftStateMachine.tla', 63, 24, 'result.kind');
 const $RaftStateMachine_63_24b = site('RaftStateMachine.tla', 63, 24, 'result.kind = "pairs"');
-const $RaftLeases_65_23 = site('RaftLeases.tla', 65, 23, 'Len(overdue)');
 const $RaftRevisions_67_22 = site('RaftRevisions.tla', 67, 22, '(low + high) \\div 2');
 const $RaftRevisions_67_23 = site('RaftRevisions.tla', 67, 23, 'low + high');
 const $RaftSnapshots_60_63 = site('RaftSnapshots.tla', 60, 63, 'had.sessions');
@@ -19831,8 +19942,6 @@ const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftRanges_73_48 = site('RaftRanges.tla', 73, 48, 'skipped + n');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
-const $RaftLeases_65_40 = site('RaftLeases.tla', 65, 40, 'overdue[n]');
-const $RaftLeases_65_40b = site('RaftLeases.tla', 65, 40, 'overdue[n][2]');
 const $RaftSnapshots_60_79 = site('RaftSnapshots.tla', 60, 79, 'content.sessions');
 const $RaftTypes_76_18 = site('RaftTypes.tla', 76, 18, 'KeyResult \\cup TransactionResultOf(KeyResult)');
 const $RaftStateMachine_63_49 = site('RaftStateMachine.tla', 63, 49, 'cmd.ops');
@@ -19842,6 +19951,8 @@ const $RaftStateMachine_63_49d = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1
 const $RaftMembership_59_61 = site('RaftMembership.tla', 59, 61, 'members.incarnations');
 const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incarnations[j]');
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
+const $RaftLeases_65_37 = site('RaftLeases.tla', 65, 37, 'Len(found)');
+const $RaftLeases_65_37b = site('RaftLeases.tla', 65, 37, 'Len(found) + 1');
 const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, 'changes[middle]');
 const $RaftRevisions_68_14b = site('RaftRevisions.tla', 68, 14, 'changes[middle][field]');
 const $RaftRevisions_68_14c = site('RaftRevisions.tla', 68, 14, 'changes[middle][field] >= bound');
@@ -19849,15 +19960,14 @@ const $RaftLog_70_32 = site('RaftLog.tla', 70, 32, 'index <= LastIndex(xlog)');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
 const $RaftRanges_74_26 = site('RaftRanges.tla', 74, 26, 'key \\in DOMAIN view.pairs');
 const $ModelEnvironment_88_39 = site('ModelEnvironment.tla', 88, 39, '[value |-> Removed, server |-> 1] @@ request');
-const $RaftLeases_65_71 = site('RaftLeases.tla', 65, 71, 'stamp \\in DOMAIN leases.renewals');
 const $RaftStateMachine_63_77 = site('RaftStateMachine.tla', 63, 77, 'result.count');
 const $RaftStateMachine_63_77b = site('RaftStateMachine.tla', 63, 77, 'result.count > 0');
 const $RaftRanges_74_34 = site('RaftRanges.tla', 74, 34, 'DOMAIN view.pairs');
-const $RaftLeases_65_81 = site('RaftLeases.tla', 65, 81, 'DOMAIN leases.renewals');
+const $RaftLeases_66_14 = site('RaftLeases.tla', 66, 14, 'now > next[1]');
 const $RaftRanges_74_41 = site('RaftRanges.tla', 74, 41, 'view.pairs');
+const $RaftLeases_66_20 = site('RaftLeases.tla', 66, 20, 'next[1]');
 const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, 'Len(matched)');
 const $RaftReplication_62_6b = site('RaftReplication.tla', 62, 6, 'Len(matched) = Cardinality(voters)');
-const $RaftLeases_65_88 = site('RaftLeases.tla', 65, 88, 'leases.renewals');
 const $RaftLog_70_61 = site('RaftLog.tla', 70, 61, 'index < xlog.index');
 const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
 const $RaftClients_62_27 = site('RaftClients.tla', 62, 27, 'cmd.type');
@@ -19877,6 +19987,7 @@ const $RaftStateMachine_64_25 = site('RaftStateMachine.tla', 64, 25, 'result.kin
 const $RaftStateMachine_64_25b = site('RaftStateMachine.tla', 64, 25, 'result.kind # "error"');
 const $RaftClients_62_56 = site('RaftClients.tla', 62, 56, 'cmd.refusal');
 const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'joining = <<>>');
+const $RaftLeases_66_62 = site('RaftLeases.tla', 66, 62, 'Append(found, next)');
 const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet');
 const $RaftConstants_65_12b = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
 const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
@@ -19942,16 +20053,22 @@ const $RaftSnapshots_64_68b = site('RaftSnapshots.tla', 64, 68, 'old.recent @@ @
 const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
 const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revision');
 const $RaftStateMachine_67_80b = site('RaftStateMachine.tla', 67, 80, 'xsm.revision + 1');
+const $RaftLeases_72_3 = site('RaftLeases.tla', 72, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
 const $RaftRanges_77_38 = site('RaftRanges.tla', 77, 38, '[n \\in 1..count |-> Nth(n)]');
+const $RaftLeases_72_13 = site('RaftLeases.tla', 72, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
 const $RaftOperations_77_76 = site('RaftOperations.tla', 77, 76, 'DOMAIN xsm.data');
 const $RaftRanges_77_45 = site('RaftRanges.tla', 77, 45, '1..count');
+const $RaftLeases_72_20 = site('RaftLeases.tla', 72, 20, '1..Len(overdue)');
 const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
+const $RaftLeases_72_23 = site('RaftLeases.tla', 72, 23, 'Len(overdue)');
 const $RaftStateMachine_68_8 = site('RaftStateMachine.tla', 68, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
 const $RaftRevisions_72_80 = site('RaftRevisions.tla', 72, 80, 'history.first');
 const $RaftSnapshots_64_97 = site('RaftSnapshots.tla', 64, 97, 'old.earlier');
 const $RaftSnapshots_64_97b = site('RaftSnapshots.tla', 64, 97, 'old.earlier @@ @');
 const $RaftClients_65_22 = site('RaftClients.tla', 65, 22, 'last.session');
 const $RaftClients_65_22b = site('RaftClients.tla', 65, 22, 'last.session # cmd.session');
+const $RaftLeases_72_40 = site('RaftLeases.tla', 72, 40, 'overdue[n]');
+const $RaftLeases_72_40b = site('RaftLeases.tla', 72, 40, 'overdue[n][2]');
 const $RaftRevisions_72_95 = site('RaftRevisions.tla', 72, 95, 'history.next');
 const $ModelEnvironment_94_60 = site('ModelEnvironment.tla', 94, 60, 'request.type');
 const $ModelEnvironment_94_60b = site('ModelEnvironment.tla', 94, 60, 'request.type \\o request.key');
@@ -19961,9 +20078,12 @@ const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup Transact
 const $ModelEnvironment_94_76 = site('ModelEnvironment.tla', 94, 76, 'request.key');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
+const $RaftLeases_72_71 = site('RaftLeases.tla', 72, 71, 'stamp \\in DOMAIN leases.renewals');
 const $RaftLog_76_25 = site('RaftLog.tla', 76, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $RaftLeases_72_81 = site('RaftLeases.tla', 72, 81, 'DOMAIN leases.renewals');
 const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
 const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
+const $RaftLeases_72_88 = site('RaftLeases.tla', 72, 88, 'leases.renewals');
 const $RaftRanges_78_49 = site('RaftRanges.tla', 78, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
 const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
 const $RaftRanges_78_58 = site('RaftRanges.tla', 78, 58, '1..Len(op.filters)');

@@ -5,20 +5,21 @@
    generations, which bounds their memory. `size` is the weight of the recent one. *)
 EXTENDS RaftOperations
 
-\* A batch ends with the operation at which its weight reaches this. The client sends the others again.
+\* A batch ends with the operation at which the weight of its results, or of its changes, reaches this. So one batch
+\* of small requests cannot flush the history. The client sends the others again.
 MaxAnswer == 1048576
 
 \* Results outlast this weight of other clients' results.
 MaxKeptResults == 8388608
 
 \* Returns <<the state machine, the results, their weight>>.
-RECURSIVE ExecutedFrom(_, _, _, _)
-ExecutedFrom(ops, xsm, results, weight) ==
-  IF Len(results) = Len(ops) \/ weight >= MaxAnswer THEN <<xsm, results, weight>>
+RECURSIVE ExecutedFrom(_, _, _, _, _)
+ExecutedFrom(ops, xsm, results, weight, lastSize) ==
+  IF Len(results) = Len(ops) \/ weight >= MaxAnswer \/ xsm.history.size >= lastSize THEN <<xsm, results, weight>>
   ELSE LET next == Executed(ops[Len(results) + 1], xsm)
-       IN ExecutedFrom(ops, next[1], Append(results, next[2]), weight + next[3])
+       IN ExecutedFrom(ops, next[1], Append(results, next[2]), weight + next[3], lastSize)
 
-ExecutedAll(ops, xsm) == ExecutedFrom(ops, xsm, <<>>, 0)
+ExecutedAll(ops, xsm) == ExecutedFrom(ops, xsm, <<>>, 0, xsm.history.size + MaxAnswer)
 
 WithResults(xsm, client, results, weight) ==
   LET had    == xsm.results

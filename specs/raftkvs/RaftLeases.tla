@@ -58,7 +58,14 @@ WithDeadlines(deadlines, leases, timed, now) ==
   IN current \cup {<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>> : s \in new}
 
 \* The first deadlines that are before `now`. A clock rounds down, so one that equals `now` may not have passed.
-Overdue(deadlines, now) == [n \in 1..Lesser(MaxApply, Rank(deadlines, <<now, 0>>)) |-> KeyAt(deadlines, n)]
+\* `now` is only compared, so that the leader can sleep until the first one.
+RECURSIVE OverdueAfter(_, _, _)
+OverdueAfter(deadlines, now, found) ==
+  IF Len(found) = Lesser(MaxApply, Cardinality(deadlines)) THEN found
+  ELSE LET next == KeyAt(deadlines, Len(found) + 1)
+       IN IF now > next[1] THEN OverdueAfter(deadlines, now, Append(found, next)) ELSE found
+
+Overdue(deadlines, now) == OverdueAfter(deadlines, now, <<>>)
 
 \* The stamps of those deadlines that their leases still have.
 CurrentStamps(overdue, leases) ==

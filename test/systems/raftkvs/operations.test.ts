@@ -79,3 +79,14 @@ it("a put's missing lease comes before its missing key, except in a transaction"
   const transaction = { op: 'txn', compare: [], success: [put], failure: [] } as const;
   expect(await operations.execute(transaction)).toMatchObject({ error: 'no key' });
 });
+
+it('small requests that share a batch do not flush the history of a waiting watch', async (context) => {
+  const { store, operations } = await (await TestCluster.during(context, { servers: 1 })).open();
+  const keys = Array.from({ length: 24 }, (_, position) => `large/${position}`);
+  for (const key of keys) await store.put(key, 'x'.repeat(1_500_000));
+  const watch = await store.watch('quiet');
+  await Promise.all(keys.map((key) => store.delete(key)));
+  await store.put('quiet', 'still');
+  expect((await watch.next()).value).toMatchObject({ events: [{ pair: { value: 'still' } }] });
+  await watch.return();
+});
