@@ -13,15 +13,15 @@ import type { Interpose } from '../protocol/interpose.ts';
 import { list, listPage, notTextRemedy } from '../protocol/listing.ts';
 import type { ListOptions, Page } from '../protocol/listing.ts';
 import { NodeIds } from '../protocol/node-ids.ts';
-import type { Operations } from '../protocol/operations.ts';
-import { checkRequest, isRead } from '../protocol/requests.ts';
+import { isReadOnly } from '../protocol/operations.ts';
+import type { Operations, Result } from '../protocol/operations.ts';
+import { checkRequest, isRead, isRenewal } from '../protocol/requests.ts';
 import type { Answer, Failure, KeyValue, Request, WriteOptions } from '../protocol/requests.ts';
 import { configuredStart } from '../protocol/sessions.ts';
 import { backUp } from './backup.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { clientNamedBy, clientTransport } from './credentials.ts';
 import type { ClientCredentials } from './credentials.ts';
-import { Executor } from './executor.ts';
 import { requireAnswer } from './failures.ts';
 import { LongPolls } from './feed-polls.ts';
 import { Feed } from './feed.ts';
@@ -168,12 +168,12 @@ export async function openConnection(
   };
   const pool = new RequestPool<Request, Answer | Failure>(
     own === undefined ? [] : lanes.start(own.identities),
-    poolOptions,
+    { ...poolOptions, isUrgent: isRenewal },
     own === undefined ? newLane : undefined,
   );
   const packer = new Packer({
     environment,
-    send: (request) => pool.submit(request),
+    send: (request, sinceMilliseconds) => pool.submit(request, undefined, sinceMilliseconds),
     hasRevisions: () => lanes.servers.hasRevisions,
   });
   // A single lane keeps the order of the calls, which packs would not.
@@ -204,10 +204,13 @@ export async function openConnection(
       return (closing ??= lanes.close());
     },
   };
-  const executor = new Executor(submit);
   const polls = new LongPolls(lanes, gate, environment, ended.signal);
   const operations: Operations = {
-    execute: (operation, once) => executor.execute(operation, once),
+    execute: async (operation, once) => {
+      const type = once === undefined && isReadOnly(operation) ? 'query' : 'batch';
+      const request: Request = { type, key: '', ops: [operation], once };
+      return requireAnswer(request, await submit(request)).results[0] as Result;
+    },
     changes: (...poll) => polls.changes(...poll),
   };
   const feed = new Feed(operations, ended.signal);

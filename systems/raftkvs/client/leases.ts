@@ -3,12 +3,13 @@
  * live, and it cannot know a renewal before the client has sent it. So the client counts from the sending.
  */
 import type { Clock, Environment, Timer } from 'mpcal-ts/runtime';
+import { pause } from '../../shared/pause.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import type { Operations, Result } from '../protocol/operations.ts';
 import { badRequest, requireResult } from './pairs.ts';
-import { onAbort, pause, persistently } from './waiting.ts';
+import { onAbort, persistently } from './waiting.ts';
 
 /** The cluster deletes the keys of a lease when it ends. */
 export interface Lease {
@@ -134,7 +135,7 @@ export class RenewedLease implements Lease {
   async #keepRenewing(): Promise<void> {
     const clock = this.#clock;
     for (;;) {
-      await pause(clock, this.#millisecondsUntil(renewalShare), this.signal);
+      await pause(clock, Math.max(0, this.#millisecondsUntil(renewalShare)), this.signal);
       const [sentMilliseconds, result] = await persistently(clock, this.signal, async () => {
         const now = clock.nowMilliseconds();
         return [

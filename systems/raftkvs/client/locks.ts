@@ -2,6 +2,7 @@
  * Locks, by the recipe of etcd's clients. Each contender puts the key NAME/LEASE with its lease. The key that was created
  * first holds the lock, and each other contender waits for the one just ahead of it.
  */
+import { pause } from '../../shared/pause.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
 import { showStored } from '../protocol/bytes.ts';
@@ -14,7 +15,7 @@ import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
 import { badRequest, checkFields, prefixRange, requireResult, storedOf } from './pairs.ts';
 import type { Bytes } from './pairs.ts';
 import type { Condition } from './transactions.ts';
-import { onAbort, pause, persistently, unlessAborted } from './waiting.ts';
+import { onAbort, persistently, unlessAborted } from './waiting.ts';
 
 export interface LockOptions {
   /** The time to live of the lock's lease. The lock passes on about this long after its holder dies. Defaults to 10. */

@@ -2,7 +2,7 @@ import type { Environment } from 'mpcal-ts/runtime';
 import { RaftkvsError } from '../errors.ts';
 import { plainPut } from '../protocol/operations.ts';
 import type { Operation, Result } from '../protocol/operations.ts';
-import { charactersOf, isKeyed } from '../protocol/requests.ts';
+import { charactersOf, isKeyed, isRenewal } from '../protocol/requests.ts';
 import type { Answer, Failure, Request } from '../protocol/requests.ts';
 import { longestQueue } from './request-pool.ts';
 
@@ -13,7 +13,8 @@ const mostCharacters = 64 * 1024;
 
 export interface PackerOptions {
   readonly environment: Environment;
-  readonly send: (request: Request) => Promise<Answer | Failure>;
+  /** @param sinceMilliseconds When the request was first sent, if this is a repeat. */
+  readonly send: (request: Request, sinceMilliseconds?: number) => Promise<Answer | Failure>;
   /** A batch would start the cluster's revisions, which ends its option to roll back. */
   readonly hasRevisions: () => boolean;
 }
@@ -39,6 +40,8 @@ export class Packer {
   private readonly options: PackerOptions;
   private readonly writes: Pack = { type: 'batch', callers: [], characters: 0 };
   private readonly reads: Pack = { type: 'query', callers: [], characters: 0 };
+  /** These may overtake other requests, so that a busy connection keeps its leases. */
+  private readonly renewals: Pack = { type: 'batch', callers: [], characters: 0 };
   private isScheduled = false;
   /** The callers of the packs that await an answer. The pool counts each pack as one request. */
   private unanswered = 0;
@@ -48,13 +51,15 @@ export class Packer {
   }
 
   submit(request: Request): Promise<Answer | Failure> {
-    if (this.unanswered >= longestQueue)
+    const isUrgent = isRenewal(request);
+    if (this.unanswered >= longestQueue && !isUrgent)
       return Promise.reject(new RaftkvsError('RAFTKVS_BUSY', `${longestQueue} requests are waiting already`));
     const [operation, characters] = [this.operationOf(request), charactersOf(request)];
     if (operation === undefined || characters > mostCharacters) return this.options.send(request);
-    const pack = request.type === 'get' || request.type === 'query' ? this.reads : this.writes;
+    const isRead = request.type === 'get' || request.type === 'query';
+    const pack = isRead ? this.reads : isUrgent ? this.renewals : this.writes;
     if (pack.callers.length >= mostOperations || pack.characters >= mostCharacters) this.seal(pack);
-    if (!this.isScheduled) this.options.environment.defer(this.sealBoth);
+    if (!this.isScheduled) this.options.environment.defer(this.sealAll);
     this.isScheduled = true;
     pack.characters += characters;
     return new Promise((resolve, reject) => pack.callers.push({ request, operation, resolve, reject }));
@@ -71,8 +76,9 @@ export class Packer {
     return type === 'get' ? { op: 'get', key } : undefined;
   }
 
-  private readonly sealBoth = (): void => {
+  private readonly sealAll = (): void => {
     this.isScheduled = false;
+    this.seal(this.renewals);
     this.seal(this.writes);
     this.seal(this.reads);
   };
@@ -80,43 +86,43 @@ export class Packer {
   private seal(pack: Pack): void {
     const { type, callers } = pack;
     [pack.callers, pack.characters] = [[], 0];
-    this.send(type, callers);
+    if (callers.length > 0) this.send(type, callers, this.options.environment.clock.nowMilliseconds());
   }
 
-  private send(type: Pack['type'], callers: readonly Caller[]): void {
-    if (callers.length <= 1) return this.sendEach(callers);
+  private send(type: Pack['type'], callers: readonly Caller[], sinceMilliseconds: number): void {
+    if (callers.length <= 1) return this.sendEach(callers, sinceMilliseconds);
     this.unanswered += callers.length;
-    this.options.send({ type, key: '', ops: callers.map(({ operation }) => operation) }).then(
-      (answer) => {
-        this.unanswered -= callers.length;
-        if ('failure' in answer) this.fail(type, callers, answer);
-        else this.answer(type, callers, answer.results);
-      },
-      (error: unknown) => {
-        this.unanswered -= callers.length;
-        for (const { reject } of callers) reject(error);
-      },
-    );
+    this.options
+      .send({ type, key: '', ops: callers.map(({ operation }) => operation) }, sinceMilliseconds)
+      .then(
+        (answer) => {
+          this.unanswered -= callers.length;
+          // The operations without a result were not executed.
+          if (!('failure' in answer)) this.send(type, answered(callers, answer.results), sinceMilliseconds);
+          // A refusal may be due to another caller's operation, as in a full store.
+          else if (type === 'query' || !answer.isInDoubt) this.sendEach(callers, sinceMilliseconds);
+          else for (const { resolve } of callers) resolve(answer);
+        },
+        (error: unknown) => {
+          this.unanswered -= callers.length;
+          for (const { reject } of callers) reject(error);
+        },
+      );
   }
 
-  private sendEach(callers: readonly Caller[]): void {
-    for (const { request, resolve, reject } of callers) this.options.send(request).then(resolve, reject);
+  private sendEach(callers: readonly Caller[], sinceMilliseconds: number): void {
+    for (const { request, resolve, reject } of callers)
+      this.options.send(request, sinceMilliseconds).then(resolve, reject);
   }
+}
 
-  /** The operations without a result were not executed. */
-  private answer(type: Pack['type'], callers: readonly Caller[], results: readonly Result[]): void {
-    for (const [position, result] of results.entries()) {
-      const caller = callers[position];
-      caller?.resolve(answerTo(caller.request, result));
-    }
-    this.send(type, callers.slice(results.length));
+/** Gives the first callers their results, and returns the others. */
+function answered(callers: readonly Caller[], results: readonly Result[]): readonly Caller[] {
+  for (const [position, result] of results.entries()) {
+    const caller = callers[position];
+    caller?.resolve(answerTo(caller.request, result));
   }
-
-  /** A refusal may be due to another caller's operation, as in a full store. A write in doubt must not be sent again. */
-  private fail(type: Pack['type'], callers: readonly Caller[], failure: Failure): void {
-    if (type === 'query' || !failure.isInDoubt) this.sendEach(callers);
-    else for (const { resolve } of callers) resolve(failure);
-  }
+  return callers.slice(results.length);
 }
 
 const none: readonly never[] = [];

@@ -15,6 +15,8 @@ export interface RequestPoolOptions<Request = unknown> {
   readonly requestTimeoutMilliseconds?: number | undefined;
   /** True if the request changes nothing. By default any request may. */
   readonly isRead?: (request: Request) => boolean;
+  /** True if the request must overtake the queue, however long that is. */
+  readonly isUrgent?: (request: Request) => boolean;
   /** Returns possible causes of a timeout. */
   readonly troubles?: () => readonly string[];
   /** The maximum number of requests waiting for a free lane. Further ones are rejected. */
@@ -42,6 +44,7 @@ export class RequestPool<Request, Answer> {
   private readonly newLane: NewLane<Request, Answer>;
   private queue: Waiting<Request, Answer>[] = [];
   private queueHead = 0;
+  private readonly urgent = new Set<Waiting<Request, Answer>>();
   private readonly underWay = new Map<Lane<Request, Answer>, Waiting<Request, Answer> | undefined>();
   private readonly options: RequestPoolOptions<Request>;
   private readonly longestQueue: number;
@@ -58,8 +61,11 @@ export class RequestPool<Request, Answer> {
     this.longestQueue = options.longestQueue ?? longestQueue;
   }
 
-  /** Resolves with the response. Rejects with a RaftkvsError on a timeout, a full queue or a closed pool. */
-  submit(request: Request, signal?: AbortSignal): Promise<Answer> {
+  /**
+   * Resolves with the response. Rejects with a RaftkvsError on a timeout, a full queue or a closed pool.
+   * @param sinceMilliseconds When the time limit began, if that was earlier.
+   */
+  submit(request: Request, signal?: AbortSignal, sinceMilliseconds?: number): Promise<Answer> {
     let abort: (() => void) | undefined;
     const answer = new Promise<Answer>((resolve, reject) => {
       signal?.throwIfAborted();
@@ -69,14 +75,16 @@ export class RequestPool<Request, Answer> {
       }
       const waiting = { request, resolve, reject, timer: undefined, lane: undefined, settled: false };
       const lane = this.free.pop() ?? this.newLane();
-      if (lane === undefined && this.queueLength >= this.longestQueue) {
+      const isUrgent = lane === undefined && this.options.isUrgent?.(request) === true;
+      if (lane === undefined && (isUrgent ? this.urgent.size : this.queueLength) >= this.longestQueue) {
         reject(new RaftkvsError('RAFTKVS_BUSY', `${this.longestQueue} requests are waiting already`));
         return;
       }
-      this.setTimer(waiting);
+      this.setTimer(waiting, sinceMilliseconds);
       signal?.addEventListener('abort', (abort = () => this.fail(waiting, signal.reason)));
-      if (lane === undefined) this.queue.push(waiting);
-      else this.start(lane, waiting);
+      if (lane !== undefined) this.start(lane, waiting);
+      else if (isUrgent) this.urgent.add(waiting);
+      else this.queue.push(waiting);
     });
     return signal === undefined
       ? answer
@@ -87,7 +95,7 @@ export class RequestPool<Request, Answer> {
   close(error = new RaftkvsError('RAFTKVS_CLOSED', 'the connection was closed')): void {
     if (this.closedBy !== undefined) return;
     this.closedBy = error;
-    for (const waiting of [...this.queue.slice(this.queueHead), ...this.underWay.values()]) {
+    for (const waiting of [...this.urgent, ...this.queue.slice(this.queueHead), ...this.underWay.values()]) {
       if (waiting !== undefined) this.fail(waiting, error);
     }
     this.queue = [];
@@ -99,10 +107,12 @@ export class RequestPool<Request, Answer> {
     return this.queue.length - this.queueHead;
   }
 
-  private setTimer(waiting: Waiting<Request, Answer>): void {
+  private setTimer(waiting: Waiting<Request, Answer>, sinceMilliseconds: number | undefined): void {
     const limit = this.options.requestTimeoutMilliseconds;
     if (limit === undefined) return;
-    waiting.timer = this.options.environment.clock.setTimer(limit, () => {
+    const { clock } = this.options.environment;
+    const spent = sinceMilliseconds === undefined ? 0 : clock.nowMilliseconds() - sinceMilliseconds;
+    waiting.timer = clock.setTimer(Math.max(0, limit - spent), () => {
       const doubt = this.options.isRead?.(waiting.request) ? '' : ' (a change may still take effect)';
       const outcome =
         waiting.lane === undefined ? ' (it was not sent, because all clients were busy)' : doubt;
@@ -144,6 +154,7 @@ export class RequestPool<Request, Answer> {
   }
 
   private takeFromQueue(): Waiting<Request, Answer> | undefined {
+    for (const first of this.urgent) if (this.urgent.delete(first)) return first;
     const next = this.queue[this.queueHead];
     if (next === undefined) return undefined;
     this.queueHead += 1;
@@ -157,6 +168,7 @@ export class RequestPool<Request, Answer> {
   private fail(waiting: Waiting<Request, Answer>, error: unknown): void {
     if (waiting.settled) return;
     waiting.settled = true;
+    this.urgent.delete(waiting);
     waiting.timer?.cancel();
     waiting.lane?.abandon();
     waiting.reject(error);

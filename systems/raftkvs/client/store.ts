@@ -6,6 +6,7 @@ import { grantLease } from './leases.ts';
 import type { Lease } from './leases.ts';
 import { acquireLock } from './locks.ts';
 import type { Lock, LockHost, LockOptions } from './locks.ts';
+import { badRequest } from './pairs.ts';
 import type { Keys } from './pairs.ts';
 import { read } from './reading.ts';
 import type { ReadOptions, ReadResult } from './reading.ts';
@@ -54,8 +55,13 @@ export function storeOf(client: RaftkvsClient, host: LockHost): RaftkvsStore {
   return {
     ...client,
     put: async (key, value, options) => {
-      if (options?.lease === undefined) await client.put(key, value, options);
-      else await transact(operations, { then: [{ put: key, value, lease: options.lease }] }, options);
+      const { lease, idempotencyKey } = options ?? {};
+      if (lease !== undefined)
+        await transact(operations, { then: [{ put: key, value, lease }] }, { idempotencyKey });
+      // Released programs may pass other fields, so only the mistake that would keep a key for ever is refused.
+      else if (options !== undefined && 'ttlSeconds' in Object(options))
+        throw badRequest('put takes its lease as { lease }: get one from lease(ttlSeconds)');
+      else await client.put(key, value, options);
     },
     read: (keys, options) => read(operations, keys, options),
     transaction: (transaction, options) => transact(operations, transaction, options),

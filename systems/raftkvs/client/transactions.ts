@@ -62,9 +62,10 @@ export interface TransactionResult {
 export async function transact(
   operations: Operations,
   transaction: Transaction,
-  options: WriteOptions | undefined,
+  options: WriteOptions = {},
 ): Promise<TransactionResult> {
   checkFields('a transaction', transaction, ['if', 'then', 'else']);
+  checkFields('the options of transaction', options, ['idempotencyKey']);
   const operation: Operation = {
     op: 'txn',
     compare: listOf('if', transaction.if).flatMap(comparisonsOf),
@@ -72,7 +73,7 @@ export async function transact(
     failure: listOf('else', transaction.else).map(operationOf),
   };
   checkOperation(operation);
-  const key = options?.idempotencyKey;
+  const key = options.idempotencyKey;
   const once = key === undefined ? undefined : onceOfOperation(key, operation);
   const result = requireResult(await operations.execute(operation, once), 'txn', 'repeated');
   const results = result.kind === 'txn' ? result.results.map(stepResultOf) : [];

@@ -1,5 +1,6 @@
 /** Waits that an AbortSignal ends, on the injected clock. */
 import type { Clock } from 'mpcal-ts/runtime';
+import { pause } from '../../shared/pause.ts';
 import { codeOf } from '../../shared/text.ts';
 
 const retryMilliseconds = 50;
@@ -20,19 +21,6 @@ export function unlessAborted<Result>(
   return new Promise((resolve, reject) => {
     const unsubscribe = onAbort(signal, reject);
     void work.then(resolve, reject).finally(unsubscribe);
-  });
-}
-
-export function pause(clock: Clock, milliseconds: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(Math.max(0, milliseconds), () => {
-      unsubscribe();
-      resolve();
-    });
-    const unsubscribe = onAbort(signal, (reason) => {
-      timer.cancel();
-      reject(reason as Error);
-    });
   });
 }
 

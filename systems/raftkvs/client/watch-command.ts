@@ -33,8 +33,12 @@ export function readWatch(
 }
 
 /** Prints the changes until the watch fails, and rejects with that cause. */
-export async function runWatch(command: WatchCommand, store: RaftkvsStore, isJson: boolean): Promise<number> {
-  const watch = await store.watch(command.keys, command);
+export async function runWatch(
+  { keys, ...options }: WatchCommand,
+  store: RaftkvsStore,
+  isJson: boolean,
+): Promise<number> {
+  const watch = await store.watch(keys, options);
   // A script can wait for this line before it writes.
   process.stderr.write(`watching from revision ${watch.revision + 1}\n`);
   for await (const revision of watch)

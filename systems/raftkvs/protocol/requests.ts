@@ -138,6 +138,11 @@ export function needsRevisions({ type }: Request): boolean {
   return type === 'batch' || type === 'query' || type === 'watch';
 }
 
+/** True if the request only renews leases. */
+export function isRenewal(request: Request): boolean {
+  return request.type === 'batch' && request.ops.every(({ op }) => op === 'renew');
+}
+
 export function isKeyed(request: Request): request is Write & { readonly idempotencyKey: string } {
   return 'idempotencyKey' in request && request.idempotencyKey !== undefined;
 }

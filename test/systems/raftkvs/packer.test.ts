@@ -37,6 +37,11 @@ describe('a packer', () => {
     expect((await packed([...gets, ...others, ...many])).sent.join()).toBe('put,put,batch32,batch2,query2');
   });
 
+  it('packs renewals apart from other writes, and sends them first', async () => {
+    const renewal = { type: 'batch', key: '', ops: [{ op: 'renew', id: '0'.repeat(16), at: 0 }] } as const;
+    expect((await packed([...three, renewal, renewal])).sent.join()).toBe('batch2,batch3');
+  });
+
   it('does not start the revisions of an upgraded cluster', async () => {
     expect((await packed(three, undefined, false)).sent.join()).toBe('put,put,put');
   });

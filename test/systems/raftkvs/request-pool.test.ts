@@ -41,6 +41,7 @@ function setUp(laneCount: number, options: { timeout?: number; longestQueue?: nu
   const pool = new RequestPool<string, string>(lanes, {
     environment,
     requestTimeoutMilliseconds: timeout,
+    isUrgent: (request) => request === 'urgent',
     ...(longestQueue === undefined ? {} : { longestQueue }),
   });
   return { clock, lanes, pool };
@@ -66,6 +67,20 @@ describe('a pool of clients', () => {
     for (const answer of ['A', 'B', 'C']) await lane(lanes, 0).answer(answer);
     expect(await Promise.all(answers)).toEqual(['A', 'B', 'C']);
     expect(lane(lanes, 0).log).toEqual(['a', 'b', 'c']);
+  });
+
+  it('lets an urgent request overtake a full queue', async () => {
+    const { lanes, pool } = setUp(1, { longestQueue: 1 });
+    const answers = ['a', 'b', 'urgent'].map((request) => pool.submit(request));
+    for (const answer of ['1', '2', '3']) await lane(lanes, 0).answer(answer);
+    expect(await Promise.all(answers)).toEqual(['1', '3', '2']);
+  });
+
+  it('counts the time limit of a repeat from its first sending', async () => {
+    const { clock, pool } = setUp(1, { timeout: 100 });
+    const answer = pool.submit('a', undefined, clock.nowMilliseconds() - 60);
+    clock.advance(40);
+    await expect(answer).rejects.toMatchObject({ code: 'RAFTKVS_NO_ANSWER' });
   });
 
   it('serves enough requests to trigger trimming of the queue', async () => {

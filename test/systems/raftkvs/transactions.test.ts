@@ -138,6 +138,9 @@ it('a malformed or refused transaction changes nothing', async () => {
   ];
   for (const transaction of wrong)
     await expect(store.transaction(transaction as Transaction)).rejects.toMatchObject(coded('BAD_REQUEST'));
+  const lease = { id: '00000000000000ab', ttlSeconds: 5 } as object;
+  await expect(store.put('leased', 'v', lease)).rejects.toThrow('put takes its lease as { lease }');
+  await expect(store.transaction({ then: [put] }, { lease } as object)).rejects.toThrow('the field `lease`');
   const then = [put, { put: 'leased', value: 'v', lease: '00000000000000ab' }];
   await expect(store.transaction({ then })).rejects.toMatchObject(coded('LEASE_ENDED'));
   expect(await store.get('refused')).toBeUndefined();

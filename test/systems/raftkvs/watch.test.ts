@@ -81,6 +81,7 @@ describe('a watch of the library', () => {
     [{ from: 'b', before: 'b' }, {}, 'the range of the watch is empty'],
     [{ prefixes: 'a' }, {}, 'expected a key'],
     ['k'.repeat(2_000_000), {}, 'at most 1572864'],
+    ['a', { revision: 7 }, 'found the field `revision`'],
     ['a', { start: 0 }, 'a revision from 1 on, but got 0'],
     ['a', { start: '7' }, 'a revision from 1 on, but got "7"'],
   ] as const)('refuses bad arguments (%#)', async ([keys, options, message]) => {
