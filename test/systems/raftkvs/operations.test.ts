@@ -81,7 +81,7 @@ it("a put's missing lease comes before its missing key, except in a transaction"
 });
 
 it('small requests that share a batch do not flush the history of a waiting watch', async (context) => {
-  const { store, operations } = await (await TestCluster.during(context, { servers: 1 })).open();
+  const { store } = await (await TestCluster.during(context, { servers: 1 })).open();
   const keys = Array.from({ length: 24 }, (_, position) => `large/${position}`);
   for (const key of keys) await store.put(key, 'x'.repeat(1_500_000));
   const watch = await store.watch('quiet');

@@ -33,7 +33,7 @@ function eventsOf(connection: Connection): string[] {
   return events;
 }
 
-it('a gateway reaches its own server in memory, in order, and as the holder of its certificate', async () => {
+it("a gateway reaches its own server in memory, in order, and with the server's certificate", async () => {
   const { dialled, accepted, client } = await setUp();
   const near = client.connect(own);
   const answers = eventsOf(near);
@@ -49,7 +49,7 @@ it('a gateway reaches its own server in memory, in order, and as the holder of i
     requests: ['open', 'a', 'b', 'ended'],
     answers: ['open', 'c'],
     dialled: [],
-    peer: 'client',
+    peer: 'server',
   });
 });
 
