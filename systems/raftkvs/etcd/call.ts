@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { showSize } from '../../shared/size.ts';
 import { messageOf } from '../../shared/text.ts';
 import type { Capacity } from '../http/capacity.ts';
-import { FrameReader, prefixBytes, withPrefix } from './frames.ts';
+import { FrameReader, lengthOf, prefixBytes, withPrefix } from './frames.ts';
 import { OverBudget } from './protobuf.ts';
 import type { Message } from './protobuf.ts';
 import type { Handler, Reply, Stream } from './service.ts';
@@ -77,6 +77,7 @@ export class ServerCall implements Stream<unknown, unknown> {
   private state: 'new' | 'running' | 'ended' = 'new';
   private isClosed = false;
   private isWrite = false;
+  private isStream = false;
   private controller: AbortController | undefined = undefined;
   /** The requests of a stream that its handler has not taken. */
   private backlog: Buffer[] = [];
@@ -109,6 +110,7 @@ export class ServerCall implements Stream<unknown, unknown> {
     this.isWrite = route.handler.role === 'write';
     this.stream.on('data', (chunk: Buffer) => this.onData(route, chunk)).on('end', () => this.onEnd(route));
     if ('stream' in route.handler) {
+      this.isStream = true;
       // Some clients wait for the headers before they send.
       this.stream.respond(responseHeaders, withTrailers);
       this.stream.on('drain', () => this.wakeWriters?.());
@@ -128,7 +130,9 @@ export class ServerCall implements Stream<unknown, unknown> {
       const text = `the response needs more than this server's ${showSize(capacity.limitBytes)} for requests; set a limit`;
       throw ownError('RESOURCE_EXHAUSTED', text);
     }
-    capacity.take(bytes);
+    // A stream that keeps up must outlive other clients' unread responses, because locks depend on its renewals.
+    const keepsUp = this.isStream && this.reservedBytes + bytes <= backlogBytes;
+    if (!keepsUp || !capacity.overdraw(bytes, 'stream')) capacity.take(bytes);
     this.reservedBytes += bytes;
   }
 
@@ -293,7 +297,7 @@ export class ServerCall implements Stream<unknown, unknown> {
   /** A write that has taken effect must not be reported as refused. */
   private hold(bytes: number): void {
     if (!this.isWrite) this.reserve(bytes);
-    else if (this.host.capacity.overdraw(bytes)) this.reservedBytes += bytes;
+    else if (this.host.capacity.overdraw(bytes, 'write')) this.reservedBytes += bytes;
     else
       throw ownError(
         'UNAVAILABLE',
@@ -323,10 +327,6 @@ export class ServerCall implements Stream<unknown, unknown> {
 
 function ignore(): void {
   // The event `close` follows every error of a stream.
-}
-
-function lengthOf(parts: readonly Buffer[]): number {
-  return parts.reduce((sum, part) => sum + part.length, 0);
 }
 
 function durationOf(timeout: string): number {

@@ -9,6 +9,12 @@ export function withPrefix(head: Buffer, messageBytes = head.length - prefixByte
   return head;
 }
 
+export function lengthOf(parts: readonly Buffer[]): number {
+  let length = 0;
+  for (const part of parts) length += part.length;
+  return length;
+}
+
 /** Splits the bytes of a stream into messages. It copies what it keeps, so that it holds no larger buffer alive. */
 export class FrameReader {
   private readonly limitBytes: number;

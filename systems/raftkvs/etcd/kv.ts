@@ -1,14 +1,5 @@
-import { faultOf } from '../protocol/operation-checks.ts';
-import type { OperationFault } from '../protocol/operation-checks.ts';
 import { isReadOnly, noLease } from '../protocol/operations.ts';
-import type {
-  Comparison,
-  KeyOperation,
-  Operation,
-  OperationOf,
-  Result,
-  Transaction,
-} from '../protocol/operations.ts';
+import type { Comparison, KeyOperation, OperationOf, Result, Transaction } from '../protocol/operations.ts';
 import { compareResults, compareTargets } from './messages.ts';
 import type {
   Compare,
@@ -27,8 +18,7 @@ import type { Draft } from './protobuf.ts';
 import { rangeOperation, rangeResponse } from './ranges.ts';
 import { accepted, keyRangeOf, requireKey } from './service.ts';
 import type { Backend, Service } from './service.ts';
-import { etcdError, ownError } from './statuses.ts';
-import type { Status } from './statuses.ts';
+import { checked, etcdError } from './statuses.ts';
 
 type Header = Draft<ResponseHeader>;
 
@@ -66,18 +56,6 @@ export function kvService(backend: Backend): Service {
       },
     },
   };
-}
-
-function checked(operation: Operation): Operation {
-  const fault = faultOf(operation);
-  if (fault !== undefined) throw statusOfFault(fault);
-  return operation;
-}
-
-function statusOfFault({ cause, message }: OperationFault): Status {
-  if (cause === 'too many operations' || cause === 'too deep') return etcdError('tooManyOperations');
-  if (cause === 'too large') return etcdError('requestTooLarge');
-  return cause === 'duplicate key' ? etcdError('duplicateKey') : ownError('INVALID_ARGUMENT', message);
 }
 
 function putOperation(request: PutRequest): OperationOf<'put'> {

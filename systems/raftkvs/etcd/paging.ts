@@ -8,7 +8,7 @@ import { orderOf, rangeOperation, rangeResponse, shown, sortsLate } from './rang
 import type { Range } from './ranges.ts';
 import { accepted } from './service.ts';
 import type { Backend, Call, Reply } from './service.ts';
-import { ownError, Status } from './statuses.ts';
+import { checked, ownError, Status } from './statuses.ts';
 
 type Page = ResultOf<'pairs'>;
 
@@ -23,7 +23,7 @@ export async function readRange(
   request: RangeRequest,
   call: Call,
 ): Promise<Reply<RangeResponse>> {
-  const operation = rangeOperation(request);
+  const operation = checked(rangeOperation(request));
   const respond = (result: Result) => rangeResponse(request, result, backend.header(result.revision));
   if (operation.op === 'get' || operation.end.length === 0 || operation.shows === 'count')
     return respond(await backend.execute(operation));

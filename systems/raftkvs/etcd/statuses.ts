@@ -1,4 +1,7 @@
 import { problemOf } from '../http/problems.ts';
+import { faultOf } from '../protocol/operation-checks.ts';
+import type { OperationFault } from '../protocol/operation-checks.ts';
+import type { Operation } from '../protocol/operations.ts';
 
 /** gRPC's status codes. */
 export const codes = {
@@ -63,6 +66,19 @@ export function etcdError(name: EtcdErrorName): Status {
 /** An error that etcd does not have. */
 export function ownError(code: Code, text: string, options?: ErrorOptions): Status {
   return new Status(code, `raftkvs: ${text}`, options);
+}
+
+/** Throws etcd's error for an operation that the store would refuse. */
+export function checked<T extends Operation>(operation: T): T {
+  const fault = faultOf(operation);
+  if (fault !== undefined) throw statusOfFault(fault);
+  return operation;
+}
+
+function statusOfFault({ cause, message }: OperationFault): Status {
+  if (cause === 'too many operations' || cause === 'too deep') return etcdError('tooManyOperations');
+  if (cause === 'too large') return etcdError('requestTooLarge');
+  return cause === 'duplicate key' ? etcdError('duplicateKey') : ownError('INVALID_ARGUMENT', message);
 }
 
 /** Translates any error. The status has a `cause` only for a bug, whose details stay in the server's log. */

@@ -1,6 +1,6 @@
 /** Encodes the responses of the Watch service. The parts of a message are encodings of their own, which watchers share. */
 import type { Change } from '../protocol/operations.ts';
-import { prefixBytes } from './frames.ts';
+import { lengthOf, prefixBytes } from './frames.ts';
 import { eventTypes, watchFilters, WatchResponse } from './messages.ts';
 import type { WatchCreateRequest } from './messages.ts';
 
@@ -92,12 +92,6 @@ function fragmentsOf(events: Parts): readonly Parts[] {
     bytes += length;
   }
   return [...fragments, joined(events.slice(start))];
-}
-
-export function lengthOf(parts: Parts): number {
-  let length = 0;
-  for (const part of parts) length += part.length;
-  return length;
 }
 
 /** The same bytes, with each run of small parts in one. */

@@ -8,6 +8,9 @@ const mostRequests = 4_096;
 /** Node stops reading from a connection whose responses pile up, which bounds the small ones. */
 const smallResponseBytes = 16 * 1024;
 
+/** The multiples of the limit that responses to writes, and messages of streams that keep up, may fill. */
+const overdrafts = { write: 1.5, stream: 1.75 };
+
 /** Bounds the memory of the requests in progress, and of the responses that their clients have not read yet. */
 export class Capacity {
   readonly limitBytes: number;
@@ -50,9 +53,9 @@ export class Capacity {
     this.bytes += bytes;
   }
 
-  /** Counts the response to a write, which may exceed the limit by half. Returns false if even that has no room. */
-  overdraw(bytes: number): boolean {
-    const hasRoom = this.bytes + bytes <= 1.5 * this.limitBytes;
+  /** Counts bytes that may exceed the limit. Returns false if even that has no room. */
+  overdraw(bytes: number, kind: keyof typeof overdrafts): boolean {
+    const hasRoom = this.bytes + bytes <= overdrafts[kind] * this.limitBytes;
     if (hasRoom) this.bytes += bytes;
     return hasRoom;
   }

@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { status } from '@grpc/grpc-js';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { RangeRequest, TxnRequest } from '../../../systems/raftkvs/etcd/messages.ts';
 import type { Draft } from '../../../systems/raftkvs/etcd/protobuf.ts';
+import { Capacity } from '../../../systems/raftkvs/http/capacity.ts';
 import { storedForm } from '../../../systems/raftkvs/protocol/bytes.ts';
 import { freeAddresses, quickSettings, TestCluster, until } from './cluster.ts';
 import { etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
@@ -78,6 +79,30 @@ describe('the etcd API of one server', () => {
     );
     for (const answer of answers) stream.write({ id: answer.id });
     expect(await stream.end().toArray()).toMatchObject(answers);
+  });
+
+  it('renews leases and creates watches while unread responses fill its memory', async (context) => {
+    const enter = vi.spyOn(Capacity.prototype, 'enter');
+    await client.call('Range', { key: 'a' });
+    const capacity = enter.mock.contexts[0] as Capacity;
+    enter.mockRestore();
+    const [renewals, watch] = [client.stream('LeaseKeepAlive'), client.stream('Watch')];
+    let filled = 0;
+    context.onTestFinished(() => capacity.take(-filled));
+    for (let bytes = 2 ** 30; bytes >= 1; bytes /= 2) if (capacity.overdraw(bytes, 'write')) filled += bytes;
+    await expect(client.call('Range', { key: 'a' })).rejects.toMatchObject(
+      etcdRefusal(status.RESOURCE_EXHAUSTED, 'too many requests'),
+    );
+    renewals.write({ id: someLease });
+    expect(await renewals.end().toArray()).toMatchObject([{ id: someLease, ttl: 600 }]);
+    watch.write({ createRequest: { key: 'a' } });
+    expect(await once(watch, 'data')).toMatchObject([{ created: true, canceled: false }]);
+    watch.on('error', () => undefined).cancel();
+  });
+
+  it.for(['Range', 'Put', 'DeleteRange'] as const)('refuses a key above the limit in %s', async (name) => {
+    const request = methods[name].request.encode({ key: storedForm(Buffer.alloc(1_900_000, 0xff)) });
+    await expect(client.call(name, request)).rejects.toMatchObject(invalid('request is too large'));
   });
 
   const nested = (depth: number): Draft<TxnRequest> =>
