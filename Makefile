@@ -201,6 +201,7 @@ picture: $(DIST)
 fuzz: COUNT ?= 1000000
 fuzz-net: COUNT ?= 1000000
 fuzz-http: COUNT ?= 1000000
+fuzz-grpc: COUNT ?= 1000000
 mailbox-schedules: COUNT ?= 5000
 raftkvs-faults: COUNT ?= 500
 crdt-faults: COUNT ?= 500
@@ -209,7 +210,7 @@ random-specs: COUNT ?= 500
 random-pluscal: COUNT ?= 2500
 oracle-editor: COUNT ?= 1000
 random-specs: SEED ?= 100
-fuzz fuzz-net fuzz-http mailbox-schedules raftkvs-faults crdt-faults replication-faults random-specs random-pluscal oracle-editor: $(DIST)
+fuzz fuzz-net fuzz-http fuzz-grpc mailbox-schedules raftkvs-faults crdt-faults replication-faults random-specs random-pluscal oracle-editor: $(DIST)
 	ONLY=$@ COUNT=$(COUNT) SEED=$(or $(SEED),1) npx tsx test/soak/run.ts
 
 # The benchmarks. `make bench-list` shows the comment above each.

@@ -24,6 +24,7 @@ const beyondCi = [
   'promises/runner',
   'specs/mutants/mutants',
   'systems/raftkvs/client-scripts',
+  'systems/raftkvs/etcd-fuzz',
   'systems/raftkvs/http-limits',
   'systems/raftkvs/mutants',
   'systems/raftkvs/workload',

@@ -22,6 +22,7 @@ const named: readonly Campaign[] = [
     count: 100_000,
   },
   { name: 'fuzz-http', files: [`${raftkvs}/http-limits.long.ts`], count: 20_000 },
+  { name: 'fuzz-grpc', files: [`${raftkvs}/etcd-fuzz.long.ts`], count: 20_000 },
   { name: 'mailbox-schedules', files: ['test/runtime/net/promise.test.ts'], count: 200 },
   {
     name: 'raftkvs-faults',
