@@ -8,7 +8,7 @@ SHELL := /bin/bash
 MODULES := node_modules/.package-lock.json
 DIST := dist/.built
 SOURCES := $(shell find catalogue compiler runtime checker cli editor simulation systems generated web -name '*.ts*' 2>/dev/null)
-SPECS := $(foreach system,$(filter-out replication handover,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
+SPECS := $(foreach system,$(filter-out replication handover leaselock raftstore,$(notdir $(wildcard specs/*))),$(system)/$(system)) raftkvs/v1/raftkvs1
 # This compiled spec is part of the runtime, so it imports the runtime's sources instead of the package.
 PROTOCOL := runtime/protocols/replication.ts
 

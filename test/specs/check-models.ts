@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../../cli/program.ts';
-import { specText } from './compiled-spec.ts';
+import { moduleFolder, specText } from './compiled-spec.ts';
 import { checkedModels, walkedModels } from './models.ts';
 import { systems } from './mutants/files.ts';
 
@@ -43,6 +43,10 @@ function restartOptions(mayRestart = false): string[] {
   return mayRestart ? ['--restarts', '1'] : [];
 }
 
+function specArguments(system: string): string[] {
+  return [`specs/${system}/${system}.tla`, '--module-path', `specs/${moduleFolder(system)}`];
+}
+
 function isDocumented(system: string, config: string, distinct: number): boolean {
   const rows = specText(`${system}/README.md`).split('\n');
   return rows.some((row) => row.startsWith(`| \`${config}\` |`) && row.includes(`| ${distinct} |`));
@@ -53,7 +57,7 @@ function modelRows(models: typeof checkedModels): readonly Row[] {
     what: `${system} ${config}`,
     args: [
       walks === undefined ? 'check' : 'simulate',
-      `specs/${system}/${system}.tla`,
+      ...specArguments(system),
       '-c',
       `specs/${system}/models/${config}`,
       ...(walks === undefined ? [] : walkOptions(walks)),
@@ -77,7 +81,7 @@ function mutantRows(): readonly Row[] {
         args: ['check', `specs/${system}/mutants/${name}.tla`, ...restartOptions(mayRestart)],
         isExpected: ({ result, violated }: Report) => caughtBy.includes(violated ?? result),
         withoutDefect: (traceLength: number) => [
-          ...['check', `specs/${system}/${system}.tla`, '-c', `specs/${system}/mutants/${name}.cfg`],
+          ...['check', ...specArguments(system), '-c', `specs/${system}/mutants/${name}.cfg`],
           ...['--depth', String(traceLength), ...restartOptions(mayRestart)],
         ],
       })),

@@ -12,11 +12,18 @@ export function specText(path: string): string {
 
 /** A system's spec as one text: its main module, and then the modules that it uses. Mutants edit this text. */
 export function wholeSpec(system: string): string {
-  const main = `${system}.tla`;
-  const others = readdirSync(new URL(`../../specs/${system}`, import.meta.url)).filter(
-    (file) => file.endsWith('.tla') && file !== main && file !== 'recorded.tla',
+  const folder = moduleFolder(system);
+  const others = readdirSync(new URL(`../../specs/${folder}`, import.meta.url)).filter(
+    (file) => file.endsWith('.tla') && file !== `${folder}.tla` && file !== 'recorded.tla',
   );
-  return [main, ...others.sort()].map((file) => specText(`${system}/${file}`)).join('\n');
+  return [`${system}/${system}.tla`, ...others.sort().map((file) => `${folder}/${file}`)]
+    .map((path) => specText(path))
+    .join('\n');
+}
+
+/** The folder under specs/ that has the modules which a system's spec extends. */
+export function moduleFolder(system: string): string {
+  return system === 'raftstore' ? 'raftkvs' : system;
 }
 
 /** Replaces `find`, which must occur exactly once. */

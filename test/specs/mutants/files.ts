@@ -4,11 +4,13 @@ import { counterMutants } from './counter.ts';
 import { dqueueMutants } from './dqueue.ts';
 import { handoverMutants } from './handover.ts';
 import { jobqueueMutants } from './jobqueue.ts';
+import { leaselockMutants } from './leaselock.ts';
 import { locksvcMutants } from './locksvc.ts';
 import type { SpecMutant } from './mutant.ts';
 import { ordersMutants } from './orders.ts';
 import { pbstoreMutants } from './pbstore.ts';
 import { raftkvsMutants } from './raftkvs.ts';
+import { raftstoreMutants } from './raftstore.ts';
 import { replicationMutants } from './replication.ts';
 
 export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
@@ -17,10 +19,12 @@ export const systems: Readonly<Record<string, readonly SpecMutant[]>> = {
   dqueue: dqueueMutants,
   handover: handoverMutants,
   jobqueue: jobqueueMutants,
+  leaselock: leaselockMutants,
   locksvc: locksvcMutants,
   orders: ordersMutants,
   pbstore: pbstoreMutants,
   raftkvs: raftkvsMutants,
+  raftstore: raftstoreMutants,
   replication: replicationMutants,
 };
 
