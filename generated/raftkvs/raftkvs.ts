@@ -65,7 +65,7 @@ export const mpcalModule: MPCalModule = {
     'MaxNodeFail',
     'BufferSize'
   ],
-  memoSize: 94,
+  memoSize: 95,
 };
 
 // -------- typed factories --------
@@ -3376,6 +3376,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       OperatorSet: [operatorSet, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       OutdatedServers: [outdatedServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
       SilentServers: [silentServers, [], schema.subset(schema.oneOf()) as Schema<ReadonlySet<never>>],
+      NewLevel: [newLevel, [], schema.integer],
       MaxTime: [maxTime, [], schema.integer],
       InitialTerm: [initialTerm, [], schema.integer],
       InitialLogs: [initialLogs, []],
@@ -3436,6 +3437,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       FoundedLogs: [foundedLogs, []],
       LogsAfterLoss: [logsAfterLoss, []],
       LogsAfterGrowth: [logsAfterGrowth, []],
+      RevisionsOf: [revisionsOf, ['key', 'xsm']],
       ValueOf: [valueOf, ['key', 'xsm', 'xsmDomain']],
     }),
     initial: {
@@ -3982,11 +3984,15 @@ const record$62 = (isMember_2: Value, isOld: Value, cluster: Value): Value => ma
   shape$62,
   [cluster, isMember_2, isOld]
 );
+const literal$36 = recordMaker(['end', 'start'])([emptyTuple, 2]);
+const literal$37 = recordMaker(['ops'])([
+  makeTuple(recordMaker(['op', 'id', 'ttl', 'at'])(['grant', 'lease', 1, 0]))
+]);
 const shape$63 = recordShape(['server', 'value']);
 const record$63 = (value: Value, server: Value): Value => makeRecord(shape$63, [server, value]);
 const shape$64 = recordShape(['from', 'limit']);
 const record$64 = (from_: Value, limit: Value): Value => makeRecord(shape$64, [from_, limit]);
-const literal$36 = recordMaker(['expected'])([emptyTuple]);
+const literal$38 = recordMaker(['expected'])([emptyTuple]);
 const shape$65 = recordShape(['key', 'nonce', 'session', 'type', 'value']);
 const record$65 = (session: Value, nonce: Value, type_: Value, key: Value, value: Value): Value => makeRecord(
   shape$65,
@@ -4001,8 +4007,8 @@ const record$68 = (data: Value, sessions: Value, last: Value, isLast: Value): Va
   shape$68,
   [data, isLast, last, sessions]
 );
-const literal$37 = makeTuple('data');
-const literal$38 = makeTuple('sessions');
+const literal$39 = makeTuple('data');
+const literal$40 = makeTuple('sessions');
 const shape$69 = recordShape(['store']);
 const record$69 = (store: Value): Value => makeRecord(shape$69, [store]);
 const shape$70 = recordShape(['members']);
@@ -4021,7 +4027,7 @@ const shape$74 = recordShape(['refusal']);
 const record$74 = (refusal_2: Value): Value => makeRecord(shape$74, [refusal_2]);
 const shape$75 = recordShape(['cmd', 'dropped']);
 const record$75 = (cmd: Value, dropped: Value): Value => makeRecord(shape$75, [cmd, dropped]);
-const literal$39 = recordMaker(['entries'])([emptyTuple]);
+const literal$41 = recordMaker(['entries'])([emptyTuple]);
 const shape$76 = recordShape(['members', 'sm', 'start']);
 const record$76 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
   shape$76,
@@ -10903,129 +10909,138 @@ export function silentServers(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * MaxTime, ModelEnvironment.tla:46
+ * NewLevel, ModelEnvironment.tla:46
+ * The level of the servers that are not outdated.
+ */
+export function newLevel(iface: ArchetypeInterface): Value {
+  return (iface.memo[81] ??= keysLevel(iface));
+}
+
+/**
+ * MaxTime, ModelEnvironment.tla:49
  * The last time that the servers' clocks reach.
  */
 export function maxTime(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialTerm, ModelEnvironment.tla:48 */
+/** InitialTerm, ModelEnvironment.tla:51 */
 export function initialTerm(_iface: ArchetypeInterface): Value {
   return 0;
 }
 
-/** InitialLogs, ModelEnvironment.tla:49 */
+/** InitialLogs, ModelEnvironment.tla:52 */
 export function initialLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[81] ??= perServer(iface, emptyLog(iface)));
+  return (iface.memo[82] ??= perServer(iface, emptyLog(iface)));
 }
 
-/** Always, ModelEnvironment.tla:53 */
+/** Always, ModelEnvironment.tla:56 */
 export function always(_iface: ArchetypeInterface): boolean {
   return true;
 }
 
-/** Never, ModelEnvironment.tla:54 */
+/** Never, ModelEnvironment.tla:57 */
 export function never_(_iface: ArchetypeInterface): boolean {
   return false;
 }
 
-/** FirstServer, ModelEnvironment.tla:55 */
+/** FirstServer, ModelEnvironment.tla:58 */
 export function firstServer(_iface: ArchetypeInterface): Value {
   return literal$32;
 }
 
-/** SecondServer, ModelEnvironment.tla:56 */
+/** SecondServer, ModelEnvironment.tla:59 */
 export function secondServer(_iface: ArchetypeInterface): Value {
   return literal$33;
 }
 
-/** ThirdServer, ModelEnvironment.tla:57 */
+/** ThirdServer, ModelEnvironment.tla:60 */
 export function thirdServer(_iface: ArchetypeInterface): Value {
   return literal$34;
 }
 
-/** AllServers, ModelEnvironment.tla:58 */
+/** AllServers, ModelEnvironment.tla:61 */
 export function allServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[82] ??= serverSet(iface));
+  return (iface.memo[83] ??= serverSet(iface));
 }
 
-/** OneOperator, ModelEnvironment.tla:59 */
+/** OneOperator, ModelEnvironment.tla:62 */
 export function oneOperator(_iface: ArchetypeInterface): Value {
   return literal$2;
 }
 
-/** TwoKeys, ModelEnvironment.tla:60 */
+/** TwoKeys, ModelEnvironment.tla:63 */
 export function twoKeys(_iface: ArchetypeInterface): Value {
   return literal$35;
 }
 
-/** OneReceipt, ModelEnvironment.tla:61 */
+/** OneReceipt, ModelEnvironment.tla:64 */
 export function oneReceipt(_iface: ArchetypeInterface): Value {
   return 1;
 }
 
-/** InitialPersistentLogs, ModelEnvironment.tla:65 */
+/** InitialPersistentLogs, ModelEnvironment.tla:68 */
 export function initialPersistentLogs(iface: ArchetypeInterface): Value {
-  return (iface.memo[83] ??= makeFunction(
+  return (iface.memo[84] ??= makeFunction(
     serverSet(iface),
     (i) => record$60(
       /* dropped: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_65_60),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_68_60),
         'index',
-        $ModelEnvironment_65_60b
+        $ModelEnvironment_68_60b
       ),
       /* entries: */ fieldOf(
-        applyFunction(initialLogs(iface), i, $ModelEnvironment_65_94),
+        applyFunction(initialLogs(iface), i, $ModelEnvironment_68_94),
         'entries',
-        $ModelEnvironment_65_94b
+        $ModelEnvironment_68_94b
       )
     ),
-    $ModelEnvironment_65_26
-  ));
-}
-
-/** InitialConfigurations, ModelEnvironment.tla:66 */
-export function initialConfigurations(iface: ArchetypeInterface): Value {
-  return (iface.memo[84] ??= makeFunction(
-    serverSet(iface),
-    (i) => lastMembers$lazy(
-      iface,
-      applyFunction(initialLogs(iface), i, $ModelEnvironment_66_59),
-      lazy(() => initialMembers(iface))
-    ),
-    $ModelEnvironment_66_26
-  ));
-}
-
-/** InitialIncarnations, ModelEnvironment.tla:67 */
-export function initialIncarnations(iface: ArchetypeInterface): Value {
-  return (iface.memo[85] ??= makeFunction(
-    serverSet(iface),
-    (i) => concat('directory', toStringOf(i), $ModelEnvironment_67_47),
-    $ModelEnvironment_67_26
-  ));
-}
-
-/** InitialLevels, ModelEnvironment.tla:68 */
-export function initialLevels(iface: ArchetypeInterface): Value {
-  return (iface.memo[86] ??= makeFunction(
-    serverSet(iface),
-    (i) => memberOf(i, outdatedServers(iface), $ModelEnvironment_68_50) ? firstLevel(iface) : keysLevel(iface),
     $ModelEnvironment_68_26
   ));
 }
 
-/** InitialVersions, ModelEnvironment.tla:69 */
+/** InitialConfigurations, ModelEnvironment.tla:69 */
+export function initialConfigurations(iface: ArchetypeInterface): Value {
+  return (iface.memo[85] ??= makeFunction(
+    serverSet(iface),
+    (i) => lastMembers$lazy(
+      iface,
+      applyFunction(initialLogs(iface), i, $ModelEnvironment_69_59),
+      lazy(() => initialMembers(iface))
+    ),
+    $ModelEnvironment_69_26
+  ));
+}
+
+/** InitialIncarnations, ModelEnvironment.tla:70 */
+export function initialIncarnations(iface: ArchetypeInterface): Value {
+  return (iface.memo[86] ??= makeFunction(
+    serverSet(iface),
+    (i) => concat('directory', toStringOf(i), $ModelEnvironment_70_47),
+    $ModelEnvironment_70_26
+  ));
+}
+
+/** InitialLevels, ModelEnvironment.tla:71 */
+export function initialLevels(iface: ArchetypeInterface): Value {
+  return (iface.memo[87] ??= makeFunction(
+    serverSet(iface),
+    (i) => memberOf(i, outdatedServers(iface), $ModelEnvironment_71_50) ? firstLevel(iface) : newLevel(iface),
+    $ModelEnvironment_71_26,
+    true
+  ));
+}
+
+/** InitialVersions, ModelEnvironment.tla:72 */
 export function initialVersions(iface: ArchetypeInterface): Value {
-  return (iface.memo[87] ??= allAreNew(iface)
+  return (iface.memo[88] ??= allAreNew(iface)
     ? record$61(/* old: */ emptySet, /* new: */ founders(iface), /* levels: */ initialLevels(iface))
     : record$61(/* old: */ founders(iface), /* new: */ emptySet, /* levels: */ emptyTuple));
 }
 
-/** InitialKnownServers, ModelEnvironment.tla:71 */
+/** InitialKnownServers, ModelEnvironment.tla:74 */
 export function initialKnownServers(iface: ArchetypeInterface): Value {
-  return (iface.memo[88] ??= perServer$lazy(
+  return (iface.memo[89] ??= perServer$lazy(
     iface,
     lazy(
       () => record$62(/* isMember: */ true, /* isOld: */ !allAreNew(iface), /* cluster: */ unknown_(iface))
@@ -11033,28 +11048,28 @@ export function initialKnownServers(iface: ArchetypeInterface): Value {
   ));
 }
 
-/** Key1, ModelEnvironment.tla:75 */
+/** Key1, ModelEnvironment.tla:78 */
 export function key1(_iface: ArchetypeInterface): Value {
   return 'key1';
 }
 
-/** Key2, ModelEnvironment.tla:76 */
+/** Key2, ModelEnvironment.tla:79 */
 export function key2(_iface: ArchetypeInterface): Value {
   return 'key2';
 }
 
-/** KeySet, ModelEnvironment.tla:77 */
+/** KeySet, ModelEnvironment.tla:80 */
 export function keySet(iface: ArchetypeInterface): Value {
-  return (iface.memo[89] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_77_11));
+  return (iface.memo[90] ??= makeSet([key1(iface), key2(iface)], $ModelEnvironment_80_11));
 }
 
-/** Value1, ModelEnvironment.tla:78 */
+/** Value1, ModelEnvironment.tla:81 */
 export function value1(_iface: ArchetypeInterface): Value {
   return 'value1';
 }
 
 /**
- * ModelRequest, ModelEnvironment.tla:81
+ * ModelRequest, ModelEnvironment.tla:84
  * Request number n. Every write has a different value. ChangeServer adds the last server, or removes the first.
  */
 export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value, n: Value): Value {
@@ -11065,43 +11080,47 @@ export function modelRequest(iface: ArchetypeInterface, type_: Value, key: Value
     /* key: */ key,
     /* value: */ memberOf(
       type_,
-      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_83_41),
-      $ModelEnvironment_83_32
+      makeSet([put(iface), compareAndSet(iface)], $ModelEnvironment_86_41),
+      $ModelEnvironment_86_32
     )
-      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_83_67)
+      ? concat(value1(iface), toStringOf(n), $ModelEnvironment_86_67)
       : noValue(iface)
   );
-  return equals(type_, compareAndSet(iface), $ModelEnvironment_84_11)
-    ? mergeFunctions(request, literal$36, $ModelEnvironment_84_35)
-    : equals(type_, list(iface), $ModelEnvironment_85_11)
+  return equals(type_, compareAndSet(iface), $ModelEnvironment_87_11)
+    ? mergeFunctions(request, literal$38, $ModelEnvironment_87_35)
+    : equals(type_, list(iface), $ModelEnvironment_88_11)
       ? mergeFunctions(
-        except(request, 'key', noValue(iface), $ModelEnvironment_85_26),
+        except(request, 'key', noValue(iface), $ModelEnvironment_88_26),
         record$64(/* from: */ noValue(iface), /* limit: */ 2),
-        $ModelEnvironment_85_26b
+        $ModelEnvironment_88_26b
       )
-      : equals(type_, changeServer(iface), $ModelEnvironment_86_11)
-        ? equals(n, 1, $ModelEnvironment_86_37) &&
-          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_86_46)
+      : equals(type_, changeServer(iface), $ModelEnvironment_89_11)
+        ? equals(n, 1, $ModelEnvironment_89_37) &&
+          notMemberOf(numServers(iface), founders(iface), $ModelEnvironment_89_46)
           ? mergeFunctions(
             record$63(/* value: */ 'address', /* server: */ numServers(iface)),
             request,
-            $ModelEnvironment_87_39
+            $ModelEnvironment_90_39
           )
           : mergeFunctions(
             record$63(/* value: */ removed(iface), /* server: */ 1),
             request,
-            $ModelEnvironment_88_39
+            $ModelEnvironment_91_39
           )
-        : request;
+        : equals(type_, batch(iface), $ModelEnvironment_92_11)
+          ? mergeFunctions(request, literal$37, $ModelEnvironment_92_27)
+          : equals(type_, watch(iface), $ModelEnvironment_93_11)
+            ? mergeFunctions(request, literal$36, $ModelEnvironment_93_27)
+            : request;
 }
 
 /**
- * Keyed, ModelEnvironment.tla:92
+ * Keyed, ModelEnvironment.tla:97
  * The forms of a request with each idempotency key. All have one value, so that a user can repeat them.
  */
 export function keyed(iface: ArchetypeInterface, request: Value): Value {
-  return equals(idempotencyKeys(iface), emptySet, $ModelEnvironment_93_6)
-    ? makeSet([request], $ModelEnvironment_93_32)
+  return equals(idempotencyKeys(iface), emptySet, $ModelEnvironment_98_6)
+    ? makeSet([request], $ModelEnvironment_98_32)
     : setMap(
       idempotencyKeys(iface),
       (k) => mergeFunctions(
@@ -11110,74 +11129,74 @@ export function keyed(iface: ArchetypeInterface, request: Value): Value {
           /* once: */ record$67(
             /* key: */ k,
             /* digest: */ concat(
-              fieldOf(request, 'type', $ModelEnvironment_94_60),
-              fieldOf(request, 'key', $ModelEnvironment_94_76),
-              $ModelEnvironment_94_60b
+              fieldOf(request, 'type', $ModelEnvironment_99_60),
+              fieldOf(request, 'key', $ModelEnvironment_99_76),
+              $ModelEnvironment_99_60b
             )
           )
         ),
         request,
-        $ModelEnvironment_94_9
+        $ModelEnvironment_99_9
       ),
-      $ModelEnvironment_94_8
+      $ModelEnvironment_99_8
     );
 }
 
-/** AsGuest, ModelEnvironment.tla:97 */
+/** AsGuest, ModelEnvironment.tla:102 */
 export function asGuest(iface: ArchetypeInterface, request: Value): Value {
-  return except(request, 'session', nil(iface), $ModelEnvironment_97_21);
+  return except(request, 'session', nil(iface), $ModelEnvironment_102_21);
 }
 
 /**
- * Sent, ModelEnvironment.tla:102
+ * Sent, ModelEnvironment.tla:107
  * A node's link after a message is sent to it. A crashed node gets nothing.
  */
 export function sent(_iface: ArchetypeInterface, link: Value, message: Value): Value {
-  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_102_27), $ModelEnvironment_102_27)
+  return asBoolean(fieldOf(link, 'enabled', $ModelEnvironment_107_27), $ModelEnvironment_107_27)
     ? except(
       link,
       'bag',
       (old) => bagSum(
         old,
-        setToBag(makeSet([message], $ModelEnvironment_102_81), $ModelEnvironment_102_72),
-        $ModelEnvironment_102_66
+        setToBag(makeSet([message], $ModelEnvironment_107_81), $ModelEnvironment_107_72),
+        $ModelEnvironment_107_66
       ),
-      $ModelEnvironment_102_45
+      $ModelEnvironment_107_45
     )
     : link;
 }
 
-/** Received, ModelEnvironment.tla:104 */
+/** Received, ModelEnvironment.tla:109 */
 export function received(_iface: ArchetypeInterface, link: Value, message: Value): Value {
   return except(
     link,
     'bag',
     (old) => bagDifference(
       old,
-      setToBag(makeSet([message], $ModelEnvironment_104_64), $ModelEnvironment_104_55),
-      $ModelEnvironment_104_49
+      setToBag(makeSet([message], $ModelEnvironment_109_64), $ModelEnvironment_109_55),
+      $ModelEnvironment_109_49
     ),
-    $ModelEnvironment_104_28
+    $ModelEnvironment_109_28
   );
 }
 
 /**
- * Persisted, ModelEnvironment.tla:107
+ * Persisted, ModelEnvironment.tla:112
  * A persistent log after a command. `dropped` counts the entries before its first one.
  */
 export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Value): Value {
   return equals(
-    fieldOf(command_2, 'cmd', $ModelEnvironment_108_8),
+    fieldOf(command_2, 'cmd', $ModelEnvironment_113_8),
     logConcat(iface),
-    $ModelEnvironment_108_8b
+    $ModelEnvironment_113_8b
   )
     ? except(
       disk,
       'entries',
-      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_108_65), $ModelEnvironment_108_60),
-      $ModelEnvironment_108_35
+      (old) => concat(old, fieldOf(command_2, 'entries', $ModelEnvironment_113_65), $ModelEnvironment_113_60),
+      $ModelEnvironment_113_35
     )
-    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_109_8), logPop(iface), $ModelEnvironment_109_8b)
+    : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_114_8), logPop(iface), $ModelEnvironment_114_8b)
       ? except(
         disk,
         'entries',
@@ -11185,208 +11204,208 @@ export function persisted(iface: ArchetypeInterface, disk: Value, command_2: Val
           old,
           1,
           subtract(
-            len(old, $ModelEnvironment_109_73),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_109_82),
-            $ModelEnvironment_109_73b
+            len(old, $ModelEnvironment_114_73),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_114_82),
+            $ModelEnvironment_114_73b
           ),
-          $ModelEnvironment_109_60
+          $ModelEnvironment_114_60
         ),
-        $ModelEnvironment_109_35
+        $ModelEnvironment_114_35
       )
-      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_110_8), logDrop(iface), $ModelEnvironment_110_8b)
+      : equals(fieldOf(command_2, 'cmd', $ModelEnvironment_115_8), logDrop(iface), $ModelEnvironment_115_8b)
         ? record$60(
           /* dropped: */ add(
-            fieldOf(disk, 'dropped', $ModelEnvironment_110_48),
-            fieldOf(command_2, 'cnt', $ModelEnvironment_110_63),
-            $ModelEnvironment_110_48b
+            fieldOf(disk, 'dropped', $ModelEnvironment_115_48),
+            fieldOf(command_2, 'cnt', $ModelEnvironment_115_63),
+            $ModelEnvironment_115_48b
           ),
           /* entries: */ subSeq(
-            fieldOf(disk, 'entries', $ModelEnvironment_111_55),
-            add(fieldOf(command_2, 'cnt', $ModelEnvironment_111_69), 1, $ModelEnvironment_111_69b),
-            len(fieldOf(disk, 'entries', $ModelEnvironment_111_90), $ModelEnvironment_111_86),
-            $ModelEnvironment_111_48
+            fieldOf(disk, 'entries', $ModelEnvironment_116_55),
+            add(fieldOf(command_2, 'cnt', $ModelEnvironment_116_69), 1, $ModelEnvironment_116_69b),
+            len(fieldOf(disk, 'entries', $ModelEnvironment_116_90), $ModelEnvironment_116_86),
+            $ModelEnvironment_116_48
           )
         )
         : equals(
-          fieldOf(command_2, 'cmd', $ModelEnvironment_112_8),
+          fieldOf(command_2, 'cmd', $ModelEnvironment_117_8),
           logReset(iface),
-          $ModelEnvironment_112_8b
+          $ModelEnvironment_117_8b
         )
           ? record$60(
-            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_112_48),
+            /* dropped: */ fieldOf(command_2, 'dropped', $ModelEnvironment_117_48),
             /* entries: */ emptyTuple
           )
-          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_108_3);
+          : fail('case-without-match', 'no arm of this CASE applies', [], $ModelEnvironment_113_3);
 }
 
-/** ModelFitting, ModelEnvironment.tla:116 */
+/** ModelFitting, ModelEnvironment.tla:121 */
 export function modelFitting(_iface: ArchetypeInterface, entries: Value): Value {
-  return len(entries, $ModelEnvironment_116_26);
+  return len(entries, $ModelEnvironment_121_26);
 }
 
 /**
- * ModelPart, ModelEnvironment.tla:119
+ * ModelPart, ModelEnvironment.tla:124
  * Sends the data in one part, and the rest in another.
  */
 export function modelPart(iface: ArchetypeInterface, xsm: Value, after: Value): Value {
-  return equals(after, emptyTuple, $ModelEnvironment_120_6)
+  return equals(after, emptyTuple, $ModelEnvironment_125_6)
     ? record$68(
-      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_121_18),
+      /* data: */ fieldOf(xsm, 'data', $ModelEnvironment_126_18),
       /* sessions: */ emptyTuple,
-      /* last: */ literal$37,
+      /* last: */ literal$39,
       /* isLast: */ false
     )
     : mergeFunctions(
       mergeFunctions(
         record$68(
           /* data: */ emptyTuple,
-          /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_122_37),
-          /* last: */ literal$38,
+          /* sessions: */ fieldOf(xsm, 'sessions', $ModelEnvironment_127_37),
+          /* last: */ literal$40,
           /* isLast: */ true
         ),
         hasReceipts(iface, xsm)
-          ? record$25(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_123_51))
+          ? record$25(/* receipts: */ fieldOf(xsm, 'receipts', $ModelEnvironment_128_51))
           : emptyTuple,
-        $ModelEnvironment_122_8
+        $ModelEnvironment_127_8
       ),
       hasRevisions(iface, xsm) ? record$69(/* store: */ storeOf(iface, xsm)) : emptyTuple,
-      $ModelEnvironment_122_8b
+      $ModelEnvironment_127_8b
     );
 }
 
 /**
- * ModelListing, ModelEnvironment.tla:127
+ * ModelListing, ModelEnvironment.tla:132
  * Models list only with the empty prefix.
  */
 export function modelListing(iface: ArchetypeInterface, cmd: Value, data: Value, xsmDomain: Value): Value {
   const keys = selectSeq(
     makeTuple(key1(iface), key2(iface)),
-    (k) => memberOf(k, xsmDomain, $ModelEnvironment_128_52) &&
-      (!equals(k, key1(iface), $ModelEnvironment_128_72) ||
-        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_128_84), key2(iface), $ModelEnvironment_128_84b)),
-    $ModelEnvironment_128_15
+    (k) => memberOf(k, xsmDomain, $ModelEnvironment_133_52) &&
+      (!equals(k, key1(iface), $ModelEnvironment_133_72) ||
+        notEquals(fieldOf(cmd, 'from', $ModelEnvironment_133_84), key2(iface), $ModelEnvironment_133_84b)),
+    $ModelEnvironment_133_15
   );
   return makeFunction(
     interval(
       1,
-      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_129_23), len(keys, $ModelEnvironment_129_34)),
-      $ModelEnvironment_129_13
+      lesser(iface, fieldOf(cmd, 'limit', $ModelEnvironment_134_23), len(keys, $ModelEnvironment_134_34)),
+      $ModelEnvironment_134_13
     ),
     (k) => makeTuple(
-      applyFunction(keys, k, $ModelEnvironment_129_51),
-      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_129_65), $ModelEnvironment_129_60)
+      applyFunction(keys, k, $ModelEnvironment_134_51),
+      applyFunction(data, applyFunction(keys, k, $ModelEnvironment_134_65), $ModelEnvironment_134_60)
     ),
-    $ModelEnvironment_129_6
+    $ModelEnvironment_134_6
   );
 }
 
-/** ModelWithoutKey, ModelEnvironment.tla:131 */
+/** ModelWithoutKey, ModelEnvironment.tla:136 */
 export function modelWithoutKey(iface: ArchetypeInterface, f: Value, key: Value): Value {
   return without(iface, f, key);
 }
 
 /**
- * ModelRank, ModelEnvironment.tla:134
+ * ModelRank, ModelEnvironment.tla:139
  * In mpcal-ts, CHOOSE takes the least element. That is the servers' order of keys.
  */
 export function modelRank(_iface: ArchetypeInterface, set_: Value, key: Value): Value {
   return countWhere(
-    differenceWith(set_, key, $ModelEnvironment_134_43),
+    differenceWith(set_, key, $ModelEnvironment_139_43),
     (e) => equals(
-      choose(makeSet([e, key], $ModelEnvironment_134_75), () => true, $ModelEnvironment_134_58),
+      choose(makeSet([e, key], $ModelEnvironment_139_75), () => true, $ModelEnvironment_139_58),
       e,
-      $ModelEnvironment_134_57
+      $ModelEnvironment_139_57
     ),
-    $ModelEnvironment_134_36,
-    $ModelEnvironment_134_24
+    $ModelEnvironment_139_36,
+    $ModelEnvironment_139_24
   );
 }
 
-/** ModelKeyAt, ModelEnvironment.tla:137 */
+/** ModelKeyAt, ModelEnvironment.tla:142 */
 export function modelKeyAt(_iface: ArchetypeInterface, set_: Value, n: Value): Value {
   let next_set_ = set_;
   let next_n = n;
   for (;;) {
     const set_ = next_set_;
     const n = next_n;
-    const least = choose(set_, () => true, $ModelEnvironment_137_36);
-    if (equals(n, 1, $ModelEnvironment_137_66)) {
+    const least = choose(set_, () => true, $ModelEnvironment_142_36);
+    if (equals(n, 1, $ModelEnvironment_142_66)) {
       return least;
     }
-    next_set_ = differenceWith(set_, least, $ModelEnvironment_137_99);
-    next_n = subtract(n, 1, $ModelEnvironment_137_114);
+    next_set_ = differenceWith(set_, least, $ModelEnvironment_142_99);
+    next_n = subtract(n, 1, $ModelEnvironment_142_114);
     continue;
   }
 }
 
-/** DivergedTerm, ModelEnvironment.tla:141 */
+/** DivergedTerm, ModelEnvironment.tla:146 */
 export function divergedTerm(_iface: ArchetypeInterface): Value {
   return 2;
 }
 
 /**
- * DivergedLogs, ModelEnvironment.tla:144
+ * DivergedLogs, ModelEnvironment.tla:149
  * All servers have the first entry of term 1, and server 1 has a second. Server 2 led term 2, and replicated nothing.
  */
 export function divergedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[90] !== undefined) return iface.memo[90];
+  if (iface.memo[91] !== undefined) return iface.memo[91];
   const Entry = (term: Value, number_: Value): Value => record$2(
     /* term: */ term,
-    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_146_36), 1, $ModelEnvironment_146_36b),
+    /* client: */ add(multiply(6, numServers(iface), $ModelEnvironment_151_36), 1, $ModelEnvironment_151_36b),
     /* cmd: */ record$1(
       /* session: */ 0,
       /* idx: */ number_,
       /* type: */ put(iface),
       /* key: */ key1(iface),
-      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_147_88)
+      /* value: */ concat('old', toStringOf(number_), $ModelEnvironment_152_88)
     )
   );
-  return (iface.memo[90] ??= makeFunction(
+  return (iface.memo[91] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
       'entries',
-      () => equals(i, 1, $ModelEnvironment_149_41)
+      () => equals(i, 1, $ModelEnvironment_154_41)
         ? makeTuple(Entry(1, 1), Entry(1, 2))
-        : equals(i, 2, $ModelEnvironment_150_46)
+        : equals(i, 2, $ModelEnvironment_155_46)
           ? makeTuple(Entry(1, 1), Entry(2, 3), Entry(2, 4))
           : makeTuple(Entry(1, 1)),
-      $ModelEnvironment_149_9
+      $ModelEnvironment_154_9
     ),
-    $ModelEnvironment_148_6
+    $ModelEnvironment_153_6
   ));
 }
 
 /**
- * FoundedTerm, ModelEnvironment.tla:154
+ * FoundedTerm, ModelEnvironment.tla:159
  * All servers have the first configuration, of term 1. An earlier version logged it, without a level.
  */
 export function foundedTerm(_iface: ArchetypeInterface): Value {
   return 1;
 }
 
-/** FoundedLogs, ModelEnvironment.tla:155 */
+/** FoundedLogs, ModelEnvironment.tla:160 */
 export function foundedLogs(iface: ArchetypeInterface): Value {
-  if (iface.memo[91] !== undefined) return iface.memo[91];
+  if (iface.memo[92] !== undefined) return iface.memo[92];
   const first = lazy(
     () => mergeFunctions(
       command(iface, members(iface)),
-      record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_156_49)),
-      $ModelEnvironment_156_16
+      record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_161_49)),
+      $ModelEnvironment_161_16
     )
   );
-  return (iface.memo[91] ??= perServer$lazy(
+  return (iface.memo[92] ??= perServer$lazy(
     iface,
     lazy(() => appendToLog$lazy(iface, emptyLog(iface), lazy(() => internalEntry(iface, 1, first()))))
   ));
 }
 
 /**
- * LogsAfterLoss, ModelEnvironment.tla:160
+ * LogsAfterLoss, ModelEnvironment.tla:165
  * Servers 1 and 2 acknowledged a write while server 3 was down. Then server 2 lost its data.
  */
 export function logsAfterLoss(iface: ArchetypeInterface): Value {
-  return (iface.memo[92] ??= makeFunction(
+  return (iface.memo[93] ??= makeFunction(
     serverSet(iface),
     (i) => except(
       emptyLog(iface),
@@ -11398,16 +11417,16 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
             1,
             mergeFunctions(
               command(iface, members(iface)),
-              record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_163_68)),
-              $ModelEnvironment_163_35
+              record$70(/* members: */ except(initialMembers(iface), 'index', 1, $ModelEnvironment_168_68)),
+              $ModelEnvironment_168_35
             )
           ),
           record$2(
             /* term: */ 2,
             /* client: */ add(
-              multiply(6, numServers(iface), $ModelEnvironment_164_42),
+              multiply(6, numServers(iface), $ModelEnvironment_169_42),
               1,
-              $ModelEnvironment_164_42b
+              $ModelEnvironment_169_42b
             ),
             /* cmd: */ record$71(
               /* session: */ 0,
@@ -11420,35 +11439,35 @@ export function logsAfterLoss(iface: ArchetypeInterface): Value {
           )
         ),
         1,
-        equals(i, 1, $ModelEnvironment_167_22) ? 2 : equals(i, 2, $ModelEnvironment_167_43) ? 0 : 1,
-        $ModelEnvironment_163_9
+        equals(i, 1, $ModelEnvironment_172_22) ? 2 : equals(i, 2, $ModelEnvironment_172_43) ? 0 : 1,
+        $ModelEnvironment_168_9
       ),
-      $ModelEnvironment_162_6
+      $ModelEnvironment_167_6
     ),
-    $ModelEnvironment_161_3,
+    $ModelEnvironment_166_3,
     true
   ));
 }
 
 /**
- * LogsAfterGrowth, ModelEnvironment.tla:170
+ * LogsAfterGrowth, ModelEnvironment.tla:175
  * Server 1 founded the cluster, and the others joined. Then server 1 lost its data.
  */
 export function logsAfterGrowth(iface: ArchetypeInterface): Value {
-  if (iface.memo[93] !== undefined) return iface.memo[93];
+  if (iface.memo[94] !== undefined) return iface.memo[94];
   const grown = lazy(
     () => record$17(
       /* index: */ 1,
       /* cluster: */ 'lost directory',
-      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_171_72),
-      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_172_34),
+      /* servers: */ makeFunction(serverSet(iface), () => unknown_(iface), $ModelEnvironment_176_72),
+      /* incarnations: */ makeFunction(serverSet(iface), () => noIncarnation(iface), $ModelEnvironment_177_34),
       /* voters: */ serverSet(iface),
       /* leaving: */ emptySet
     )
   );
-  return (iface.memo[93] ??= makeFunction(
+  return (iface.memo[94] ??= makeFunction(
     serverSet(iface),
-    (i) => equals(i, 1, $ModelEnvironment_174_12)
+    (i) => equals(i, 1, $ModelEnvironment_179_12)
       ? emptyLog(iface)
       : appendToLog$lazy(
         iface,
@@ -11460,22 +11479,65 @@ export function logsAfterGrowth(iface: ArchetypeInterface): Value {
             mergeFunctions(
               command(iface, members(iface)),
               record$70(/* members: */ grown()),
-              $ModelEnvironment_174_76
+              $ModelEnvironment_179_76
             )
           )
         )
       ),
-    $ModelEnvironment_173_6
+    $ModelEnvironment_178_6
   ));
 }
 
 /**
- * ValueOf, ModelProperties.tla:157
+ * RevisionsOf, ModelProperties.tla:122
+ * The revisions that changed a key. The models of watches trim no history.
+ */
+export function revisionsOf(_iface: ArchetypeInterface, key: Value, xsm: Value): Value {
+  return setMap(
+    setFilter(
+      domain(
+        fieldOf(fieldOf(xsm, 'history', $ModelProperties_123_58), 'changes', $ModelProperties_123_58b),
+        $ModelProperties_123_51
+      ),
+      (m) => equals(
+        fieldOf(
+          fieldOf(
+            applyFunction(
+              fieldOf(fieldOf(xsm, 'history', $ModelProperties_123_80), 'changes', $ModelProperties_123_80b),
+              m,
+              $ModelProperties_123_80c
+            ),
+            'pair',
+            $ModelProperties_123_80d
+          ),
+          'key',
+          $ModelProperties_123_80e
+        ),
+        key,
+        $ModelProperties_123_80f
+      ),
+      $ModelProperties_123_44
+    ),
+    (n) => fieldOf(
+      applyFunction(
+        fieldOf(fieldOf(xsm, 'history', $ModelProperties_123_4), 'changes', $ModelProperties_123_4b),
+        n,
+        $ModelProperties_123_4c
+      ),
+      'revision',
+      $ModelProperties_123_4d
+    ),
+    $ModelProperties_123_3
+  );
+}
+
+/**
+ * ValueOf, ModelProperties.tla:177
  * The value that a read of the key returns.
  */
 export function valueOf(iface: ArchetypeInterface, key: Value, xsm: Value, xsmDomain: Value): Value {
-  return memberOf(key, xsmDomain, $ModelProperties_157_36)
-    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_157_59), key, $ModelProperties_157_59b)
+  return memberOf(key, xsmDomain, $ModelProperties_177_36)
+    ? applyFunction(fieldOf(xsm, 'data', $ModelProperties_177_59), key, $ModelProperties_177_59b)
     : noValue(iface);
 }
 
@@ -15696,7 +15758,7 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               ))
                 return BLOCKED;
               // raftkvs.tla:814
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$39, $814_17)))
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $814_17)))
                 return BLOCKED;
               // raftkvs.tla:815
               if (!iface.writeAt(
@@ -17295,7 +17357,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     ))
                       return BLOCKED;
                     // raftkvs.tla:814
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$39, $814_17)))
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $814_17)))
                       return BLOCKED;
                     // raftkvs.tla:815
                     if (!iface.writeAt(
@@ -18896,10 +18958,10 @@ const $RaftStateMachine_14_17 = site('RaftStateMachine.tla', 14, 17, 'DOMAIN ses
 const $RaftBase_25_83 = site('RaftBase.tla', 25, 83, 's \\ {e2}');
 const $RaftRanges_17_85 = site('RaftRanges.tla', 17, 85, 'range.end');
 const $RaftRanges_17_85b = site('RaftRanges.tla', 17, 85, 'range.end[1]');
-const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
 const $RaftClients_18_22 = site('RaftClients.tla', 18, 22, 'req.type');
 const $RaftClients_18_22b = site('RaftClients.tla', 18, 22, 'req.type = Put');
 const $RaftReceipts_15_45 = site('RaftReceipts.tla', 15, 45, 'xsm.receipts');
+const $ModelEnvironment_17_21 = site('ModelEnvironment.tla', 17, 21, '[i \\in ServerSet |-> value]');
 const $RaftWatches_14_18 = site('RaftWatches.tla', 14, 18, 'xsm.history');
 const $RaftTypes_16_19 = site('RaftTypes.tla', 16, 19, 'SUBSET ServerId');
 const $RaftStateMachine_15_20 = site('RaftStateMachine.tla', 15, 20, 'sessions[client]');
@@ -19427,7 +19489,6 @@ const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CAS
 const $RaftLeases_40_28 = site('RaftLeases.tla', 40, 28, 'lease.keys');
 const $RaftRanges_45_8 = site('RaftRanges.tla', 45, 8, 'test.relation');
 const $RaftRanges_45_8b = site('RaftRanges.tla', 45, 8, 'test.relation = "<"');
-const $ModelEnvironment_65_26 = site('ModelEnvironment.tla', 65, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftSnapshots_37_3 = site('RaftSnapshots.tla', 37, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
 const $RaftLeases_40_41 = site('RaftLeases.tla', 40, 41, 'xsm.revision');
 const $RaftLeases_40_41b = site('RaftLeases.tla', 40, 41, 'xsm.revision + 1');
@@ -19443,8 +19504,6 @@ const $RaftRanges_45_39 = site('RaftRanges.tla', 45, 39, 'test.field');
 const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
 const $RaftWatches_34_24 = site('RaftWatches.tla', 34, 24, 'cmd.start');
 const $RaftWatches_34_24b = site('RaftWatches.tla', 34, 24, 'cmd.start <= xsm.revision');
-const $ModelEnvironment_65_60 = site('ModelEnvironment.tla', 65, 60, 'InitialLogs[i]');
-const $ModelEnvironment_65_60b = site('ModelEnvironment.tla', 65, 60, 'InitialLogs[i].index');
 const $RaftRanges_45_51 = site('RaftRanges.tla', 45, 51, 'pair[test.field]');
 const $RaftWatches_34_37 = site('RaftWatches.tla', 34, 37, 'xsm.revision');
 const $RaftRanges_45_56 = site('RaftRanges.tla', 45, 56, 'test.field');
@@ -19459,8 +19518,6 @@ const $RaftRevisions_43_65 = site('RaftRevisions.tla', 43, 65, 'last.created');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
-const $ModelEnvironment_65_94 = site('ModelEnvironment.tla', 65, 94, 'InitialLogs[i]');
-const $ModelEnvironment_65_94b = site('ModelEnvironment.tla', 65, 94, 'InitialLogs[i].entries');
 const $RaftReceipts_42_18 = site('RaftReceipts.tla', 42, 18, '[digest |-> cmd.once.digest, ok |-> ok] @@ IF HasRevisions(xsm) THEN ...');
 const $RaftRevisions_43_79 = site('RaftRevisions.tla', 43, 79, 'last.modified');
 const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
@@ -19472,6 +19529,7 @@ const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest')
 const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
 const $RaftSnapshots_37_90 = site('RaftSnapshots.tla', 37, 90, 'content.isLast');
 const $RaftRevisions_43_94 = site('RaftRevisions.tla', 43, 94, 'last.version');
+const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
 const $RaftWatches_35_41 = site('RaftWatches.tla', 35, 41, 'history.oldest');
 const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
@@ -19488,8 +19546,9 @@ const $RaftOperations_49_80b = site('RaftOperations.tla', 49, 80, 'PairWeight + 
 const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'test.operand');
 const $RaftClients_41_37 = site('RaftClients.tla', 41, 37, 'cmd.key');
 const $RaftClients_41_37b = site('RaftClients.tla', 41, 37, 'cmd.key \\in DOMAIN xsm.data');
-const $ModelEnvironment_66_26 = site('ModelEnvironment.tla', 66, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
+const $ModelEnvironment_68_60 = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i]');
+const $ModelEnvironment_68_60b = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i].index');
 const $RaftLog_43_20 = site('RaftLog.tla', 43, 20, 'xlog.index');
 const $RaftLog_43_20b = site('RaftLog.tla', 43, 20, 'xlog.index + Len(xlog.entries)');
 const $RaftOperations_49_93 = site('RaftOperations.tla', 49, 93, 'Len(p.key)');
@@ -19513,8 +19572,9 @@ const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessi
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
 const $RaftRevisions_44_34 = site('RaftRevisions.tla', 44, 34, 'DOMAIN xsm.created');
 const $RaftWatches_36_42 = site('RaftWatches.tla', 36, 42, 'cmd.start');
-const $ModelEnvironment_66_59 = site('ModelEnvironment.tla', 66, 59, 'InitialLogs[i]');
 const $RaftRevisions_44_41 = site('RaftRevisions.tla', 44, 41, 'xsm.created');
+const $ModelEnvironment_68_94 = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i]');
+const $ModelEnvironment_68_94b = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i].entries');
 const $RaftTypes_47_23 = site('RaftTypes.tla', 47, 23, '[op: {"txn"}, compare: Seq(Comparison), success: Seq(Ops), failure: S...');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
 const $RaftRevisions_44_58 = site('RaftRevisions.tla', 44, 58, 'xsm.created');
@@ -19535,8 +19595,8 @@ const $RaftClients_42_59b = site('RaftClients.tla', 42, 59, 'xsm.data[cmd.key]')
 const $RaftTypes_47_72 = site('RaftTypes.tla', 47, 72, 'Seq(Ops)');
 const $RaftReplication_41_6 = site('RaftReplication.tla', 41, 6, 'index <= low');
 const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
+const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
-const $ModelEnvironment_67_26 = site('ModelEnvironment.tla', 67, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftClients_42_68 = site('RaftClients.tla', 42, 68, 'cmd.key');
 const $RaftRevisions_45_21 = site('RaftRevisions.tla', 45, 21, 'xsm.data');
 const $RaftRevisions_45_21b = site('RaftRevisions.tla', 45, 21, 'xsm.data[key]');
@@ -19544,10 +19604,10 @@ const $RaftReceipts_44_20 = site('RaftReceipts.tla', 44, 20, '[kept EXCEPT !.cou
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
 const $RaftTypes_47_91 = site('RaftTypes.tla', 47, 91, 'Seq(Ops)');
-const $ModelEnvironment_67_47 = site('ModelEnvironment.tla', 67, 47, '"directory" \\o ToString(i)');
 const $RaftWatches_38_6 = site('RaftWatches.tla', 38, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
 const $RaftReceipts_44_43 = site('RaftReceipts.tla', 44, 43, '@ + 1');
 const $RaftReplication_42_11 = site('RaftReplication.tla', 42, 11, 'TermAt(xlog, index) # term');
+const $ModelEnvironment_69_59 = site('ModelEnvironment.tla', 69, 59, 'InitialLogs[i]');
 const $RaftLog_47_27 = site('RaftLog.tla', 47, 27, 'index = xlog.index');
 const $RaftLeases_46_6 = site('RaftLeases.tla', 46, 6, 'stamps = <<>>');
 const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
@@ -19565,17 +19625,17 @@ const $RaftOperations_51_21b = site('RaftOperations.tla', 51, 21, 'result.kind =
 const $RaftLog_47_66 = site('RaftLog.tla', 47, 66, 'xlog.entries');
 const $RaftLog_47_66b = site('RaftLog.tla', 47, 66, 'xlog.entries[index - xlog.index]');
 const $RaftLog_47_66c = site('RaftLog.tla', 47, 66, 'xlog.entries[index - xlog.index].term');
-const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ke...');
 const $RaftLeases_47_24 = site('RaftLeases.tla', 47, 24, 'xsm.leases');
 const $RaftLeases_47_24b = site('RaftLeases.tla', 47, 24, 'xsm.leases.renewals');
 const $RaftTypes_50_17 = site('RaftTypes.tla', 50, 17, 'KeyRead \\cup KeyWrite');
 const $RaftLog_47_79 = site('RaftLog.tla', 47, 79, 'index - xlog.index');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '1..NumServers');
+const $ModelEnvironment_70_26 = site('ModelEnvironment.tla', 70, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftLog_47_87 = site('RaftLog.tla', 47, 87, 'xlog.index');
 const $RaftReplication_43_30 = site('RaftReplication.tla', 43, 30, 'index - 1');
-const $ModelEnvironment_68_50 = site('ModelEnvironment.tla', 68, 50, 'i \\in OutdatedServers');
 const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
 const $RaftClients_43_52 = site('RaftClients.tla', 43, 52, 'ExecutedAll(cmd.ops, xsm)[2]');
+const $ModelEnvironment_70_47 = site('ModelEnvironment.tla', 70, 47, '"directory" \\o ToString(i)');
 const $RaftTypes_51_12 = site('RaftTypes.tla', 51, 12, 'KeyOperation \\cup TransactionOf(KeyOperation)');
 const $RaftClients_43_64 = site('RaftClients.tla', 43, 64, 'cmd.ops');
 const $RaftLeases_48_22 = site('RaftLeases.tla', 48, 22, 'Head(stamps)');
@@ -19589,6 +19649,7 @@ const $RaftOperations_51_94 = site('RaftOperations.tla', 51, 94, 'Len(key)');
 const $RaftRanges_53_6 = site('RaftRanges.tla', 53, 6, 'n = 0');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '2 * NumServers');
+const $ModelEnvironment_71_26 = site('ModelEnvironment.tla', 71, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ne...');
 const $RaftClients_44_14 = site('RaftClients.tla', 44, 14, 'cmd.type');
 const $RaftClients_44_14b = site('RaftClients.tla', 44, 14, 'cmd.type = Watch');
 const $RaftOperations_52_21 = site('RaftOperations.tla', 52, 21, 'result.kind');
@@ -19601,6 +19662,7 @@ const $RaftLeases_48_82 = site('RaftLeases.tla', 48, 82, 'Head(stamps)');
 const $RaftRanges_54_22 = site('RaftRanges.tla', 54, 22, 'changes[n]');
 const $RaftRanges_54_22b = site('RaftRanges.tla', 54, 22, 'changes[n].pair');
 const $RaftRanges_54_22c = site('RaftRanges.tla', 54, 22, 'changes[n].pair.key');
+const $ModelEnvironment_71_50 = site('ModelEnvironment.tla', 71, 50, 'i \\in OutdatedServers');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
 const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
@@ -19694,7 +19756,6 @@ const $RaftSnapshots_50_17 = site('RaftSnapshots.tla', 50, 17, '[field \\in {"re
 const $RaftTypes_59_18 = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead)');
 const $RaftTypes_59_18b = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead');
 const $RaftTypes_59_18c = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead \\cup [op: {"histor...');
-const $ModelEnvironment_77_11 = site('ModelEnvironment.tla', 77, 11, '{Key1, Key2}');
 const $RaftLog_57_43 = site('RaftLog.tla', 57, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftLeases_55_18 = site('RaftLeases.tla', 55, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
@@ -19734,6 +19795,7 @@ const $RaftRevisions_56_51b = site('RaftRevisions.tla', 56, 51, 'change.revision
 const $RaftReplication_51_35 = site('RaftReplication.tla', 51, 35, 'DOMAIN s');
 const $RaftOperations_60_26 = site('RaftOperations.tla', 60, 26, 'comparison.field');
 const $RaftOperations_60_26b = site('RaftOperations.tla', 60, 26, 'comparison.field # "value"');
+const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
 const $RaftReplication_51_46 = site('RaftReplication.tla', 51, 46, 's[k]');
 const $RaftStateMachine_53_44 = site('RaftStateMachine.tla', 53, 44, 'xentry.cmd');
 const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7)');
@@ -19805,13 +19867,11 @@ const $RaftRevisions_60_32 = site('RaftRevisions.tla', 60, 32, 'Len(pair.key)');
 const $RaftRevisions_60_36 = site('RaftRevisions.tla', 60, 36, 'pair.key');
 const $RaftConstants_51_52 = site('RaftConstants.tla', 51, 52, '-NumServers');
 const $RaftConstants_51_52b = site('RaftConstants.tla', 51, 52, '-NumServers - 1');
-const $ModelEnvironment_83_32 = site('ModelEnvironment.tla', 83, 32, 'type \\in {Put, CompareAndSet}');
 const $RaftRanges_65_41 = site('RaftRanges.tla', 65, 41, 'op.filters');
 const $RaftRanges_65_41b = site('RaftRanges.tla', 65, 41, 'op.filters = <<>>');
 const $RaftLeases_58_60 = site('RaftLeases.tla', 58, 60, 'leases.renewals');
 const $RaftLeases_58_60b = site('RaftLeases.tla', 58, 60, 'leases.renewals[s]');
 const $RaftRevisions_60_48 = site('RaftRevisions.tla', 60, 48, 'Len(pair.value)');
-const $ModelEnvironment_83_41 = site('ModelEnvironment.tla', 83, 41, '{Put, CompareAndSet}');
 const $RaftSnapshots_55_36 = site('RaftSnapshots.tla', 55, 36, 'old.leases');
 const $RaftSnapshots_55_36b = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted');
 const $RaftSnapshots_55_36c = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted @@ @');
@@ -19821,7 +19881,6 @@ const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'Len(before.value
 const $RaftRevisions_60_70 = site('RaftRevisions.tla', 60, 70, 'before.value');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
 const $RaftStateMachine_57_19 = site('RaftStateMachine.tla', 57, 19, 'xentry.cmd');
-const $ModelEnvironment_83_67 = site('ModelEnvironment.tla', 83, 67, 'Value1 \\o ToString(n)');
 const $RaftClients_55_17 = site('RaftClients.tla', 55, 17, 'entry.client');
 const $RaftConstants_52_32 = site('RaftConstants.tla', 52, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftConstants_52_33 = site('RaftConstants.tla', 52, 33, '-3 * NumServers');
@@ -19837,15 +19896,15 @@ const $RaftConstants_52_52 = site('RaftConstants.tla', 52, 52, '-2 * NumServers'
 const $RaftConstants_52_52b = site('RaftConstants.tla', 52, 52, '-2 * NumServers - 1');
 const $RaftConstants_52_53 = site('RaftConstants.tla', 52, 53, '2 * NumServers');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
-const $ModelEnvironment_84_11 = site('ModelEnvironment.tla', 84, 11, 'type = CompareAndSet');
 const $RaftTypes_68_15 = site('RaftTypes.tla', 68, 15, '[offset: Nat, revision: Nat, before: StoredPair, pair: StoredPair]');
 const $RaftRevisions_61_42 = site('RaftRevisions.tla', 61, 42, '(history.next :> change) @@ @');
 const $RaftRevisions_61_43 = site('RaftRevisions.tla', 61, 43, 'history.next');
+const $ModelEnvironment_86_32 = site('ModelEnvironment.tla', 86, 32, 'type \\in {Put, CompareAndSet}');
+const $ModelEnvironment_86_41 = site('ModelEnvironment.tla', 86, 41, '{Put, CompareAndSet}');
 const $RaftOperations_67_20 = site('RaftOperations.tla', 67, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
 const $RaftReplication_56_19 = site('RaftReplication.tla', 56, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
 const $RaftLog_65_6 = site('RaftLog.tla', 65, 6, 'request.mlastLogTerm');
 const $RaftLog_65_6b = site('RaftLog.tla', 65, 6, 'request.mlastLogTerm > LastTerm(xlog)');
-const $ModelEnvironment_84_35 = site('ModelEnvironment.tla', 84, 35, 'request @@ [expected |-> <<>>]');
 const $RaftReplication_56_26 = site('RaftReplication.tla', 56, 26, 'DOMAIN matched');
 const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
 const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
@@ -19857,6 +19916,7 @@ const $RaftSnapshots_56_36c = site('RaftSnapshots.tla', 56, 36, 'old.results.rec
 const $RaftConstants_53_32 = site('RaftConstants.tla', 53, 32, '(-4 * NumServers)..(-3 * NumServers - 1)');
 const $RaftConstants_53_33 = site('RaftConstants.tla', 53, 33, '-4 * NumServers');
 const $RaftConstants_53_34 = site('RaftConstants.tla', 53, 34, '4 * NumServers');
+const $ModelEnvironment_86_67 = site('ModelEnvironment.tla', 86, 67, 'Value1 \\o ToString(n)');
 const $RaftReplication_56_45 = site('RaftReplication.tla', 56, 45, 'matched[k]');
 const $RaftReplication_56_45b = site('RaftReplication.tla', 56, 45, 'matched[k] >= agreed');
 const $RaftRevisions_61_82 = site('RaftRevisions.tla', 61, 82, '@ + 1');
@@ -19867,7 +19927,6 @@ const $RaftConstants_53_52 = site('RaftConstants.tla', 53, 52, '-3 * NumServers'
 const $RaftConstants_53_52b = site('RaftConstants.tla', 53, 52, '-3 * NumServers - 1');
 const $RaftConstants_53_53 = site('RaftConstants.tla', 53, 53, '3 * NumServers');
 const $RaftRevisions_61_98 = site('RaftRevisions.tla', 61, 98, '@ + weight');
-const $ModelEnvironment_85_11 = site('ModelEnvironment.tla', 85, 11, 'type = List');
 const $RaftLog_66_6 = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm');
 const $RaftLog_66_6b = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftReplication_56_69 = site('RaftReplication.tla', 56, 69, 'k \\notin before');
@@ -19875,22 +19934,24 @@ const $RaftClients_57_25 = site('RaftClients.tla', 57, 25, 'client = ClusterClie
 const $RaftSnapshots_56_81 = site('RaftSnapshots.tla', 56, 81, 'old.results');
 const $RaftSnapshots_56_81b = site('RaftSnapshots.tla', 56, 81, 'old.results.earlier');
 const $RaftSnapshots_56_81c = site('RaftSnapshots.tla', 56, 81, 'old.results.earlier @@ @');
-const $ModelEnvironment_85_26 = site('ModelEnvironment.tla', 85, 26, '[request EXCEPT !.key = NoValue]');
-const $ModelEnvironment_85_26b = site('ModelEnvironment.tla', 85, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftTypes_71_3 = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat]');
 const $RaftTypes_71_3b = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat] \\cup [kind: {"pairs"}, revision: Nat,...');
+const $ModelEnvironment_87_11 = site('ModelEnvironment.tla', 87, 11, 'type = CompareAndSet');
 const $RaftStateMachine_59_36 = site('RaftStateMachine.tla', 59, 36, 'cmd.ops');
 const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
 const $RaftLog_66_47 = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex');
 const $RaftLog_66_47b = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
+const $ModelEnvironment_87_35 = site('ModelEnvironment.tla', 87, 35, 'request @@ [expected |-> <<>>]');
 const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision: Nat, count: Nat, pairs: Seq(StoredPair), ...');
 const $RaftReplication_58_6 = site('RaftReplication.tla', 58, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
 const $RaftReplication_58_13 = site('RaftReplication.tla', 58, 13, 'DOMAIN matched');
 const $RaftStateMachine_60_31 = site('RaftStateMachine.tla', 60, 31, 'executed[1]');
+const $ModelEnvironment_88_11 = site('ModelEnvironment.tla', 88, 11, 'type = List');
 const $RaftStateMachine_60_44 = site('RaftStateMachine.tla', 60, 44, 'xentry.client');
-const $ModelEnvironment_86_11 = site('ModelEnvironment.tla', 86, 11, 'type = ChangeServer');
 const $RaftReplication_58_44 = site('RaftReplication.tla', 58, 44, 'isNeeded[k]');
+const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue]');
+const $ModelEnvironment_88_26b = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftRanges_70_36 = site('RaftRanges.tla', 70, 36, 'op.revision');
 const $RaftStateMachine_60_59 = site('RaftStateMachine.tla', 60, 59, 'executed[2]');
 const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
@@ -19899,9 +19960,7 @@ const $RaftStateMachine_60_72 = site('RaftStateMachine.tla', 60, 72, 'executed[3
 const $RaftOperations_69_53 = site('RaftOperations.tla', 69, 53, '1..Len(list)');
 const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, 'matched[k]');
 const $RaftReplication_58_61b = site('RaftReplication.tla', 58, 61, 'matched[k] < agreed');
-const $ModelEnvironment_86_37 = site('ModelEnvironment.tla', 86, 37, 'n = 1');
 const $RaftOperations_69_56 = site('RaftOperations.tla', 69, 56, 'Len(list)');
-const $ModelEnvironment_86_46 = site('ModelEnvironment.tla', 86, 46, 'NumServers \\notin Founders');
 const $RaftClients_59_14 = site('RaftClients.tla', 59, 14, 'client \\notin DOMAIN xsm.sessions');
 const $RaftOperations_69_78 = site('RaftOperations.tla', 69, 78, 'list[n]');
 const $RaftRanges_71_28 = site('RaftRanges.tla', 71, 28, 'view.keys');
@@ -19912,11 +19971,11 @@ const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
 const $RaftLeases_64_6 = site('RaftLeases.tla', 64, 6, 'Len(found)');
 const $RaftLeases_64_6b = site('RaftLeases.tla', 64, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
 const $RaftTypes_74_33 = site('RaftTypes.tla', 74, 33, '[kind: {"txn"}, revision: Nat, ok: BOOLEAN, results: Seq(Results)]');
+const $ModelEnvironment_89_11 = site('ModelEnvironment.tla', 89, 11, 'type = ChangeServer');
 const $RaftRanges_72_25 = site('RaftRanges.tla', 72, 25, 'view.keys');
 const $RaftStateMachine_62_22 = site('RaftStateMachine.tla', 62, 22, 'result.kind');
 const $RaftStateMachine_62_22b = site('RaftStateMachine.tla', 62, 22, 'result.kind = "txn"');
 const $RaftRanges_72_36 = site('RaftRanges.tla', 72, 36, 'op.key');
-const $ModelEnvironment_87_39 = site('ModelEnvironment.tla', 87, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftSnapshots_60_14 = site('RaftSnapshots.tla', 60, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
 const $RaftLeases_64_36 = site('RaftLeases.tla', 64, 36, 'Cardinality(deadlines)');
 const $RaftRevisions_66_6 = site('RaftRevisions.tla', 66, 6, 'low = high');
@@ -19925,8 +19984,10 @@ const $RaftClients_60_24b = site('RaftClients.tla', 60, 24, 'xsm.sessions[client
 const $RaftConstants_59_13 = site('RaftConstants.tla', 59, 13, 'Founders \\cup AddedServers');
 const $RaftSnapshots_60_24 = site('RaftSnapshots.tla', 60, 24, 'had.data');
 const $RaftSnapshots_60_24b = site('RaftSnapshots.tla', 60, 24, 'had.data @@ content.data');
+const $ModelEnvironment_89_37 = site('ModelEnvironment.tla', 89, 37, 'n = 1');
 const $RaftStateMachine_62_47 = site('RaftStateMachine.tla', 62, 47, 'result.ok');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
+const $ModelEnvironment_89_46 = site('ModelEnvironment.tla', 89, 46, 'NumServers \\notin Founders');
 const $RaftSnapshots_60_36 = site('RaftSnapshots.tla', 60, 36, 'content.data');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
@@ -19958,8 +20019,8 @@ const $RaftRevisions_68_14b = site('RaftRevisions.tla', 68, 14, 'changes[middle]
 const $RaftRevisions_68_14c = site('RaftRevisions.tla', 68, 14, 'changes[middle][field] >= bound');
 const $RaftLog_70_32 = site('RaftLog.tla', 70, 32, 'index <= LastIndex(xlog)');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
+const $ModelEnvironment_90_39 = site('ModelEnvironment.tla', 90, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftRanges_74_26 = site('RaftRanges.tla', 74, 26, 'key \\in DOMAIN view.pairs');
-const $ModelEnvironment_88_39 = site('ModelEnvironment.tla', 88, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftStateMachine_63_77 = site('RaftStateMachine.tla', 63, 77, 'result.count');
 const $RaftStateMachine_63_77b = site('RaftStateMachine.tla', 63, 77, 'result.count > 0');
 const $RaftRanges_74_34 = site('RaftRanges.tla', 74, 34, 'DOMAIN view.pairs');
@@ -19992,6 +20053,7 @@ const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup 
 const $RaftConstants_65_12b = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
 const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
 const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "range"');
+const $ModelEnvironment_91_39 = site('ModelEnvironment.tla', 91, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftReplication_63_8 = site('RaftReplication.tla', 63, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftSnapshots_61_83 = site('RaftSnapshots.tla', 61, 83, 'content.store');
 const $RaftRanges_75_25 = site('RaftRanges.tla', 75, 25, 'op.isDescending');
@@ -20012,9 +20074,11 @@ const $RaftRanges_75_65 = site('RaftRanges.tla', 75, 65, 'op.order');
 const $RaftOperations_76_31 = site('RaftOperations.tla', 76, 31, 'op.withPairs');
 const $RaftReplication_63_59 = site('RaftReplication.tla', 63, 59, '{matched[j] : j \\in voters}');
 const $RaftReplication_63_60 = site('RaftReplication.tla', 63, 60, 'matched[j]');
+const $ModelEnvironment_92_11 = site('ModelEnvironment.tla', 92, 11, 'type = Batch');
 const $RaftClients_63_82 = site('RaftClients.tla', 63, 82, 'cmd.value');
 const $RaftRanges_75_76 = site('RaftRanges.tla', 75, 76, 'p[op.order]');
 const $RaftRanges_75_78 = site('RaftRanges.tla', 75, 78, 'op.order');
+const $ModelEnvironment_92_27 = site('ModelEnvironment.tla', 92, 27, 'request @@ [ops |-> <<[op |-> "grant", id |-> "lease", ttl |-> 1, at ...');
 const $RaftLog_73_30 = site('RaftLog.tla', 73, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
 const $RaftLog_73_31 = site('RaftLog.tla', 73, 31, 'Greater(a.index, b.index) + 1');
@@ -20033,7 +20097,6 @@ const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
 const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "txn"');
 const $RaftRanges_76_44 = site('RaftRanges.tla', 76, 44, 'p[op.order]');
 const $RaftRanges_76_46 = site('RaftRanges.tla', 76, 46, 'op.order');
-const $ModelEnvironment_93_6 = site('ModelEnvironment.tla', 93, 6, 'IdempotencyKeys = {}');
 const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Removed');
 const $RaftRanges_76_57 = site('RaftRanges.tla', 76, 57, 'q[op.order]');
 const $RaftRanges_76_59 = site('RaftRanges.tla', 76, 59, 'op.order');
@@ -20041,13 +20104,11 @@ const $RaftSnapshots_64_32 = site('RaftSnapshots.tla', 64, 32, '[content.receipt
 const $RaftSnapshots_64_33 = site('RaftSnapshots.tla', 64, 33, 'content.receipts');
 const $RaftOperations_77_28 = site('RaftOperations.tla', 77, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
 const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
-const $ModelEnvironment_93_32 = site('ModelEnvironment.tla', 93, 32, '{request}');
 const $RaftClients_64_67 = site('RaftClients.tla', 64, 67, 'last.session');
 const $RaftTypes_80_18 = site('RaftTypes.tla', 80, 18, 'KeyResult \\cup TransactionResultOf(NestedResult4)');
 const $RaftRevisions_72_41 = site('RaftRevisions.tla', 72, 41, 'history.changes');
-const $ModelEnvironment_94_8 = site('ModelEnvironment.tla', 94, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
 const $RaftRanges_77_20 = site('RaftRanges.tla', 77, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
-const $ModelEnvironment_94_9 = site('ModelEnvironment.tla', 94, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
+const $ModelEnvironment_93_11 = site('ModelEnvironment.tla', 93, 11, 'type = Watch');
 const $RaftSnapshots_64_68 = site('RaftSnapshots.tla', 64, 68, 'old.recent');
 const $RaftSnapshots_64_68b = site('RaftSnapshots.tla', 64, 68, 'old.recent @@ @');
 const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
@@ -20055,6 +20116,7 @@ const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revisi
 const $RaftStateMachine_67_80b = site('RaftStateMachine.tla', 67, 80, 'xsm.revision + 1');
 const $RaftLeases_72_3 = site('RaftLeases.tla', 72, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
 const $RaftRanges_77_38 = site('RaftRanges.tla', 77, 38, '[n \\in 1..count |-> Nth(n)]');
+const $ModelEnvironment_93_27 = site('ModelEnvironment.tla', 93, 27, 'request @@ [end |-> <<>>, start |-> 2]');
 const $RaftLeases_72_13 = site('RaftLeases.tla', 72, 13, '[n \\in 1..Len(overdue) |-> overdue[n][2]]');
 const $RaftOperations_77_76 = site('RaftOperations.tla', 77, 76, 'DOMAIN xsm.data');
 const $RaftRanges_77_45 = site('RaftRanges.tla', 77, 45, '1..count');
@@ -20070,12 +20132,9 @@ const $RaftClients_65_22b = site('RaftClients.tla', 65, 22, 'last.session # cmd.
 const $RaftLeases_72_40 = site('RaftLeases.tla', 72, 40, 'overdue[n]');
 const $RaftLeases_72_40b = site('RaftLeases.tla', 72, 40, 'overdue[n][2]');
 const $RaftRevisions_72_95 = site('RaftRevisions.tla', 72, 95, 'history.next');
-const $ModelEnvironment_94_60 = site('ModelEnvironment.tla', 94, 60, 'request.type');
-const $ModelEnvironment_94_60b = site('ModelEnvironment.tla', 94, 60, 'request.type \\o request.key');
 const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
 const $RaftClients_65_37 = site('RaftClients.tla', 65, 37, 'cmd.session');
 const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup TransactionResultOf(NestedResult5)');
-const $ModelEnvironment_94_76 = site('ModelEnvironment.tla', 94, 76, 'request.key');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
 const $RaftLeases_72_71 = site('RaftLeases.tla', 72, 71, 'stamp \\in DOMAIN leases.renewals');
@@ -20096,7 +20155,6 @@ const $RaftRanges_78_89 = site('RaftRanges.tla', 78, 89, 'op.filters');
 const $RaftRanges_78_89b = site('RaftRanges.tla', 78, 89, 'op.filters[k]');
 const $RaftClients_66_22b = site('RaftClients.tla', 66, 22, 'last.idx # cmd.idx');
 const $RaftClients_66_33 = site('RaftClients.tla', 66, 33, 'cmd.idx');
-const $ModelEnvironment_97_21 = site('ModelEnvironment.tla', 97, 21, '[request EXCEPT !.session = Nil]');
 const $RaftStateMachine_71_51 = site('RaftStateMachine.tla', 71, 51, 'xsm.revision');
 const $RaftStateMachine_71_51b = site('RaftStateMachine.tla', 71, 51, 'xsm.revision + 1');
 const $RaftReplication_68_6 = site('RaftReplication.tla', 68, 6, 'index = 0');
@@ -20118,17 +20176,21 @@ const $RaftTypes_85_3e = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revisio
 const $RaftTypes_85_3f = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftReplication_69_27 = site('RaftReplication.tla', 69, 27, 'DOMAIN matchIndex');
 const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
+const $ModelEnvironment_98_6 = site('ModelEnvironment.tla', 98, 6, 'IdempotencyKeys = {}');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
 const $RaftReplication_69_49 = site('RaftReplication.tla', 69, 49, 'matchIndex[k]');
 const $RaftReplication_69_49b = site('RaftReplication.tla', 69, 49, 'matchIndex[k] >= index');
 const $RaftSnapshots_69_20 = site('RaftSnapshots.tla', 69, 20, 'xsm.history');
 const $RaftRevisions_78_22 = site('RaftRevisions.tla', 78, 22, 'from = NoLease');
+const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
 const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
 const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'cmd.expected');
 const $RaftStateMachine_73_28b = site('RaftStateMachine.tla', 73, 28, 'cmd.expected = (IF cmd.key \\in DOMAIN data THEN <<data[cmd.key]>> ELS...');
 const $RaftRanges_79_90 = site('RaftRanges.tla', 79, 90, 'Len(sorted)');
 const $RaftOperations_80_33 = site('RaftOperations.tla', 80, 33, 'Cardinality(xsm.leases.granted[op.id].keys)');
 const $RaftTypes_85_61 = site('RaftTypes.tla', 85, 61, 'Seq(STRING)');
+const $ModelEnvironment_99_8 = site('ModelEnvironment.tla', 99, 8, '{[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o r...');
+const $ModelEnvironment_99_9 = site('ModelEnvironment.tla', 99, 9, '[value |-> Value1, once |-> [key |-> k, digest |-> request.type \\o re...');
 const $RaftOperations_80_45 = site('RaftOperations.tla', 80, 45, 'xsm.leases');
 const $RaftSnapshots_70_20 = site('RaftSnapshots.tla', 70, 20, 'xsm.leases');
 const $RaftOperations_80_45b = site('RaftOperations.tla', 80, 45, 'xsm.leases.granted');
@@ -20156,11 +20218,14 @@ const $RaftReplication_70_43 = site('RaftReplication.tla', 70, 43, 'DOMAIN match
 const $RaftRevisions_78_92 = site('RaftRevisions.tla', 78, 92, '@ \\ {key}');
 const $RaftOperations_81_8 = site('RaftOperations.tla', 81, 8, 'op.op');
 const $RaftOperations_81_8b = site('RaftOperations.tla', 81, 8, 'op.op = "leases"');
+const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'request.type');
+const $ModelEnvironment_99_60b = site('ModelEnvironment.tla', 99, 60, 'request.type \\o request.key');
 const $RaftTypes_86_47 = site('RaftTypes.tla', 86, 47, 'Seq(STRING)');
 const $RaftSnapshots_71_44 = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes)');
 const $RaftSnapshots_71_44b = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
 const $RaftRanges_80_63 = site('RaftRanges.tla', 80, 63, 'op.limit');
 const $RaftRevisions_79_9 = site('RaftRevisions.tla', 79, 9, 'from = to');
+const $ModelEnvironment_99_76 = site('ModelEnvironment.tla', 99, 76, 'request.key');
 const $RaftSnapshots_71_56 = site('RaftSnapshots.tla', 71, 56, 'DOMAIN history.changes');
 const $RaftOperations_81_28 = site('RaftOperations.tla', 81, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
@@ -20168,23 +20233,18 @@ const $RaftSnapshots_71_63 = site('RaftSnapshots.tla', 71, 63, 'history.changes'
 const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[kind: {"history"}, revision: Nat, first: Nat]');
 const $RaftOperations_81_40 = site('RaftOperations.tla', 81, 40, 'DOMAIN xsm.leases.granted');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
-const $ModelEnvironment_102_27 = site('ModelEnvironment.tla', 102, 27, 'link.enabled');
 const $RaftOperations_81_47 = site('RaftOperations.tla', 81, 47, 'xsm.leases');
 const $RaftOperations_81_47b = site('RaftOperations.tla', 81, 47, 'xsm.leases.granted');
 const $RaftSnapshots_71_82 = site('RaftSnapshots.tla', 71, 82, 'history.next');
 const $RaftSnapshots_71_82b = site('RaftSnapshots.tla', 71, 82, 'history.next - history.first');
 const $RaftRevisions_80_14 = site('RaftRevisions.tla', 80, 14, 'to = NoLease');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
-const $ModelEnvironment_102_45 = site('ModelEnvironment.tla', 102, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftSnapshots_71_97 = site('RaftSnapshots.tla', 71, 97, 'history.first');
 const $RaftReplication_71_61 = site('RaftReplication.tla', 71, 61, '{0} \\cup {e \\in ends : e < index}');
-const $ModelEnvironment_102_66 = site('ModelEnvironment.tla', 102, 66, '@ (+) SetToBag({message})');
-const $ModelEnvironment_102_72 = site('ModelEnvironment.tla', 102, 72, 'SetToBag({message})');
 const $RaftReplication_71_70 = site('RaftReplication.tla', 71, 70, '{e \\in ends : e < index}');
 const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
 const $RaftRevisions_80_46 = site('RaftRevisions.tla', 80, 46, '[detached EXCEPT !.granted[to].keys = @ \\cup {key}]');
 const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
-const $ModelEnvironment_102_81 = site('ModelEnvironment.tla', 102, 81, '{message}');
 const $RaftSnapshots_72_20 = site('RaftSnapshots.tla', 72, 20, 'DOMAIN history.changes');
 const $RaftReplication_71_84 = site('RaftReplication.tla', 71, 84, 'e < index');
 const $RaftOperations_84_22 = site('RaftOperations.tla', 84, 22, 'op.op');
@@ -20192,6 +20252,7 @@ const $RaftStateMachine_77_9 = site('RaftStateMachine.tla', 77, 9, 'cmd.type');
 const $RaftOperations_84_22b = site('RaftOperations.tla', 84, 22, 'op.op = "put"');
 const $RaftStateMachine_77_9b = site('RaftStateMachine.tla', 77, 9, 'cmd.type = Batch');
 const $RaftRanges_81_64 = site('RaftRanges.tla', 81, 64, 'op.isDescending');
+const $ModelEnvironment_102_21 = site('ModelEnvironment.tla', 102, 21, '[request EXCEPT !.session = Nil]');
 const $RaftSnapshots_72_27 = site('RaftSnapshots.tla', 72, 27, 'history.changes');
 const $RaftOperations_84_40 = site('RaftOperations.tla', 84, 40, 'op.keepsValue');
 const $RaftSnapshots_72_45 = site('RaftSnapshots.tla', 72, 45, 'history.first');
@@ -20206,7 +20267,6 @@ const $RaftStateMachine_77_43 = site('RaftStateMachine.tla', 77, 43, 'Len(cmd.op
 const $RaftOperations_84_57 = site('RaftOperations.tla', 84, 57, 'op.keepsLease');
 const $RaftStateMachine_77_47 = site('RaftStateMachine.tla', 77, 47, 'cmd.ops');
 const $RaftSnapshots_72_67 = site('RaftSnapshots.tla', 72, 67, 'n < history.next');
-const $ModelEnvironment_104_28 = site('ModelEnvironment.tla', 104, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
 const $RaftSnapshots_72_71 = site('RaftSnapshots.tla', 72, 71, 'history.next');
 const $RaftTypes_89_8 = site('RaftTypes.tla', 89, 8, '[kind: {"repeated"}, revision: Nat, ok: BOOLEAN]');
 const $RaftRanges_81_112 = site('RaftRanges.tla', 81, 112, 'sorted[n]');
@@ -20214,13 +20274,10 @@ const $RaftOperations_84_75 = site('RaftOperations.tla', 84, 75, 'op.key');
 const $RaftOperations_84_75b = site('RaftOperations.tla', 84, 75, 'op.key \\notin DOMAIN xsm.data');
 const $RaftStateMachine_77_66 = site('RaftStateMachine.tla', 77, 66, 'cmd.ops');
 const $RaftStateMachine_77_66b = site('RaftStateMachine.tla', 77, 66, 'cmd.ops[n]');
-const $ModelEnvironment_104_49 = site('ModelEnvironment.tla', 104, 49, '@ (-) SetToBag({message})');
 const $RaftOperations_84_89 = site('RaftOperations.tla', 84, 89, 'DOMAIN xsm.data');
 const $RaftStateMachine_77_78 = site('RaftStateMachine.tla', 77, 78, 'xsm.data');
-const $ModelEnvironment_104_55 = site('ModelEnvironment.tla', 104, 55, 'SetToBag({message})');
 const $RaftSnapshots_73_11 = site('RaftSnapshots.tla', 73, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
 const $RaftOperations_84_96 = site('RaftOperations.tla', 84, 96, 'xsm.data');
-const $ModelEnvironment_104_64 = site('ModelEnvironment.tla', 104, 64, '{message}');
 const $RaftSnapshots_73_22 = site('RaftSnapshots.tla', 73, 22, 'DOMAIN xsm.updated');
 const $RaftRanges_82_26 = site('RaftRanges.tla', 82, 26, 'op.shows');
 const $RaftRanges_82_26b = site('RaftRanges.tla', 82, 26, 'op.shows = "keys"');
@@ -20253,6 +20310,7 @@ const $RaftRanges_83_34 = site('RaftRanges.tla', 83, 34, '[n \\in 1..taken |-> S
 const $RaftStateMachine_79_49 = site('RaftStateMachine.tla', 79, 49, 'cmd.value');
 const $RaftSnapshots_74_11 = site('RaftSnapshots.tla', 74, 11, '\\A stamp \\in DOMAIN leases.renewals : HasLease(xsm, leases.renewals[s...');
 const $RaftRanges_83_41 = site('RaftRanges.tla', 83, 41, '1..taken');
+const $ModelEnvironment_107_27 = site('ModelEnvironment.tla', 107, 27, 'link.enabled');
 const $RaftStateMachine_79_62 = site('RaftStateMachine.tla', 79, 62, 'Len(xsm.data[cmd.key])');
 const $RaftClients_72_23 = site('RaftClients.tla', 72, 23, 'last.ok');
 const $RaftSnapshots_74_24 = site('RaftSnapshots.tla', 74, 24, 'DOMAIN leases.renewals');
@@ -20261,22 +20319,20 @@ const $RaftStateMachine_79_66b = site('RaftStateMachine.tla', 79, 66, 'xsm.data[
 const $RaftRevisions_84_59 = site('RaftRevisions.tla', 84, 59, 'before.created');
 const $RaftSnapshots_74_31 = site('RaftSnapshots.tla', 74, 31, 'leases.renewals');
 const $RaftStateMachine_79_75 = site('RaftStateMachine.tla', 79, 75, 'cmd.key');
-const $ModelEnvironment_108_3 = site('ModelEnvironment.tla', 108, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
-const $ModelEnvironment_108_8 = site('ModelEnvironment.tla', 108, 8, 'command.cmd');
-const $ModelEnvironment_108_8b = site('ModelEnvironment.tla', 108, 8, 'command.cmd = LogConcat');
+const $ModelEnvironment_107_45 = site('ModelEnvironment.tla', 107, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftRanges_83_74 = site('RaftRanges.tla', 83, 74, 'taken < available');
 const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
-const $ModelEnvironment_108_35 = site('ModelEnvironment.tla', 108, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $ModelEnvironment_107_66 = site('ModelEnvironment.tla', 107, 66, '@ (+) SetToBag({message})');
+const $ModelEnvironment_107_72 = site('ModelEnvironment.tla', 107, 72, 'SetToBag({message})');
+const $ModelEnvironment_107_81 = site('ModelEnvironment.tla', 107, 81, '{message}');
 const $RaftSnapshots_75_27 = site('RaftSnapshots.tla', 75, 27, 'leases.renewals');
 const $RaftSnapshots_75_27b = site('RaftSnapshots.tla', 75, 27, 'leases.renewals[stamp]');
 const $RaftStateMachine_80_32 = site('RaftStateMachine.tla', 80, 32, 'xsm.sessions');
 const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
 const $RaftTypes_93_14 = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7)');
 const $RaftTypes_93_14b = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7) \\cup OtherResult');
-const $ModelEnvironment_108_60 = site('ModelEnvironment.tla', 108, 60, '@ \\o command.entries');
 const $RaftStateMachine_80_49 = site('RaftStateMachine.tla', 80, 49, 'client \\notin DOMAIN xsm.sessions');
 const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, 'before.version');
-const $ModelEnvironment_108_65 = site('ModelEnvironment.tla', 108, 65, 'command.entries');
 const $RaftRevisions_85_54b = site('RaftRevisions.tla', 85, 54, 'before.version + 1');
 const $RaftSnapshots_75_54 = site('RaftSnapshots.tla', 75, 54, 'leases.granted');
 const $RaftSnapshots_75_54b = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]]');
@@ -20287,33 +20343,28 @@ const $RaftStateMachine_80_63 = site('RaftStateMachine.tla', 80, 63, 'DOMAIN xsm
 const $RaftStateMachine_80_70 = site('RaftStateMachine.tla', 80, 70, 'xsm.sessions');
 const $RaftSnapshots_75_69 = site('RaftSnapshots.tla', 75, 69, 'leases.renewals');
 const $RaftSnapshots_75_69b = site('RaftSnapshots.tla', 75, 69, 'leases.renewals[stamp]');
-const $ModelEnvironment_109_8 = site('ModelEnvironment.tla', 109, 8, 'command.cmd');
-const $ModelEnvironment_109_8b = site('ModelEnvironment.tla', 109, 8, 'command.cmd = LogPop');
 const $RaftOperations_90_8 = site('RaftOperations.tla', 90, 8, 'op.op');
 const $RaftOperations_90_8b = site('RaftOperations.tla', 90, 8, 'op.op = "put"');
+const $ModelEnvironment_109_28 = site('ModelEnvironment.tla', 109, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
 const $RaftClients_73_54 = site('RaftClients.tla', 73, 54, 'last.ok');
 const $RaftRevisions_86_18 = site('RaftRevisions.tla', 86, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
-const $ModelEnvironment_109_35 = site('ModelEnvironment.tla', 109, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
+const $ModelEnvironment_109_49 = site('ModelEnvironment.tla', 109, 49, '@ (-) SetToBag({message})');
+const $ModelEnvironment_109_55 = site('ModelEnvironment.tla', 109, 55, 'SetToBag({message})');
 const $RaftOperations_91_13 = site('RaftOperations.tla', 91, 13, 'op.lease');
 const $RaftOperations_91_13b = site('RaftOperations.tla', 91, 13, 'op.lease # NoLease');
+const $ModelEnvironment_109_64 = site('ModelEnvironment.tla', 109, 64, '{message}');
 const $RaftSnapshots_76_11 = site('RaftSnapshots.tla', 76, 11, '\\A id \\in DOMAIN leases.granted : \\A key \\in leases.granted[id].keys ...');
-const $ModelEnvironment_109_60 = site('ModelEnvironment.tla', 109, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
 const $RaftSnapshots_76_21 = site('RaftSnapshots.tla', 76, 21, 'DOMAIN leases.granted');
 const $RaftSnapshots_76_28 = site('RaftSnapshots.tla', 76, 28, 'leases.granted');
 const $RaftRevisions_86_62 = site('RaftRevisions.tla', 86, 62, '(key :> value) @@ @');
-const $ModelEnvironment_109_73 = site('ModelEnvironment.tla', 109, 73, 'Len(@)');
-const $ModelEnvironment_109_73b = site('ModelEnvironment.tla', 109, 73, 'Len(@) - command.cnt');
 const $RaftOperations_91_50 = site('RaftOperations.tla', 91, 50, 'op.lease');
 const $RaftStateMachine_84_14 = site('RaftStateMachine.tla', 84, 14, 'xentry.cmd');
-const $ModelEnvironment_109_82 = site('ModelEnvironment.tla', 109, 82, 'command.cnt');
 const $RaftSnapshots_76_45 = site('RaftSnapshots.tla', 76, 45, '\\A key \\in leases.granted[id].keys : PairAt(xsm, key).lease = id');
 const $RaftSnapshots_76_56 = site('RaftSnapshots.tla', 76, 56, 'leases.granted');
 const $RaftSnapshots_76_56b = site('RaftSnapshots.tla', 76, 56, 'leases.granted[id]');
 const $RaftSnapshots_76_56c = site('RaftSnapshots.tla', 76, 56, 'leases.granted[id].keys');
 const $RaftStateMachine_85_9 = site('RaftStateMachine.tla', 85, 9, 'xentry.client');
 const $RaftStateMachine_85_9b = site('RaftStateMachine.tla', 85, 9, 'xentry.client = Nil');
-const $ModelEnvironment_110_8 = site('ModelEnvironment.tla', 110, 8, 'command.cmd');
-const $ModelEnvironment_110_8b = site('ModelEnvironment.tla', 110, 8, 'command.cmd = LogDrop');
 const $RaftTypes_97_25 = site('RaftTypes.tla', 97, 25, '[type: Types, session: Int, idx: Nat, key: STRING, value: STRING]');
 const $RaftSnapshots_76_82 = site('RaftSnapshots.tla', 76, 82, 'PairAt(xsm, key).lease');
 const $RaftSnapshots_76_82b = site('RaftSnapshots.tla', 76, 82, 'PairAt(xsm, key).lease = id');
@@ -20321,13 +20372,13 @@ const $RaftStateMachine_86_16 = site('RaftStateMachine.tla', 86, 16, 'cmd.type')
 const $RaftStateMachine_86_16b = site('RaftStateMachine.tla', 86, 16, 'cmd.type = EndSessions');
 const $RaftRanges_90_6 = site('RaftRanges.tla', 90, 6, 'n = Len(pairs)');
 const $RaftRanges_90_10 = site('RaftRanges.tla', 90, 10, 'Len(pairs)');
-const $ModelEnvironment_110_48 = site('ModelEnvironment.tla', 110, 48, 'disk.dropped');
-const $ModelEnvironment_110_48b = site('ModelEnvironment.tla', 110, 48, 'disk.dropped + command.cnt');
 const $RaftRanges_90_24 = site('RaftRanges.tla', 90, 24, 'length >= MaxPage');
-const $ModelEnvironment_110_63 = site('ModelEnvironment.tla', 110, 63, 'command.cnt');
 const $RaftOperations_93_8 = site('RaftOperations.tla', 93, 8, 'op.op');
 const $RaftOperations_93_8b = site('RaftOperations.tla', 93, 8, 'op.op = "range"');
 const $RaftStateMachine_86_58 = site('RaftStateMachine.tla', 86, 58, 'cmd.unused');
+const $ModelEnvironment_113_3 = site('ModelEnvironment.tla', 113, 3, 'CASE command.cmd = LogConcat -> [disk EXCEPT !.entries = @ \\o command...');
+const $ModelEnvironment_113_8 = site('ModelEnvironment.tla', 113, 8, 'command.cmd');
+const $ModelEnvironment_113_8b = site('ModelEnvironment.tla', 113, 8, 'command.cmd = LogConcat');
 const $RaftClients_77_6 = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers');
 const $RaftClients_77_6b = site('RaftClients.tla', 77, 6, 'DOMAIN members.servers = Founders');
 const $RaftClients_77_13 = site('RaftClients.tla', 77, 13, 'members.servers');
@@ -20339,35 +20390,33 @@ const $RaftStateMachine_87_16 = site('RaftStateMachine.tla', 87, 16, 'cmd.type')
 const $RaftStateMachine_87_16b = site('RaftStateMachine.tla', 87, 16, 'cmd.type = Expire');
 const $RaftRanges_91_30 = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key)');
 const $RaftRanges_91_30b = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
-const $ModelEnvironment_111_48 = site('ModelEnvironment.tla', 111, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
+const $ModelEnvironment_113_35 = site('ModelEnvironment.tla', 113, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
 const $RaftOperations_94_27 = site('RaftOperations.tla', 94, 27, 'xsm.revision');
 const $RaftRanges_91_39 = site('RaftRanges.tla', 91, 39, 'Len(pairs[n + 1].key)');
 const $RaftRanges_91_43 = site('RaftRanges.tla', 91, 43, 'pairs[n + 1]');
 const $RaftRanges_91_43b = site('RaftRanges.tla', 91, 43, 'pairs[n + 1].key');
-const $ModelEnvironment_111_55 = site('ModelEnvironment.tla', 111, 55, 'disk.entries');
 const $RaftRanges_91_49 = site('RaftRanges.tla', 91, 49, 'n + 1');
+const $ModelEnvironment_113_60 = site('ModelEnvironment.tla', 113, 60, '@ \\o command.entries');
 const $RaftRevisions_88_75 = site('RaftRevisions.tla', 88, 75, 'pair.version');
-const $ModelEnvironment_111_69 = site('ModelEnvironment.tla', 111, 69, 'command.cnt');
-const $ModelEnvironment_111_69b = site('ModelEnvironment.tla', 111, 69, 'command.cnt + 1');
+const $ModelEnvironment_113_65 = site('ModelEnvironment.tla', 113, 65, 'command.entries');
 const $RaftRanges_91_63 = site('RaftRanges.tla', 91, 63, 'Len(pairs[n + 1].value)');
 const $RaftStateMachine_87_50 = site('RaftStateMachine.tla', 87, 50, 'cmd.stamps');
 const $RaftRanges_91_67 = site('RaftRanges.tla', 91, 67, 'pairs[n + 1]');
 const $RaftRanges_91_67b = site('RaftRanges.tla', 91, 67, 'pairs[n + 1].value');
 const $RaftClients_77_59 = site('RaftClients.tla', 77, 59, 'response @@ [mservers |-> members.servers]');
 const $RaftRanges_91_73 = site('RaftRanges.tla', 91, 73, 'n + 1');
-const $ModelEnvironment_111_86 = site('ModelEnvironment.tla', 111, 86, 'Len(disk.entries)');
-const $ModelEnvironment_111_90 = site('ModelEnvironment.tla', 111, 90, 'disk.entries');
+const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, 'command.cmd');
+const $ModelEnvironment_114_8b = site('ModelEnvironment.tla', 114, 8, 'command.cmd = LogPop');
 const $RaftOperations_95_18 = site('RaftOperations.tla', 95, 18, 'op.revision');
 const $RaftOperations_95_18b = site('RaftOperations.tla', 95, 18, 'op.revision > 0');
 const $RaftClients_77_85 = site('RaftClients.tla', 77, 85, 'members.servers');
 const $RaftRevisions_89_9 = site('RaftRevisions.tla', 89, 9, 'before.version');
 const $RaftRevisions_89_9b = site('RaftRevisions.tla', 89, 9, 'before.version = 0');
-const $ModelEnvironment_112_8 = site('ModelEnvironment.tla', 112, 8, 'command.cmd');
-const $ModelEnvironment_112_8b = site('ModelEnvironment.tla', 112, 8, 'command.cmd = LogReset');
 const $RaftTypes_103_3 = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_103_3b = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftOperations_95_37 = site('RaftOperations.tla', 95, 37, 'op.revision');
 const $RaftOperations_95_37b = site('RaftOperations.tla', 95, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
+const $ModelEnvironment_114_35 = site('ModelEnvironment.tla', 114, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
 const $RaftStateMachine_89_14 = site('RaftStateMachine.tla', 89, 14, 'cmd.type');
 const $RaftStateMachine_89_14b = site('RaftStateMachine.tla', 89, 14, 'cmd.type = OpenSession');
 const $RaftRevisions_89_31 = site('RaftRevisions.tla', 89, 31, 'lease = NoLease');
@@ -20376,27 +20425,34 @@ const $RaftOperations_95_59 = site('RaftOperations.tla', 95, 59, 'xsm.history');
 const $RaftOperations_95_59b = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest');
 const $RaftOperations_95_59c = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest - 1');
 const $RaftRanges_94_23 = site('RaftRanges.tla', 94, 23, 'selection.pairs');
+const $ModelEnvironment_114_60 = site('ModelEnvironment.tla', 114, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
 const $RaftRevisions_89_52 = site('RaftRevisions.tla', 89, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
-const $ModelEnvironment_112_48 = site('ModelEnvironment.tla', 112, 48, 'command.dropped');
+const $ModelEnvironment_114_73 = site('ModelEnvironment.tla', 114, 73, 'Len(@)');
+const $ModelEnvironment_114_73b = site('ModelEnvironment.tla', 114, 73, 'Len(@) - command.cnt');
 const $RaftTypes_104_8 = site('RaftTypes.tla', 104, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
 const $RaftOperations_95_83 = site('RaftOperations.tla', 95, 83, 'xsm.history');
 const $RaftOperations_95_83b = site('RaftOperations.tla', 95, 83, 'xsm.history.compacted');
 const $RaftTypes_104_15 = site('RaftTypes.tla', 104, 15, '{CompareAndSet}');
+const $ModelEnvironment_114_82 = site('ModelEnvironment.tla', 114, 82, 'command.cnt');
 const $RaftStateMachine_89_59 = site('RaftStateMachine.tla', 89, 59, 'xentry.client');
 const $RaftRevisions_89_78 = site('RaftRevisions.tla', 89, 78, '(key :> revision) @@ @');
 const $RaftRanges_95_9 = site('RaftRanges.tla', 95, 9, 'op.shows');
 const $RaftRanges_95_9b = site('RaftRanges.tla', 95, 9, 'op.shows # "page"');
+const $ModelEnvironment_115_8 = site('ModelEnvironment.tla', 115, 8, 'command.cmd');
+const $ModelEnvironment_115_8b = site('ModelEnvironment.tla', 115, 8, 'command.cmd = LogDrop');
 const $RaftRevisions_90_11 = site('RaftRevisions.tla', 90, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
 const $RaftRanges_96_11 = site('RaftRanges.tla', 96, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
 const $RaftStateMachine_90_33 = site('RaftStateMachine.tla', 90, 33, 'xentry.client');
+const $ModelEnvironment_115_48 = site('ModelEnvironment.tla', 115, 48, 'disk.dropped');
+const $ModelEnvironment_115_48b = site('ModelEnvironment.tla', 115, 48, 'disk.dropped + command.cnt');
 const $RaftOperations_97_8 = site('RaftOperations.tla', 97, 8, 'op.op');
 const $RaftOperations_97_8b = site('RaftOperations.tla', 97, 8, 'op.op = "list"');
 const $RaftRevisions_90_37 = site('RaftRevisions.tla', 90, 37, '(key :> last) @@ @');
 const $RaftStateMachine_90_48 = site('RaftStateMachine.tla', 90, 48, 'xsm.sessions');
+const $ModelEnvironment_115_63 = site('ModelEnvironment.tla', 115, 63, 'command.cnt');
 const $RaftRanges_96_39 = site('RaftRanges.tla', 96, 39, 'SubSeq(@, 1, last)');
 const $RaftTypes_105_8 = site('RaftTypes.tla', 105, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
 const $RaftStateMachine_91_14 = site('RaftStateMachine.tla', 91, 14, 'cmd.type');
-const $ModelEnvironment_116_26 = site('ModelEnvironment.tla', 116, 26, 'Len(entries)');
 const $RaftStateMachine_91_14b = site('RaftStateMachine.tla', 91, 14, 'cmd.type = Batch');
 const $RaftRanges_96_68 = site('RaftRanges.tla', 96, 68, '@');
 const $RaftTypes_105_15 = site('RaftTypes.tla', 105, 15, '{List}');
@@ -20406,13 +20462,20 @@ const $RaftOperations_98_36 = site('RaftOperations.tla', 98, 36, 'op.ops');
 const $RaftOperations_98_36b = site('RaftOperations.tla', 98, 36, 'op.ops[n]');
 const $RaftRanges_96_80 = site('RaftRanges.tla', 96, 80, 'Len(selection.pairs)');
 const $RaftRanges_96_84 = site('RaftRanges.tla', 96, 84, 'selection.pairs');
+const $ModelEnvironment_116_48 = site('ModelEnvironment.tla', 116, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
+const $ModelEnvironment_116_55 = site('ModelEnvironment.tla', 116, 55, 'disk.entries');
 const $RaftClients_80_75 = site('RaftClients.tla', 80, 75, 'members.voters');
+const $ModelEnvironment_116_69 = site('ModelEnvironment.tla', 116, 69, 'command.cnt');
+const $ModelEnvironment_116_69b = site('ModelEnvironment.tla', 116, 69, 'command.cnt + 1');
 const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'op.ops');
 const $RaftOperations_98_80b = site('RaftOperations.tla', 98, 80, 'op.ops[n]');
 const $RaftClients_80_95 = site('RaftClients.tla', 80, 95, '{known}');
 const $RaftClients_80_95b = site('RaftClients.tla', 80, 95, '{known} \\ {Nil}');
+const $ModelEnvironment_116_86 = site('ModelEnvironment.tla', 116, 86, 'Len(disk.entries)');
+const $ModelEnvironment_116_90 = site('ModelEnvironment.tla', 116, 90, 'disk.entries');
+const $ModelEnvironment_117_8 = site('ModelEnvironment.tla', 117, 8, 'command.cmd');
+const $ModelEnvironment_117_8b = site('ModelEnvironment.tla', 117, 8, 'command.cmd = LogReset');
 const $RaftOperations_99_24 = site('RaftOperations.tla', 99, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
-const $ModelEnvironment_120_6 = site('ModelEnvironment.tla', 120, 6, 'after = <<>>');
 const $RaftTypes_107_9 = site('RaftTypes.tla', 107, 9, '[key: STRING, digest: STRING]');
 const $RaftOperations_99_34 = site('RaftOperations.tla', 99, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
 const $RaftStateMachine_92_66 = site('RaftStateMachine.tla', 92, 66, 'ReceiptFor(cmd, xsm)[1]');
@@ -20420,7 +20483,7 @@ const $RaftStateMachine_92_66b = site('RaftStateMachine.tla', 92, 66, 'ReceiptFo
 const $RaftOperations_99_41 = site('RaftOperations.tla', 99, 41, '1..Len(op.ops)');
 const $RaftOperations_99_44 = site('RaftOperations.tla', 99, 44, 'Len(op.ops)');
 const $RaftOperations_99_48 = site('RaftOperations.tla', 99, 48, 'op.ops');
-const $ModelEnvironment_121_18 = site('ModelEnvironment.tla', 121, 18, 'xsm.data');
+const $ModelEnvironment_117_48 = site('ModelEnvironment.tla', 117, 48, 'command.dropped');
 const $RaftClients_83_34 = site('RaftClients.tla', 83, 34, 'request.mcmd');
 const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
 const $RaftTypes_110_3b = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
@@ -20442,8 +20505,6 @@ const $RaftRanges_101_21b = site('RaftRanges.tla', 101, 21, 'op.revision = 0');
 const $RaftStateMachine_93_33 = site('RaftStateMachine.tla', 93, 33, 'cmd.type');
 const $RaftStateMachine_93_33b = site('RaftStateMachine.tla', 93, 33, 'cmd.type = CompareAndSet');
 const $RaftClients_83_92 = site('RaftClients.tla', 83, 92, 'request.msource');
-const $ModelEnvironment_122_8 = site('ModelEnvironment.tla', 122, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
-const $ModelEnvironment_122_8b = site('ModelEnvironment.tla', 122, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $RaftOperations_100_47 = site('RaftOperations.tla', 100, 47, 'f = NoSuchKey');
 const $RaftRanges_101_40 = site('RaftRanges.tla', 101, 40, 'op.revision');
 const $RaftRanges_101_40b = site('RaftRanges.tla', 101, 40, 'op.revision > xsm.revision');
@@ -20451,10 +20512,10 @@ const $RaftRevisions_96_22 = site('RaftRevisions.tla', 96, 22, 'keys[n]');
 const $RaftRanges_101_54 = site('RaftRanges.tla', 101, 54, 'xsm.revision');
 const $RaftOperations_100_64 = site('RaftOperations.tla', 100, 64, 'f = NoSuchLease');
 const $RaftClients_84_9 = site('RaftClients.tla', 84, 9, 'hint \\in Founders');
-const $ModelEnvironment_122_37 = site('ModelEnvironment.tla', 122, 37, 'xsm.sessions');
 const $RaftStateMachine_93_79 = site('RaftStateMachine.tla', 93, 79, 'xsm.data');
 const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
 const $RaftTypes_111_15 = site('RaftTypes.tla', 111, 15, '{CompareAndSet}');
+const $ModelEnvironment_121_26 = site('ModelEnvironment.tla', 121, 26, 'Len(entries)');
 const $RaftRanges_102_23 = site('RaftRanges.tla', 102, 23, 'xsm.history');
 const $RaftRanges_102_23b = site('RaftRanges.tla', 102, 23, 'xsm.history.next');
 const $RaftRanges_102_23c = site('RaftRanges.tla', 102, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
@@ -20473,9 +20534,9 @@ const $RaftOperations_102_28b = site('RaftOperations.tla', 102, 28, 'xsm.history
 const $RaftRanges_103_6 = site('RaftRanges.tla', 103, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
 const $RaftStateMachine_95_14 = site('RaftStateMachine.tla', 95, 14, 'cmd.type');
 const $RaftStateMachine_95_14b = site('RaftStateMachine.tla', 95, 14, 'cmd.type = Delete');
-const $ModelEnvironment_123_51 = site('ModelEnvironment.tla', 123, 51, 'xsm.receipts');
 const $RaftRanges_103_19 = site('RaftRanges.tla', 103, 19, 'op.shows');
 const $RaftRanges_103_19b = site('RaftRanges.tla', 103, 19, 'op.shows = "count"');
+const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, 'after = <<>>');
 const $RaftStateMachine_95_35 = site('RaftStateMachine.tla', 95, 35, 'cmd.key');
 const $RaftStateMachine_95_35b = site('RaftStateMachine.tla', 95, 35, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftStateMachine_95_47 = site('RaftStateMachine.tla', 95, 47, 'DOMAIN xsm.data');
@@ -20483,6 +20544,7 @@ const $RaftStateMachine_95_54 = site('RaftStateMachine.tla', 95, 54, 'xsm.data')
 const $RaftOperations_103_18 = site('RaftOperations.tla', 103, 18, 'op.revision');
 const $RaftOperations_103_18b = site('RaftOperations.tla', 103, 18, 'op.revision > xsm.revision');
 const $RaftTypes_114_17 = site('RaftTypes.tla', 114, 17, '{ops \\in Seq(Ops) : Len(ops) > 0}');
+const $ModelEnvironment_126_18 = site('ModelEnvironment.tla', 126, 18, 'xsm.data');
 const $RaftTypes_114_26 = site('RaftTypes.tla', 114, 26, 'Seq(Ops)');
 const $RaftOperations_103_32 = site('RaftOperations.tla', 103, 32, 'xsm.revision');
 const $RaftTypes_114_37 = site('RaftTypes.tla', 114, 37, 'Len(ops)');
@@ -20499,45 +20561,37 @@ const $RaftTypes_117_3d = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session
 const $RaftTypes_117_10 = site('RaftTypes.tla', 117, 10, '{Batch}');
 const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
 const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op = "grant"');
+const $ModelEnvironment_127_8 = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
+const $ModelEnvironment_127_8b = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $RaftRevisions_99_96 = site('RaftRevisions.tla', 99, 96, 'before.lease');
 const $RaftOperations_104_44 = site('RaftOperations.tla', 104, 44, 'op.id');
 const $RaftClients_89_49 = site('RaftClients.tla', 89, 49, 'result.session');
 const $RaftStateMachine_97_37 = site('RaftStateMachine.tla', 97, 37, 'cmd.type');
 const $RaftStateMachine_97_37b = site('RaftStateMachine.tla', 97, 37, 'cmd.type = ChangeServer');
+const $ModelEnvironment_127_37 = site('ModelEnvironment.tla', 127, 37, 'xsm.sessions');
 const $RaftClients_89_73 = site('RaftClients.tla', 89, 73, 'result.idx');
 const $RaftStateMachine_97_64 = site('RaftStateMachine.tla', 97, 64, 'cmd.refusal');
 const $RaftStateMachine_97_64b = site('RaftStateMachine.tla', 97, 64, 'cmd.refusal = NoValue');
 const $RaftOperations_105_8 = site('RaftOperations.tla', 105, 8, 'op.op');
 const $RaftOperations_105_8b = site('RaftOperations.tla', 105, 8, 'op.op \\in {"renew", "revoke", "lease"}');
-const $ModelEnvironment_128_15 = site('ModelEnvironment.tla', 128, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
 const $RaftTypes_118_8 = site('RaftTypes.tla', 118, 8, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftClients_90_27 = site('RaftClients.tla', 90, 27, 'req.type');
 const $RaftTypes_118_15 = site('RaftTypes.tla', 118, 15, '{Batch}');
 const $RaftClients_90_45 = site('RaftClients.tla', 90, 45, 'req.key');
-const $ModelEnvironment_128_52 = site('ModelEnvironment.tla', 128, 52, 'k \\in xsmDomain');
 const $RaftClients_90_61 = site('RaftClients.tla', 90, 61, 'result.ok');
 const $RaftOperations_105_67 = site('RaftOperations.tla', 105, 67, 'op.id');
-const $ModelEnvironment_128_72 = site('ModelEnvironment.tla', 128, 72, 'k = Key1');
-const $ModelEnvironment_128_84 = site('ModelEnvironment.tla', 128, 84, 'cmd.from');
-const $ModelEnvironment_128_84b = site('ModelEnvironment.tla', 128, 84, 'cmd.from # Key2');
+const $ModelEnvironment_128_51 = site('ModelEnvironment.tla', 128, 51, 'xsm.receipts');
 const $RaftClients_91_31 = site('RaftClients.tla', 91, 31, 'req.type');
 const $RaftClients_91_31b = site('RaftClients.tla', 91, 31, 'req.type = Put');
-const $ModelEnvironment_129_6 = site('ModelEnvironment.tla', 129, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
-const $ModelEnvironment_129_13 = site('ModelEnvironment.tla', 129, 13, '1..Lesser(cmd.limit, Len(keys))');
 const $RaftTypes_119_14 = site('RaftTypes.tla', 119, 14, '{ops \\in Seq(AnyOperation) : Len(ops) = 1}');
 const $RaftClients_91_51 = site('RaftClients.tla', 91, 51, 'req.value');
-const $ModelEnvironment_129_23 = site('ModelEnvironment.tla', 129, 23, 'cmd.limit');
 const $RaftRevisions_101_36 = site('RaftRevisions.tla', 101, 36, 'n + 1');
 const $RaftTypes_119_23 = site('RaftTypes.tla', 119, 23, 'Seq(AnyOperation)');
-const $ModelEnvironment_129_34 = site('ModelEnvironment.tla', 129, 34, 'Len(keys)');
 const $RaftClients_91_66 = site('RaftClients.tla', 91, 66, 'result.value');
 const $RaftTypes_119_43 = site('RaftTypes.tla', 119, 43, 'Len(ops)');
 const $RaftTypes_119_43b = site('RaftTypes.tla', 119, 43, 'Len(ops) = 1');
-const $ModelEnvironment_129_51 = site('ModelEnvironment.tla', 129, 51, 'keys[k]');
 const $RaftClients_92_9 = site('RaftClients.tla', 92, 9, 'req.type');
-const $ModelEnvironment_129_60 = site('ModelEnvironment.tla', 129, 60, 'data[keys[k]]');
 const $RaftClients_92_9b = site('RaftClients.tla', 92, 9, 'req.type = List');
-const $ModelEnvironment_129_65 = site('ModelEnvironment.tla', 129, 65, 'keys[k]');
 const $RaftTypes_120_8 = site('RaftTypes.tla', 120, 8, '[type: {Query}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_120_15 = site('RaftTypes.tla', 120, 15, '{Query}');
 const $RaftClients_92_30 = site('RaftClients.tla', 92, 30, 'common @@ [found |-> result.found]');
@@ -20547,36 +20601,41 @@ const $RaftClients_93_28 = site('RaftClients.tla', 93, 28, 'DOMAIN result');
 const $RaftClients_93_47 = site('RaftClients.tla', 93, 47, 'common @@ [results |-> result.results]');
 const $RaftRevisions_105_21 = site('RaftRevisions.tla', 105, 21, '{keys[n] : n \\in 1..Len(keys)}');
 const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, 'keys[n]');
+const $ModelEnvironment_133_15 = site('ModelEnvironment.tla', 133, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
 const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[type: {Watch}, session: Int, idx: Nat, key: STRING, value: STRING, e...');
 const $RaftTypes_121_15 = site('RaftTypes.tla', 121, 15, '{Watch}');
 const $RaftClients_93_70 = site('RaftClients.tla', 93, 70, 'result.results');
 const $RaftRevisions_105_38 = site('RaftRevisions.tla', 105, 38, '1..Len(keys)');
 const $RaftRevisions_105_41 = site('RaftRevisions.tla', 105, 41, 'Len(keys)');
+const $ModelEnvironment_133_52 = site('ModelEnvironment.tla', 133, 52, 'k \\in xsmDomain');
 const $RaftStateMachine_102_75 = site('RaftStateMachine.tla', 102, 75, 'xentry.cmd');
 const $RaftRevisions_106_21 = site('RaftRevisions.tla', 106, 21, '[key \\in DOMAIN f \\ gone |-> f[key]]');
+const $ModelEnvironment_133_72 = site('ModelEnvironment.tla', 133, 72, 'k = Key1');
 const $RaftRevisions_106_30 = site('RaftRevisions.tla', 106, 30, 'DOMAIN f');
 const $RaftRevisions_106_30b = site('RaftRevisions.tla', 106, 30, 'DOMAIN f \\ gone');
-const $ModelEnvironment_134_24 = site('ModelEnvironment.tla', 134, 24, 'Cardinality({e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) =...');
-const $ModelEnvironment_134_36 = site('ModelEnvironment.tla', 134, 36, '{e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) = e}');
-const $ModelEnvironment_134_43 = site('ModelEnvironment.tla', 134, 43, 'set \\ {key}');
+const $ModelEnvironment_133_84 = site('ModelEnvironment.tla', 133, 84, 'cmd.from');
+const $ModelEnvironment_133_84b = site('ModelEnvironment.tla', 133, 84, 'cmd.from # Key2');
 const $RaftRevisions_106_50 = site('RaftRevisions.tla', 106, 50, 'f[key]');
-const $ModelEnvironment_134_57 = site('ModelEnvironment.tla', 134, 57, '(CHOOSE least \\in {e, key} : TRUE) = e');
-const $ModelEnvironment_134_58 = site('ModelEnvironment.tla', 134, 58, 'CHOOSE least \\in {e, key} : TRUE');
+const $ModelEnvironment_134_6 = site('ModelEnvironment.tla', 134, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
+const $ModelEnvironment_134_13 = site('ModelEnvironment.tla', 134, 13, '1..Lesser(cmd.limit, Len(keys))');
 const $RaftStateMachine_103_15 = site('RaftStateMachine.tla', 103, 15, 'DOMAIN after.data');
 const $RaftOperations_112_3 = site('RaftOperations.tla', 112, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
 const $RaftRevisions_107_21 = site('RaftRevisions.tla', 107, 21, 'xsm.leases');
 const $RaftRevisions_107_21b = site('RaftRevisions.tla', 107, 21, 'xsm.leases.granted');
 const $RaftOperations_112_8 = site('RaftOperations.tla', 112, 8, 'op.op');
 const $RaftOperations_112_8b = site('RaftOperations.tla', 112, 8, 'op.op = "put"');
-const $ModelEnvironment_134_75 = site('ModelEnvironment.tla', 134, 75, '{e, key}');
+const $ModelEnvironment_134_23 = site('ModelEnvironment.tla', 134, 23, 'cmd.limit');
 const $RaftStateMachine_103_22 = site('RaftStateMachine.tla', 103, 22, 'after.data');
 const $RaftTypes_123_18 = site('RaftTypes.tla', 123, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $ModelEnvironment_134_34 = site('ModelEnvironment.tla', 134, 34, 'Len(keys)');
 const $RaftTypes_123_25 = site('RaftTypes.tla', 123, 25, '{ChangeServer}');
 const $RaftRevisions_108_9 = site('RaftRevisions.tla', 108, 9, 'Len(keys)');
 const $RaftRevisions_108_9b = site('RaftRevisions.tla', 108, 9, 'Len(keys) * ChangeWeight');
 const $RaftRevisions_108_9c = site('RaftRevisions.tla', 108, 9, 'Len(keys) * ChangeWeight <= MaxHistory');
+const $ModelEnvironment_134_51 = site('ModelEnvironment.tla', 134, 51, 'keys[k]');
+const $ModelEnvironment_134_60 = site('ModelEnvironment.tla', 134, 60, 'data[keys[k]]');
+const $ModelEnvironment_134_65 = site('ModelEnvironment.tla', 134, 65, 'keys[k]');
 const $RaftOperations_113_36 = site('RaftOperations.tla', 113, 36, 'op.key');
-const $ModelEnvironment_137_36 = site('ModelEnvironment.tla', 137, 36, 'CHOOSE e \\in set : TRUE');
 const $RaftOperations_114_44 = site('RaftOperations.tla', 114, 44, 'op.key');
 const $RaftOperations_114_55 = site('RaftOperations.tla', 114, 55, 'op.keepsValue');
 const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
@@ -20584,25 +20643,28 @@ const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperat
 const $RaftTypes_126_3c = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3d = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftRevisions_109_11 = site('RaftRevisions.tla', 109, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
-const $ModelEnvironment_137_66 = site('ModelEnvironment.tla', 137, 66, 'n = 1');
 const $RaftTypes_126_17 = site('RaftTypes.tla', 126, 17, '{NoOperation, Revisions}');
 const $RaftOperations_114_74 = site('RaftOperations.tla', 114, 74, 'before.value');
 const $RaftOperations_114_92 = site('RaftOperations.tla', 114, 92, 'op.value');
-const $ModelEnvironment_137_99 = site('ModelEnvironment.tla', 137, 99, 'set \\ {least}');
 const $RaftTypes_127_8 = site('RaftTypes.tla', 127, 8, '[type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
-const $ModelEnvironment_137_114 = site('ModelEnvironment.tla', 137, 114, 'n - 1');
 const $RaftTypes_127_15 = site('RaftTypes.tla', 127, 15, '{Expire}');
 const $RaftClients_98_22 = site('RaftClients.tla', 98, 22, '"failure" \\in DOMAIN answer');
 const $RaftClients_98_36 = site('RaftClients.tla', 98, 36, 'DOMAIN answer');
 const $RaftOperations_115_34 = site('RaftOperations.tla', 115, 34, 'op.keepsLease');
 const $RaftStateMachine_108_6 = site('RaftStateMachine.tla', 108, 6, 'start > end');
+const $ModelEnvironment_139_24 = site('ModelEnvironment.tla', 139, 24, 'Cardinality({e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) =...');
 const $RaftOperations_115_53 = site('RaftOperations.tla', 115, 53, 'before.lease');
+const $ModelEnvironment_139_36 = site('ModelEnvironment.tla', 139, 36, '{e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) = e}');
+const $ModelEnvironment_139_43 = site('ModelEnvironment.tla', 139, 43, 'set \\ {key}');
 const $RaftOperations_115_71 = site('RaftOperations.tla', 115, 71, 'op.lease');
 const $RaftTypes_127_85 = site('RaftTypes.tla', 127, 85, 'Seq(Nat)');
 const $RaftOperations_115_81 = site('RaftOperations.tla', 115, 81, 'start.revision');
 const $RaftOperations_115_81b = site('RaftOperations.tla', 115, 81, 'start.revision + 1');
+const $ModelEnvironment_139_57 = site('ModelEnvironment.tla', 139, 57, '(CHOOSE least \\in {e, key} : TRUE) = e');
+const $ModelEnvironment_139_58 = site('ModelEnvironment.tla', 139, 58, 'CHOOSE least \\in {e, key} : TRUE');
 const $RaftRevisions_110_42 = site('RaftRevisions.tla', 110, 42, '[id \\in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \\ gone]]');
 const $RaftTypes_128_8 = site('RaftTypes.tla', 128, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
+const $ModelEnvironment_139_75 = site('ModelEnvironment.tla', 139, 75, '{e, key}');
 const $RaftRevisions_110_50 = site('RaftRevisions.tla', 110, 50, 'DOMAIN granted');
 const $RaftTypes_128_15 = site('RaftTypes.tla', 128, 15, '{Members}');
 const $RaftRevisions_110_69 = site('RaftRevisions.tla', 110, 69, '[granted[id] EXCEPT !.keys = @ \\ gone]');
@@ -20610,6 +20672,7 @@ const $RaftRevisions_110_70 = site('RaftRevisions.tla', 110, 70, 'granted[id]');
 const $RaftOperations_116_25 = site('RaftOperations.tla', 116, 25, 'op.withPairs');
 const $RaftRevisions_110_98 = site('RaftRevisions.tla', 110, 98, '@ \\ gone');
 const $RaftStateMachine_110_26 = site('RaftStateMachine.tla', 110, 26, 'start + 1');
+const $ModelEnvironment_142_36 = site('ModelEnvironment.tla', 142, 36, 'CHOOSE e \\in set : TRUE');
 const $RaftStateMachine_110_42 = site('RaftStateMachine.tla', 110, 42, 'applied[1]');
 const $RaftRevisions_111_35 = site('RaftRevisions.tla', 111, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
 const $RaftTypes_129_8 = site('RaftTypes.tla', 129, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
@@ -20617,59 +20680,75 @@ const $RaftOperations_117_8 = site('RaftOperations.tla', 117, 8, 'op.op');
 const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "get"');
 const $RaftStateMachine_110_54 = site('RaftStateMachine.tla', 110, 54, 'applied[2]');
 const $RaftTypes_129_15 = site('RaftTypes.tla', 129, 15, '{ChangeServer}');
+const $ModelEnvironment_142_66 = site('ModelEnvironment.tla', 142, 66, 'n = 1');
 const $RaftRevisions_111_73 = site('RaftRevisions.tla', 111, 73, 'xsm.history');
 const $RaftRevisions_111_73b = site('RaftRevisions.tla', 111, 73, 'xsm.history.next');
+const $ModelEnvironment_142_99 = site('ModelEnvironment.tla', 142, 99, 'set \\ {least}');
 const $RaftOperations_117_59 = site('RaftOperations.tla', 117, 59, 'op.key');
 const $RaftRevisions_111_102 = site('RaftRevisions.tla', 111, 102, 'revision + 1');
+const $ModelEnvironment_142_114 = site('ModelEnvironment.tla', 142, 114, 'n - 1');
 const $RaftOperations_118_8 = site('RaftOperations.tla', 118, 8, 'op.op');
 const $RaftOperations_118_8b = site('RaftOperations.tla', 118, 8, 'op.op = "range"');
 const $80_21 = site('raftkvs.tla', 80, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
 const $RaftTypes_131_8 = site('RaftTypes.tla', 131, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
-const $ModelEnvironment_146_36 = site('ModelEnvironment.tla', 146, 36, '6 * NumServers');
-const $ModelEnvironment_146_36b = site('ModelEnvironment.tla', 146, 36, '6 * NumServers + 1');
 const $RaftTypes_131_15 = site('RaftTypes.tla', 131, 15, '{EndSessions}');
 const $80_42 = site('raftkvs.tla', 80, 42, 'i \\in EmptiedServers');
 const $RaftOperations_120_46 = site('RaftOperations.tla', 120, 46, 'op.revision');
 const $RaftOperations_120_46b = site('RaftOperations.tla', 120, 46, 'op.revision = 0');
-const $ModelEnvironment_147_88 = site('ModelEnvironment.tla', 147, 88, '"old" \\o ToString(number)');
 const $RaftTypes_134_3 = site('RaftTypes.tla', 134, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
 const $RaftOperations_121_31 = site('RaftOperations.tla', 121, 31, 'selection.count');
 const $RaftTypes_134_23 = site('RaftTypes.tla', 134, 23, 'ClientId \\cup {Nil}');
-const $ModelEnvironment_148_6 = site('ModelEnvironment.tla', 148, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
 const $RaftOperations_121_48 = site('RaftOperations.tla', 121, 48, 'selection.pairs');
 const $RaftTypes_135_9 = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command');
 const $RaftTypes_135_9b = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
 const $RaftTypes_135_9c = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $RaftTypes_135_9d = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $RaftOperations_121_65 = site('RaftOperations.tla', 121, 65, 'selection.more');
-const $ModelEnvironment_149_9 = site('ModelEnvironment.tla', 149, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
 const $RaftOperations_122_8 = site('RaftOperations.tla', 122, 8, 'op.op');
 const $RaftOperations_122_8b = site('RaftOperations.tla', 122, 8, 'op.op = "delete"');
-const $ModelEnvironment_149_41 = site('ModelEnvironment.tla', 149, 41, 'i = 1');
 const $RaftOperations_123_30 = site('RaftOperations.tla', 123, 30, 'DOMAIN xsm.data');
 const $RaftOperations_123_37 = site('RaftOperations.tla', 123, 37, 'xsm.data');
-const $ModelEnvironment_150_46 = site('ModelEnvironment.tla', 150, 46, 'i = 2');
+const $ModelEnvironment_151_36 = site('ModelEnvironment.tla', 151, 36, '6 * NumServers');
+const $ModelEnvironment_151_36b = site('ModelEnvironment.tla', 151, 36, '6 * NumServers + 1');
 const $RaftTypes_137_37 = site('RaftTypes.tla', 137, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $RaftOperations_124_42 = site('RaftOperations.tla', 124, 42, 'start.revision');
 const $RaftOperations_124_42b = site('RaftOperations.tla', 124, 42, 'start.revision + 1');
 const $RaftOperations_125_35 = site('RaftOperations.tla', 125, 35, 'Len(keys)');
+const $ModelEnvironment_152_88 = site('ModelEnvironment.tla', 152, 88, '"old" \\o ToString(number)');
 const $RaftOperations_125_49 = site('RaftOperations.tla', 125, 49, 'op.withPairs');
 const $RaftTypes_138_35 = site('RaftTypes.tla', 138, 35, '[digest: STRING, ok: BOOLEAN]');
 const $RaftTypes_138_35b = site('RaftTypes.tla', 138, 35, '[digest: STRING, ok: BOOLEAN] \\cup [digest: STRING, ok: BOOLEAN, revi...');
+const $ModelEnvironment_153_6 = site('ModelEnvironment.tla', 153, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
 const $RaftTypes_138_70 = site('RaftTypes.tla', 138, 70, '[digest: STRING, ok: BOOLEAN, revision: Nat]');
+const $ModelEnvironment_154_9 = site('ModelEnvironment.tla', 154, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
 const $RaftOperations_126_8 = site('RaftOperations.tla', 126, 8, 'op.op');
 const $RaftOperations_126_8b = site('RaftOperations.tla', 126, 8, 'op.op = "list"');
 const $85_13 = site('raftkvs.tla', 85, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
+const $ModelEnvironment_154_41 = site('ModelEnvironment.tla', 154, 41, 'i = 1');
+const $ModelProperties_123_3 = site('ModelProperties.tla', 123, 3, '{xsm.history.changes[n].revision : n \\in {m \\in DOMAIN xsm.history.ch...');
+const $ModelProperties_123_4 = site('ModelProperties.tla', 123, 4, 'xsm.history');
+const $ModelProperties_123_4b = site('ModelProperties.tla', 123, 4, 'xsm.history.changes');
+const $ModelProperties_123_4c = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n]');
+const $ModelProperties_123_4d = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n].revision');
 const $RaftOperations_127_34 = site('RaftOperations.tla', 127, 34, 'op.ops');
 const $RaftTypes_139_37 = site('RaftTypes.tla', 139, 37, '[size: Nat, results: Seq(AnyResult)]');
 const $85_77 = site('raftkvs.tla', 85, 77, '[n \\in NodeSet |-> FALSE]');
+const $ModelProperties_123_44 = site('ModelProperties.tla', 123, 44, '{m \\in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key =...');
 const $RaftTypes_139_58 = site('RaftTypes.tla', 139, 58, 'Seq(AnyResult)');
 const $RaftOperations_128_15 = site('RaftOperations.tla', 128, 15, 'all[1]');
-const $ModelEnvironment_156_16 = site('ModelEnvironment.tla', 156, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
+const $ModelProperties_123_51 = site('ModelProperties.tla', 123, 51, 'DOMAIN xsm.history.changes');
+const $ModelProperties_123_58 = site('ModelProperties.tla', 123, 58, 'xsm.history');
+const $ModelProperties_123_58b = site('ModelProperties.tla', 123, 58, 'xsm.history.changes');
+const $ModelEnvironment_155_46 = site('ModelEnvironment.tla', 155, 46, 'i = 2');
+const $ModelProperties_123_80 = site('ModelProperties.tla', 123, 80, 'xsm.history');
+const $ModelProperties_123_80b = site('ModelProperties.tla', 123, 80, 'xsm.history.changes');
+const $ModelProperties_123_80c = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m]');
+const $ModelProperties_123_80d = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair');
+const $ModelProperties_123_80e = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key');
+const $ModelProperties_123_80f = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key = key');
 const $RaftTypes_141_17 = site('RaftTypes.tla', 141, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftOperations_128_53 = site('RaftOperations.tla', 128, 53, 'all[1]');
 const $RaftOperations_128_53b = site('RaftOperations.tla', 128, 53, 'all[1].revision');
-const $ModelEnvironment_156_49 = site('ModelEnvironment.tla', 156, 49, '[InitialMembers EXCEPT !.index = 1]');
 const $RaftOperations_128_77 = site('RaftOperations.tla', 128, 77, 'op.ok');
 const $RaftOperations_128_96 = site('RaftOperations.tla', 128, 96, 'all[2]');
 const $RaftOperations_129_8 = site('RaftOperations.tla', 129, 8, 'op.op');
@@ -20683,47 +20762,47 @@ const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "hist
 const $RaftOperations_131_8 = site('RaftOperations.tla', 131, 8, 'op.op');
 const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "grant"');
 const $RaftTypes_146_13 = site('RaftTypes.tla', 146, 13, '[changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, o...');
-const $ModelEnvironment_161_3 = site('ModelEnvironment.tla', 161, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
+const $ModelEnvironment_161_16 = site('ModelEnvironment.tla', 161, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftOperations_131_54 = site('RaftOperations.tla', 131, 54, 'op.id');
-const $ModelEnvironment_162_6 = site('ModelEnvironment.tla', 162, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
 const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.ttl');
 const $RaftOperations_131_69 = site('RaftOperations.tla', 131, 69, 'op.at');
-const $ModelEnvironment_163_9 = site('ModelEnvironment.tla', 163, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
+const $ModelEnvironment_161_49 = site('ModelEnvironment.tla', 161, 49, '[InitialMembers EXCEPT !.index = 1]');
 const $RaftOperations_131_106 = site('RaftOperations.tla', 131, 106, 'op.id');
-const $ModelEnvironment_163_35 = site('ModelEnvironment.tla', 163, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftTypes_147_12 = site('RaftTypes.tla', 147, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
 const $RaftOperations_132_8 = site('RaftOperations.tla', 132, 8, 'op.op');
 const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "renew"');
-const $ModelEnvironment_163_68 = site('ModelEnvironment.tla', 163, 68, '[InitialMembers EXCEPT !.index = 1]');
 const $RaftTypes_147_53 = site('RaftTypes.tla', 147, 53, '[ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]');
 const $RaftOperations_132_54 = site('RaftOperations.tla', 132, 54, 'op.id');
 const $RaftOperations_132_61 = site('RaftOperations.tla', 132, 61, 'op.at');
 const $RaftTypes_147_91 = site('RaftTypes.tla', 147, 91, 'SUBSET STRING');
 const $RaftOperations_132_98 = site('RaftOperations.tla', 132, 98, 'op.id');
-const $ModelEnvironment_164_42 = site('ModelEnvironment.tla', 164, 42, '6 * NumServers');
-const $ModelEnvironment_164_42b = site('ModelEnvironment.tla', 164, 42, '6 * NumServers + 1');
 const $RaftOperations_133_8 = site('RaftOperations.tla', 133, 8, 'op.op');
 const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "revoke"');
 const $RaftTypes_149_13 = site('RaftTypes.tla', 149, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
+const $ModelEnvironment_166_3 = site('ModelEnvironment.tla', 166, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
 const $RaftOperations_133_54 = site('RaftOperations.tla', 133, 54, 'op.id');
+const $ModelEnvironment_167_6 = site('ModelEnvironment.tla', 167, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
 const $93_22 = site('raftkvs.tla', 93, 22, 'Debug');
 const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
 const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "lease"');
+const $ModelEnvironment_168_9 = site('ModelEnvironment.tla', 168, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
 const $RaftTypes_152_3 = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_152_3b = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_152_3c = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftTypes_152_3d = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $ModelEnvironment_168_35 = site('ModelEnvironment.tla', 168, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftOperations_134_51 = site('RaftOperations.tla', 134, 51, 'op.id');
 const $RaftOperations_134_58 = site('RaftOperations.tla', 134, 58, 'op.withKeys');
 const $95_29 = site('raftkvs.tla', 95, 29, 'ExploreFail');
 const $95_50 = site('raftkvs.tla', 95, 50, 'netEnabled[srvId]');
 const $RaftOperations_135_8 = site('RaftOperations.tla', 135, 8, 'op.op');
 const $RaftOperations_135_8b = site('RaftOperations.tla', 135, 8, 'op.op = "leases"');
+const $ModelEnvironment_168_68 = site('ModelEnvironment.tla', 168, 68, '[InitialMembers EXCEPT !.index = 1]');
 const $RaftTypes_152_67 = site('RaftTypes.tla', 152, 67, 'Seq(Any)');
-const $ModelEnvironment_167_22 = site('ModelEnvironment.tla', 167, 22, 'i = 1');
 const $RaftTypes_153_8 = site('RaftTypes.tla', 153, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $ModelEnvironment_167_43 = site('ModelEnvironment.tla', 167, 43, 'i = 2');
 const $RaftOperations_136_50 = site('RaftOperations.tla', 136, 50, 'xsm.revision');
+const $ModelEnvironment_169_42 = site('ModelEnvironment.tla', 169, 42, '6 * NumServers');
+const $ModelEnvironment_169_42b = site('ModelEnvironment.tla', 169, 42, '6 * NumServers + 1');
 const $RaftOperations_136_88 = site('RaftOperations.tla', 136, 88, 'xsm.leases');
 const $RaftOperations_136_88b = site('RaftOperations.tla', 136, 88, 'xsm.leases.granted');
 const $RaftTypes_153_72 = site('RaftTypes.tla', 153, 72, 'Seq(Any)');
@@ -20737,17 +20816,15 @@ const $RaftTypes_155_72 = site('RaftTypes.tla', 155, 72, 'Seq(Any)');
 const $RaftOperations_140_30 = site('RaftOperations.tla', 140, 30, 'ops[Len(results) + 1]');
 const $RaftOperations_140_34 = site('RaftOperations.tla', 140, 34, 'Len(results)');
 const $RaftOperations_140_34b = site('RaftOperations.tla', 140, 34, 'Len(results) + 1');
-const $ModelEnvironment_171_72 = site('ModelEnvironment.tla', 171, 72, '[i \\in ServerSet |-> Unknown]');
 const $RaftTypes_156_8 = site('RaftTypes.tla', 156, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $ModelEnvironment_172_22 = site('ModelEnvironment.tla', 172, 22, 'i = 1');
+const $ModelEnvironment_172_43 = site('ModelEnvironment.tla', 172, 43, 'i = 2');
 const $RaftOperations_141_36 = site('RaftOperations.tla', 141, 36, 'next[1]');
-const $ModelEnvironment_172_34 = site('ModelEnvironment.tla', 172, 34, '[i \\in ServerSet |-> NoIncarnation]');
 const $RaftOperations_141_45 = site('RaftOperations.tla', 141, 45, 'Append(results, next[2])');
 const $RaftOperations_141_61 = site('RaftOperations.tla', 141, 61, 'next[2]');
 const $RaftTypes_156_72 = site('RaftTypes.tla', 156, 72, 'Seq(Any)');
-const $ModelEnvironment_173_6 = site('ModelEnvironment.tla', 173, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
-const $ModelEnvironment_174_12 = site('ModelEnvironment.tla', 174, 12, 'i = 1');
-const $ModelEnvironment_174_76 = site('ModelEnvironment.tla', 174, 76, 'Command(Members) @@ [members |-> grown]');
 const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
+const $ModelEnvironment_176_72 = site('ModelEnvironment.tla', 176, 72, '[i \\in ServerSet |-> Unknown]');
 const $106_10 = site('raftkvs.tla', 106, 10, 'isLearner[srvId]');
 const $RaftTypes_162_3 = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_162_3b = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
@@ -20758,10 +20835,14 @@ const $RaftTypes_162_3f = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteReq
 const $RaftTypes_162_3g = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_162_3h = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_162_11 = site('RaftTypes.tla', 162, 11, '{RequestVoteRequest, PreVoteRequest}');
+const $ModelEnvironment_177_34 = site('ModelEnvironment.tla', 177, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $ModelEnvironment_178_6 = site('ModelEnvironment.tla', 178, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
 const $RaftOperations_149_31 = site('RaftOperations.tla', 149, 31, 'performed[2]');
+const $ModelEnvironment_179_12 = site('ModelEnvironment.tla', 179, 12, 'i = 1');
 const $RaftTypes_164_8 = site('RaftTypes.tla', 164, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $RaftTypes_164_16 = site('RaftTypes.tla', 164, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftOperations_150_58 = site('RaftOperations.tla', 150, 58, 'PairWeight * (1 + work)');
+const $ModelEnvironment_179_76 = site('ModelEnvironment.tla', 179, 76, 'Command(Members) @@ [members |-> grown]');
 const $RaftOperations_150_72 = site('RaftOperations.tla', 150, 72, '1 + work');
 const $111_18 = site('raftkvs.tla', 111, 18, 'to \\in known.old');
 const $111_25 = site('raftkvs.tla', 111, 25, 'known.old');
@@ -20781,9 +20862,6 @@ const $RaftTypes_167_16 = site('RaftTypes.tla', 167, 16, '{RequestVoteResponse}'
 const $RaftOperations_154_57 = site('RaftOperations.tla', 154, 57, 'PairWeight * cost');
 const $120_7 = site('raftkvs.tla', 120, 7, 'term > currentTerm[srvId]');
 const $121_9 = site('raftkvs.tla', 121, 9, 'state[srvId] = Leader');
-const $ModelProperties_157_36 = site('ModelProperties.tla', 157, 36, 'key \\in xsmDomain');
-const $ModelProperties_157_59 = site('ModelProperties.tla', 157, 59, 'xsm.data');
-const $ModelProperties_157_59b = site('ModelProperties.tla', 157, 59, 'xsm.data[key]');
 const $RaftOperations_159_8 = site('RaftOperations.tla', 159, 8, 'op.op');
 const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "put"');
 const $RaftOperations_159_25 = site('RaftOperations.tla', 159, 25, 'op.key');
@@ -20848,6 +20926,9 @@ const $RaftTypes_181_16 = site('RaftTypes.tla', 181, 16, '{AppendEntriesResponse
 const $144_7 = site('raftkvs.tla', 144, 7, 'leader[srvId] # source');
 const $RaftTypes_183_8 = site('RaftTypes.tla', 183, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $RaftTypes_183_16 = site('RaftTypes.tla', 183, 16, '{AppendEntriesResponse}');
+const $ModelProperties_177_36 = site('ModelProperties.tla', 177, 36, 'key \\in xsmDomain');
+const $ModelProperties_177_59 = site('ModelProperties.tla', 177, 59, 'xsm.data');
+const $ModelProperties_177_59b = site('ModelProperties.tla', 177, 59, 'xsm.data[key]');
 const $150_51 = site('raftkvs.tla', 150, 51, 'currentTerm[srvId] + 1');
 const $RaftTypes_185_8 = site('RaftTypes.tla', 185, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftTypes_185_16 = site('RaftTypes.tla', 185, 16, '{ReadIndexRequest, ReadIndexResponse}');

@@ -5,7 +5,7 @@ EXTENDS RaftLevels, RaftSnapshots
 CONSTANTS
   PerfectDetector,    \* TRUE: failure detectors suspect exactly the crashed servers
   NumRequests,        \* the total number of requests
-  RequestTypes,       \* a subset of {Get, Put, Delete, CompareAndSet, List, ChangeServer}
+  RequestTypes,       \* a subset of {Get, Put, Delete, CompareAndSet, List, ChangeServer, Batch, Watch}
   RequestKeys,        \* a subset of KeySet
   MaxClientTimeouts,  \* the total number of client timeouts
   MaxElections,       \* the total number of election timeouts, or 0 for no limit
@@ -42,6 +42,9 @@ OutdatedServers == {}
 \* The servers whose level the others may not know at any time, as after a restart.
 SilentServers == {}
 
+\* The level of the servers that are not outdated.
+NewLevel == KeysLevel
+
 \* The last time that the servers' clocks reach.
 MaxTime == 0
 
@@ -65,7 +68,7 @@ OneReceipt   == 1
 InitialPersistentLogs == [i \in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> InitialLogs[i].entries]]
 InitialConfigurations == [i \in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]
 InitialIncarnations   == [i \in ServerSet |-> "directory" \o ToString(i)]
-InitialLevels         == [i \in ServerSet |-> IF i \in OutdatedServers THEN FirstLevel ELSE KeysLevel]
+InitialLevels         == [i \in ServerSet |-> IF i \in OutdatedServers THEN FirstLevel ELSE NewLevel]
 InitialVersions       == IF AllAreNew THEN [old |-> {}, new |-> Founders, levels |-> InitialLevels]
                          ELSE [old |-> Founders, new |-> {}, levels |-> <<>>]
 InitialKnownServers   == PerServer([isMember |-> TRUE, isOld |-> ~AllAreNew, cluster |-> Unknown])
@@ -86,6 +89,8 @@ ModelRequest(type, key, n) ==
        [] type = ChangeServer -> IF n = 1 /\ NumServers \notin Founders
                                  THEN [value |-> "address", server |-> NumServers] @@ request
                                  ELSE [value |-> Removed, server |-> 1] @@ request
+       [] type = Batch -> request @@ [ops |-> <<[op |-> "grant", id |-> "lease", ttl |-> 1, at |-> 0]>>]
+       [] type = Watch -> request @@ [end |-> <<>>, start |-> 2]
        [] OTHER -> request
 
 \* The forms of a request with each idempotency key. All have one value, so that a user can repeat them.

@@ -10,12 +10,12 @@ CONSTANTS ServerSet, ClientSet, NodeSet, Founders, KeySet, AllAreNew, EmptiedSer
           RequestVoteRequest, RequestVoteResponse, AppendEntriesRequest, AppendEntriesResponse,
           ReadIndexRequest, ReadIndexResponse, ClientPutRequest, ClientPutResponse,
           ClientGetRequest, ClientGetResponse, ClientCommandResponse, TimeoutNowRequest, OutdatedServers,
-          NotUpgraded, KeysLevel, LevelOf(_),
+          NotUpgraded, KeysLevel, LevelOf(_), RevisionsLevel, InitialLevels, NeedsRevisions(_), Watch,
           Max(_), LastIndex(_), EntryAt(_, _), TermAt(_, _), EntriesFrom(_, _, _), SameUpTo(_, _, _),
           ApplyLog(_, _, _, _, _), HasQuorum(_, _), LastMembers(_, _), IsMembersEntry(_), LearnerOf(_), IsFailure(_)
 
 VARIABLES state, currentTerm, log, plog, commitIndex, nextIndex, matchIndex, knownLeader, sm, smDomain, snapshot,
-          members, isLearner, isHandingOver, network, responses, pc
+          members, isLearner, isHandingOver, network, responses, watchers, watched, pc
 
 (* Logs and state machines. *)
 
@@ -112,6 +112,26 @@ LevelOK ==
   \A i \in ServerSet : members[i].voters \cap OutdatedServers # {} =>
     /\ LevelOf(sm[i]) < KeysLevel
     /\ \A k \in (log[i].index + 1)..LastIndex(log[i]) : ~IsKeyed(EntryAt(log[i], k).cmd)
+
+\* Nothing that needs revisions is logged while a voter lacks their level.
+RevisionsWait ==
+  \A i \in ServerSet : (\E j \in members[i].voters : InitialLevels[j] < RevisionsLevel) =>
+    \A k \in (log[i].index + 1)..LastIndex(log[i]) : ~NeedsRevisions(EntryAt(log[i], k).cmd)
+
+\* The revisions that changed a key. The models of watches trim no history.
+RevisionsOf(key, xsm) ==
+  {xsm.history.changes[n].revision : n \in {m \in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key = key}}
+
+\* Watches start at revision 2. An answer has every change of its key up to its own revision.
+WatchAnswersOK ==
+  \A a \in responses : ~IsFailure(a) /\ a.type = Watch =>
+    \E i \in ServerSet : LET result == a.results[1] IN
+      [n \in DOMAIN result.changes |-> result.changes[n].revision]
+        = SelectSeq([r \in 1..result.revision |-> r], LAMBDA r : r \in RevisionsOf(a.key, sm[i]))
+
+\* A server holds no watch whose key has changed in a revision that it has looked at.
+HeldWatchesOK ==
+  \A i \in ServerSet : \A c \in DOMAIN watchers[i] : \A r \in RevisionsOf(watchers[i][c].mcmd.key, sm[i]) : r > watched[i]
 
 \* A leader whose cluster has logged the level refuses no keyed write, whichever members are silent.
 LevelSuffices ==

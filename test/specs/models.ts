@@ -59,6 +59,8 @@ export const checkedModels: readonly CheckedModel[] = [
   { system: 'raftkvs', config: 'MC_keys.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_level.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_level_outdated.cfg', result: 'ok', isReduced: true, isQuick: false },
+  { system: 'raftkvs', config: 'MC_level_revisions.cfg', result: 'ok', isReduced: true, isQuick: false },
+  { system: 'raftkvs', config: 'MC_watches.cfg', result: 'ok', isReduced: true, isQuick: false },
   { system: 'raftkvs', config: 'MC_snapshot.cfg', result: 'ok', isQuick: true },
   { system: 'raftkvs', config: 'MC_lost.cfg', result: 'ok', isQuick: false },
   { system: 'raftkvs', config: 'MC_members.cfg', result: 'ok', isReduced: true, isQuick: false },

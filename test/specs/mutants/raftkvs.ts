@@ -440,6 +440,27 @@ export const raftkvsMutants: readonly RaftkvsMutant[] = [
     caughtBy: ['LevelOK'],
   },
   {
+    name: 'revisions_too_early',
+    defect: 'a leader logs a batch that a member would drop',
+    edits: [['IF isFirst THEN RevisionsLevel ELSE KeysLevel', 'KeysLevel']],
+    model: 'MC_level_revisions.cfg',
+    caughtBy: ['RevisionsWait'],
+  },
+  {
+    name: 'watch_stays_held',
+    defect: 'a change does not release a held watch',
+    edits: [['if (woken # {})', 'if (FALSE)']],
+    model: 'MC_watches.cfg',
+    caughtBy: ['HeldWatchesOK'],
+  },
+  {
+    name: 'watch_skips_change',
+    defect: 'a released watch starts after the change that released it',
+    edits: [['QuietUpTo(watchers[c], watched)', 'QuietUpTo(watchers[c], watched + 1)']],
+    model: 'MC_watches.cfg',
+    caughtBy: ['WatchAnswersOK'],
+  },
+  {
     name: 'level_forgotten',
     defect: 'a keyed write needs every member, although the level is logged',
     edits: [['CommonLevel(versions, config, logged)', 'CommonLevel(versions, config, FirstLevel)']],
