@@ -3,7 +3,8 @@
  * whole read, and that library lets a host neither sort callers into TLS and plain, nor bound the memory of requests.
  */
 import { createHash } from 'node:crypto';
-import { createSecureServer, createServer } from 'node:http2';
+import type { EventEmitter } from 'node:events';
+import { createSecureServer, createServer, getPackedSettings } from 'node:http2';
 import type { ServerHttp2Session } from 'node:http2';
 import type { Address } from 'mpcal-ts/runtime';
 import { canonicalAddress, parseAddress } from '../../shared/address.ts';
@@ -15,6 +16,7 @@ import type { RunningServer } from '../server/running-server.ts';
 import type { Socket } from '../server/security.ts';
 import { clusterService } from './cluster.ts';
 import { Dispatcher } from './dispatcher.ts';
+import { greet } from './greeting.ts';
 import { kvService } from './kv.ts';
 import { leaseService } from './leases.ts';
 import type { Backend, Service } from './service.ts';
@@ -49,8 +51,7 @@ const http2Options = {
 
 const connectionWindowBytes = 4 * 1024 * 1024;
 
-/** A new connection must begin HTTP/2 within this time. It may then be idle for as long as its peer lives. */
-const greetingMilliseconds = 10_000;
+/** A connection may be idle for as long as its peer lives. */
 const tcpKeepAliveMilliseconds = 60_000;
 
 /** Serves etcd's API for a running server. Rejects with RAFTKVS_CANNOT_START if the address cannot be used. */
@@ -65,16 +66,27 @@ export async function serveEtcd(
   const dispatcher = new Dispatcher(service, server, capacityOf(server), logger);
   const sessions = new Set<ServerHttp2Session>();
   const closeAllConnections = (): void => sessions.forEach((session) => session.destroy());
-  const port = server.security.createServer(
-    () => createServer(http2Options),
-    (tls) => Object.assign(createSecureServer({ ...tls, ...http2Options }), { closeAllConnections }),
-  );
+  const arriving = new Set<Socket>();
   // A session shows only a proxy of its socket, and TLS knows a caller by the socket itself.
   let latest: Socket;
-  port.prependListener('setSecureContext' in port ? 'secureConnection' : 'connection', (socket: Socket) => {
-    // The session takes the bytes that have arrived only in the next tick.
-    latest = socket.pause();
-  });
+  /** Puts the greeting before the listener with which node:http2 starts a session. */
+  const greeting = <Kind extends EventEmitter>(port: Kind, event: string): Kind => {
+    const [startSession] = port.listeners(event) as [(socket: Socket) => void];
+    return port.off(event, startSession).on(event, (socket: Socket) => {
+      arriving.add(socket.once('close', () => arriving.delete(socket)));
+      greet(socket, getPackedSettings(http2Options.settings), () => {
+        arriving.delete(socket);
+        startSession.call(port, (latest = socket));
+      });
+    });
+  };
+  const port = server.security.createServer(
+    () => greeting(createServer(http2Options), 'connection'),
+    (tls) =>
+      Object.assign(greeting(createSecureServer({ ...tls, ...http2Options }), 'secureConnection'), {
+        closeAllConnections,
+      }),
+  );
   port.on('session', (session: ServerHttp2Session) => {
     sessions.add(session.once('close', () => sessions.delete(session)));
     serveSession(session, latest, dispatcher);
@@ -87,6 +99,7 @@ export async function serveEtcd(
   logger.info({ event: 'etcd', url }, `serves the etcd API at ${url}`);
   const close = async (): Promise<void> => {
     const closed = new Promise((resolve) => port.close(resolve));
+    for (const socket of arriving) socket.destroy();
     dispatcher.endStreams();
     for (const session of sessions) session.close();
     const deadline = setTimeout(closeAllConnections, timeoutMilliseconds + 100);
@@ -101,9 +114,7 @@ export async function serveEtcd(
 
 function serveSession(session: ServerHttp2Session, socket: Socket, dispatcher: Dispatcher): void {
   socket.setKeepAlive(true, tcpKeepAliveMilliseconds);
-  const greeting = setTimeout(() => session.destroy(), greetingMilliseconds).unref();
   session.once('remoteSettings', () => {
-    clearTimeout(greeting);
     if (!session.destroyed) session.setLocalWindowSize(connectionWindowBytes);
   });
   session.on('stream', (stream, headers) => {

@@ -320,7 +320,9 @@ export const scenes: Readonly<Record<string, Scene>> = {
         .split(/(?<=\n)/u)
         .sort()
         .join('');
-    const endpoints = ['status', 'health', 'health --cluster'].map((rest) => `endpoint ${rest}`);
+    const endpoints = ['status', 'status --cluster', 'health', 'health --cluster'].map(
+      (rest) => `endpoint ${rest}`,
+    );
     for (const line of ['member list', ...endpoints]) await t.end(t.start(line), undefined, shape);
   },
 };
