@@ -13,6 +13,8 @@ export type RaftkvsErrorCode =
   | 'RAFTKVS_LEASE_ENDED'
   /** The lock was released, its key was deleted, or its lease may have expired. */
   | 'RAFTKVS_LOCK_LOST'
+  /** Another contender was still ahead when the wait for a lock ended. */
+  | 'RAFTKVS_LOCK_TAKEN'
   /** A key or value was read as text, but its bytes are not UTF-8. */
   | 'RAFTKVS_NOT_TEXT'
   /** A certificate or token is missing or was not accepted. The write had no effect. */

@@ -63,7 +63,9 @@ it('the raftkvs pages start a cluster, use both clients, and replace a server', 
   const session = firstBlock('docs/raftkvs/README.md', 'text');
   expect(await typeIntoClient(captures(session, /^> (.*)$/gmu))).toBe(session.replace(/^> .*\n/gmu, ''));
 
-  const manual = ['README', 'transactions', 'locks'].map((page) => read(`docs/raftkvs/${page}.md`));
+  const manual = ['README', 'transactions', 'locks', 'watches'].map((page) =>
+    read(`docs/raftkvs/${page}.md`),
+  );
   for (const program of captures(localised(manual.join('')), /^```ts\n([^]*?)^```/gmu)) {
     const { stdout } = await promisify(execFile)(
       process.execPath,

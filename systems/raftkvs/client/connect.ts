@@ -28,6 +28,7 @@ import { Feed } from './feed.ts';
 import { ClientLanes } from './lanes.ts';
 import type { OwnClients } from './lanes.ts';
 import { Packer } from './packer.ts';
+import { revokeAll } from './parting.ts';
 import { RequestPool } from './request-pool.ts';
 import { changeServer } from './server-changes.ts';
 import { storeOf } from './store.ts';
@@ -191,6 +192,7 @@ export async function openConnection(
   };
   const gate = new UpgradeGate(lanes.servers);
   const submit = (request: Request): Promise<Answer | Failure> => gate.pass(request, send);
+  const waiters = new Set<string>();
   let closing: Promise<void> | undefined;
   const client: RaftkvsClient = {
     ...methods(listed, submit),
@@ -200,6 +202,9 @@ export async function openConnection(
       return await backUp(lanes, poolOptions, ended.signal, path, backupOptions);
     },
     close: () => {
+      // Other contenders would wait behind these keys until their leases expire.
+      if (waiters.size > 0 && !ended.signal.aborted)
+        closing = revokeAll(lanes, environment, [...waiters]).then(() => lanes.close());
       onFailure(new RaftkvsError('RAFTKVS_CLOSED', 'the connection was closed'));
       return (closing ??= lanes.close());
     },
@@ -214,7 +219,7 @@ export async function openConnection(
     changes: (...poll) => polls.changes(...poll),
   };
   const feed = new Feed(operations, ended.signal);
-  const store = storeOf(client, { operations, feed, environment, ended: ended.signal });
+  const store = storeOf(client, { operations, feed, environment, waiters, ended: ended.signal });
   return {
     store,
     operations,

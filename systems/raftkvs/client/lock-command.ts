@@ -1,7 +1,7 @@
 /** `raftkvs-client lock`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseDuration, showDuration } from '../../shared/duration.ts';
-import { durationFlag, FlagError } from '../../shared/flags.ts';
+import { parseDuration } from '../../shared/duration.ts';
+import { FlagError } from '../../shared/flags.ts';
 import type { FlagValues } from '../../shared/flags.ts';
 import { exitCodes } from '../../shared/program.ts';
 import { codeOf, messageOf, showValue } from '../../shared/text.ts';
@@ -30,24 +30,34 @@ const [graceShare, longestGraceMilliseconds] = [1 / 10, 5_000];
 /** The release of a lost lock is a courtesy, and the cluster may be out of reach. */
 const courtesyMilliseconds = 1_000;
 
+/** A client that waits for a command's background processes says so after this time. */
+const noticeMilliseconds = 1_000;
+
 /** Throws FlagError. */
 export function readLock([name = '', ...command]: readonly string[], values: FlagValues): LockCommand {
   // In `lock $name -- make all`, an empty variable must not turn the program into the name.
   const lacksName = values.words.length === 1 && command.length > 0;
-  if (name === '' || lacksName || command[0] === '')
+  // In `lock NAME git checkout -- FILE`, the program would lose its `--`.
+  const isSplit = values.words.length > 2 && values.literalWords.length > 0;
+  if (name === '' || lacksName || isSplit || command[0] === '')
     throw new FlagError('expected lock NAME, or lock NAME -- PROGRAM...');
   const ttl = values.text('ttl') ?? String(defaultLockTtlSeconds);
-  // etcdctl takes a bare number of seconds.
-  const ttlSeconds = (parseDuration(/^\d+$/u.test(ttl) ? `${ttl}s` : ttl) ?? NaN) / 1000;
-  if (!Number.isInteger(ttlSeconds))
+  const ttlSeconds = millisecondsOf(ttl) / 1000;
+  if (!Number.isInteger(ttlSeconds) || ttlSeconds === 0)
     throw new FlagError(`--ttl expects whole seconds from 1s to 24h, but got ${showValue(ttl)}`);
-  return {
-    name,
-    command,
-    ttlSeconds,
-    waitMilliseconds: durationFlag(values, 'wait'),
-    isJson: values.isSet('json'),
-  };
+  const wait = values.text('wait');
+  const waitMilliseconds = wait === undefined ? undefined : millisecondsOf(wait);
+  if (Number.isNaN(waitMilliseconds))
+    throw new FlagError(
+      `--wait expects a time from 0 to 24h, such as 500ms or 2m, but got ${showValue(wait)}`,
+    );
+  return { name, command, ttlSeconds, waitMilliseconds, isJson: values.isSet('json') };
+}
+
+/** Returns NaN for a mistake. A bare number counts seconds, as in etcdctl and flock. */
+function millisecondsOf(text: string): number {
+  if (/^0+(?:ms|s|m|h)?$/u.test(text)) return 0;
+  return parseDuration(/^[\d.]+$/u.test(text) ? `${text}s` : text) ?? NaN;
 }
 
 /** Waits for the lock, holds it, and returns the exit code. */
@@ -88,25 +98,15 @@ class Signals {
 /** Returns an exit code if a signal or `--wait` ends the wait. */
 async function acquire(request: LockCommand, store: RaftkvsStore, signals: Signals): Promise<Lock | number> {
   const { name, ttlSeconds, waitMilliseconds } = request;
-  const patience = new AbortController();
-  signals.handle = (signal) => patience.abort(exitCodeOf(signal));
-  const timer =
-    waitMilliseconds === undefined
-      ? undefined
-      : setTimeout(() => patience.abort(ownCodes.taken), waitMilliseconds);
+  const interruption = new AbortController();
+  signals.handle = (signal) => interruption.abort(exitCodeOf(signal));
   try {
-    return await store.lock(name, { ttlSeconds, signal: patience.signal });
+    return await store.lock(name, { ttlSeconds, waitMilliseconds, signal: interruption.signal });
   } catch (error) {
-    if (typeof error !== 'number') throw error;
-    if (error === ownCodes.taken)
-      report(
-        request,
-        'RAFTKVS_LOCK_TAKEN',
-        `did not get the lock ${showValue(name)} in ${showDuration(waitMilliseconds ?? 0)}`,
-      );
-    return error;
-  } finally {
-    clearTimeout(timer);
+    if (typeof error === 'number') return error;
+    if (codeOf(error) !== 'RAFTKVS_LOCK_TAKEN') throw error;
+    report(request, 'RAFTKVS_LOCK_TAKEN', messageOf(error));
+    return ownCodes.taken;
   }
 }
 
@@ -125,14 +125,25 @@ async function supervise(request: LockCommand, lock: Lock, signals: Signals): Pr
   signals.handle = (signal) => void running.send(signal);
   // Ctrl-Z would stop the renewals, but not the command.
   process.on('SIGTSTP', () => undefined);
-  const code = await Promise.race([
-    running.exited,
-    new Promise<number>((resolve) => onAbort(lock.signal, () => resolve(ownCodes.lost))),
-  ]);
-  if (lock.signal.aborted)
+  const lost = new Promise<number>((resolve) => onAbort(lock.signal, () => resolve(ownCodes.lost)));
+  const code = await Promise.race([running.exited, lost]);
+  // A shell's background jobs ignore SIGINT and SIGQUIT, so passing those on would not end this wait.
+  const interrupted = new Promise<number>(
+    (resolve) => (signals.handle = (signal) => resolve(exitCodeOf(signal))),
+  );
+  const notice = setTimeout(
+    () =>
+      complain(
+        `${program} has exited, but the lock is held until its other processes end; a signal stops them`,
+      ),
+    noticeMilliseconds,
+  );
+  const stopCode = await Promise.race([lost, interrupted, running.untilEmpty()]);
+  clearTimeout(notice);
+  if (stopCode !== undefined)
     await running.stop(Math.min(graceShare * request.ttlSeconds * 1000, longestGraceMilliseconds));
   running.dismiss();
-  return code;
+  return stopCode ?? code;
 }
 
 async function release(lock: Lock): Promise<void> {

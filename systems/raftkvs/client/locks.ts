@@ -2,6 +2,7 @@
  * Locks, by the recipe of etcd's clients. Each contender puts the key NAME/LEASE with its lease. The key that was created
  * first holds the lock, and each other contender waits for the one just ahead of it.
  */
+import { showDuration } from '../../shared/duration.ts';
 import { pause } from '../../shared/pause.ts';
 import { codeOf, messageOf } from '../../shared/text.ts';
 import { RaftkvsError } from '../errors.ts';
@@ -12,7 +13,8 @@ import type { Comparison, KeyOperation, Operation, Result, ResultOf } from '../p
 import type { Feed } from './feed.ts';
 import { grantLease } from './leases.ts';
 import type { Lease, LeaseHost, RenewedLease } from './leases.ts';
-import { badRequest, checkFields, prefixRange, requireResult, storedOf } from './pairs.ts';
+import { checkFields, checkOption, checkSignal } from './options.ts';
+import { badRequest, prefixRange, requireResult, storedOf } from './pairs.ts';
 import type { Bytes } from './pairs.ts';
 import type { Condition } from './transactions.ts';
 import { onAbort, persistently, unlessAborted } from './waiting.ts';
@@ -22,7 +24,12 @@ export interface LockOptions {
   readonly ttlSeconds?: number | undefined;
   /** The value of the lock's key, such as the holder's address. */
   readonly value?: Bytes | undefined;
-  /** Ends the wait. It has no effect once the lock is held. */
+  /**
+   * The call rejects with RAFTKVS_LOCK_TAKEN if another contender is still ahead after this time. It gets a free lock
+   * however slowly the cluster answers, so 0 tries once. By default it waits indefinitely.
+   */
+  readonly waitMilliseconds?: number | undefined;
+  /** Ends the call, whatever it waits for. It has no effect once the lock is held. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -45,25 +52,32 @@ export interface Lock {
 
 export interface LockHost extends LeaseHost {
   readonly feed: Feed;
+  /** The leases of the calls that have no lock yet. A connection revokes them when it closes. */
+  readonly waiters: Set<string>;
 }
 
 export const defaultLockTtlSeconds = 10;
 
 /** A failed attempt waits this long for the removal of its key and its lease. They expire if no server answers. */
-const cleanUpMilliseconds = 1_000;
+export const cleanUpMilliseconds = 1_000;
 
 export async function acquireLock(host: LockHost, name: string, options: LockOptions = {}): Promise<Lock> {
-  checkFields('the options of lock', options, ['ttlSeconds', 'value', 'signal']);
-  const { ttlSeconds = defaultLockTtlSeconds, value = '', signal } = options;
+  checkFields('the options of lock', options, ['ttlSeconds', 'value', 'waitMilliseconds', 'signal']);
+  const { ttlSeconds = defaultLockTtlSeconds, value = '', waitMilliseconds = Infinity, signal } = options;
+  const isTime = typeof waitMilliseconds === 'number' && waitMilliseconds >= 0;
+  checkOption('waitMilliseconds', waitMilliseconds, isTime, 'a number from 0 on');
+  checkSignal(signal);
   if (typeof name !== 'string' || name === '')
     throw badRequest('the name of a lock must be a string that is not empty');
   const storedValue = storedOf('value', value);
   checkOperation(plainPut(`${storedOf('name', name)}/${'0'.repeat(16)}`, storedValue));
   signal?.throwIfAborted();
   const granting = grantLease(host, ttlSeconds);
+  let contender: Contender | undefined;
   try {
-    const contender = new Contender(host, name, await unlessAborted(signal, granting));
-    await unlessAborted(signal, contender.acquire(storedValue));
+    contender = new Contender(host, name, await unlessAborted(signal, granting));
+    host.waiters.add(contender.lease.id);
+    await unlessAborted(signal, contender.acquire(storedValue, waitMilliseconds));
     contender.signal.throwIfAborted();
     return contender;
   } catch (error) {
@@ -73,6 +87,8 @@ export async function acquireLock(host: LockHost, name: string, options: LockOpt
     void granting.then((lease) => lease.revoke()).then(stopWaiting, stopWaiting);
     await pause(host.environment.clock, cleanUpMilliseconds, cleaned.signal).catch(() => undefined);
     throw error;
+  } finally {
+    if (contender !== undefined) host.waiters.delete(contender.lease.id);
   }
 }
 
@@ -109,10 +125,30 @@ class Contender implements Lock {
     return this.lease.revoke();
   }
 
-  async acquire(value: string): Promise<void> {
+  async acquire(value: string, waitMilliseconds: number): Promise<void> {
+    const patience = new AbortController();
+    const giveUp = (): void => {
+      const state = waitMilliseconds === 0 ? 'taken' : `still taken after ${showDuration(waitMilliseconds)}`;
+      patience.abort(
+        new RaftkvsError('RAFTKVS_LOCK_TAKEN', `the lock ${showStored(this.#name)} is ${state}`),
+      );
+    };
+    const { clock } = this.#host.environment;
+    const timer = waitMilliseconds === Infinity ? undefined : clock.setTimer(waitMilliseconds, giveUp);
+    const unsubscribe = onAbort(this.#loss.signal, (reason) => patience.abort(reason));
+    try {
+      await this.#queueUp(value, patience.signal);
+    } finally {
+      timer?.cancel();
+      unsubscribe();
+    }
+  }
+
+  /** `patience` ends the wait for another contender, but not the wait for an answer. */
+  async #queueUp(value: string, patience: AbortSignal): Promise<void> {
     const queue = wholeRange(prefixRange(`${this.#name}/`));
     // A repeat after an answer in doubt finds the key, and keeps its place.
-    const entry = await this.#ifCreatedAt(0, [
+    const entry = await this.#ifCreatedAt(0, patience, [
       plainPut(this.key, value, this.lease.id),
       { ...queue, shows: 'count' },
     ]);
@@ -131,28 +167,32 @@ class Contender implements Lock {
     } as const;
     for (;;) {
       // Nobody may be ahead because this key is gone too, so one transaction looks at both.
-      const { ok, results, revision } = await this.#ifCreatedAt(this.revision, [justAhead]);
+      const { ok, results, revision } = await this.#ifCreatedAt(this.revision, patience, [justAhead]);
       if (!ok) this.#lose('is lost: its key was deleted');
       this.signal.throwIfAborted();
       const [ahead] = (results[0] as ResultOf<'pairs'>).pairs;
       if (ahead === undefined) return;
-      await this.#untilDeleted(ahead.key, ahead.created, revision);
+      await this.#untilDeleted(ahead.key, ahead.created, revision, patience);
     }
   }
 
   /** Runs `success` if this contender's key was created at that revision, and otherwise reads the key. */
-  async #ifCreatedAt(operand: number, success: readonly KeyOperation[]): Promise<ResultOf<'txn'>> {
+  async #ifCreatedAt(
+    operand: number,
+    patience: AbortSignal,
+    success: readonly KeyOperation[],
+  ): Promise<ResultOf<'txn'>> {
     const { key } = this;
     const compare: Comparison[] = [{ key, end: [], field: 'created', relation: '=', operand }];
     return requireResult(
-      await this.#execute({ op: 'txn', compare, success, failure: [{ op: 'get', key }] }),
+      await this.#execute({ op: 'txn', compare, success, failure: [{ op: 'get', key }] }, patience),
       'txn',
     );
   }
 
   async #watchOwnKey(revision: number): Promise<void> {
     try {
-      await this.#untilDeleted(this.key, this.revision, revision);
+      await this.#untilDeleted(this.key, this.revision, revision, this.#loss.signal);
       this.#lose('is lost: its key was deleted');
     } catch (cause) {
       if (this.#loss.signal.aborted) return;
@@ -165,9 +205,8 @@ class Contender implements Lock {
   }
 
   /** Waits for the deletion of a key that existed at `revision`. */
-  async #untilDeleted(key: string, created: number, revision: number): Promise<void> {
+  async #untilDeleted(key: string, created: number, revision: number, signal: AbortSignal): Promise<void> {
     const { feed, environment } = this.#host;
-    const { signal } = this.#loss;
     for (let known = revision; ;) {
       try {
         return await persistently(environment.clock, signal, () =>
@@ -176,16 +215,15 @@ class Contender implements Lock {
       } catch (error) {
         if (codeOf(error) !== 'RAFTKVS_COMPACTED') throw error;
       }
-      const present = requireResult(await this.#execute({ op: 'get', key }), 'pairs');
+      const present = requireResult(await this.#execute({ op: 'get', key }, signal), 'pairs');
       if (present.pairs[0]?.created !== created) return;
       known = present.revision;
     }
   }
 
-  #execute(operation: Operation): Promise<Result> {
-    return persistently(this.#host.environment.clock, this.signal, () =>
-      this.#host.operations.execute(operation),
-    );
+  #execute(operation: Operation, patience: AbortSignal): Promise<Result> {
+    const { environment, operations } = this.#host;
+    return persistently(environment.clock, this.signal, () => operations.execute(operation), patience);
   }
 
   #lose(event: string, options?: ErrorOptions): void {

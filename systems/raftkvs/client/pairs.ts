@@ -76,14 +76,6 @@ export function badRequest(message: string): RaftkvsError {
   return new RaftkvsError('RAFTKVS_BAD_REQUEST', message);
 }
 
-/** Throws RAFTKVS_BAD_REQUEST unless `given` is an object with only these fields. A misspelt one must not be ignored. */
-export function checkFields(what: string, given: unknown, names: readonly string[]): void {
-  const expected = `expected ${what} as { ${names.join(', ')} }`;
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) throw badRequest(expected);
-  const unknown = Object.keys(given).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw badRequest(`${expected}, but found the field \`${unknown}\``);
-}
-
 /** The stored form of a user's key or value, which messages call `what`. Throws RAFTKVS_BAD_REQUEST for anything else. */
 export function storedOf(what: string, given: Bytes): string {
   if (given instanceof Uint8Array) return storedForm(given);

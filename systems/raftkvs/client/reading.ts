@@ -3,7 +3,8 @@ import { keyBehind, pairsPerAnswer } from '../protocol/listing.ts';
 import { checkOperation } from '../protocol/operation-checks.ts';
 import { wholeRange } from '../protocol/operations.ts';
 import type { KeyRange, Operations } from '../protocol/operations.ts';
-import { badRequest, checkFields, pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
+import { checkFields, checkLimit, checkRevision } from './options.ts';
+import { pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
 export interface ReadOptions {
@@ -34,11 +35,8 @@ export async function read(
 ): Promise<ReadResult> {
   checkFields('the options of read', options, ['revision', 'limit', 'from', 'after']);
   const { limit = Infinity, from, after } = options;
-  for (const name of ['revision', 'limit'] as const) {
-    const number = options[name] ?? 1;
-    if (!(Number.isSafeInteger(number) && number >= 1) && !(name === 'limit' && number === Infinity))
-      throw badRequest(`the ${name} must be a positive integer, but got ${String(number)}`);
-  }
+  checkRevision('revision', options.revision);
+  checkLimit(limit, 1);
   let range = rangeOf(keys);
   if (from !== undefined) range = rangeFrom(range, storedOf('key `from`', from));
   if (after !== undefined) range = rangeFrom(range, keyBehind(storedOf('key `after`', after)));

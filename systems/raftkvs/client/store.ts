@@ -1,22 +1,24 @@
 /** The methods of a client that need revisions. */
 import { setMaxListeners } from 'node:events';
-import type { WriteOptions } from '../protocol/requests.ts';
+import { checkRequest } from '../protocol/requests.ts';
+import type { Write, WriteOptions } from '../protocol/requests.ts';
 import type { RaftkvsClient } from './connect.ts';
-import { grantLease } from './leases.ts';
+import { grantLease, RenewedLease } from './leases.ts';
 import type { Lease } from './leases.ts';
 import { acquireLock } from './locks.ts';
 import type { Lock, LockHost, LockOptions } from './locks.ts';
+import { strayOptionWarner } from './options.ts';
 import { badRequest } from './pairs.ts';
 import type { Keys } from './pairs.ts';
 import { read } from './reading.ts';
 import type { ReadOptions, ReadResult } from './reading.ts';
 import { transact } from './transactions.ts';
-import type { Transaction, TransactionResult } from './transactions.ts';
+import type { Condition, Transaction, TransactionResult } from './transactions.ts';
 import { startWatch } from './watch.ts';
 import type { Watch, WatchOptions } from './watch.ts';
 
 export interface PutOptions extends WriteOptions {
-  /** A lease, or its id. The key is deleted when the lease ends. A put without a lease detaches the key from its lease. */
+  /** A lease, or its id. The key is deleted when the lease ends. A write without a lease detaches the key from its lease. */
   readonly lease?: Pick<Lease, 'id'> | string | undefined;
 }
 
@@ -27,6 +29,13 @@ export interface PutOptions extends WriteOptions {
 export interface RaftkvsStore extends RaftkvsClient {
   /** With a lease, it rejects with RAFTKVS_LEASE_ENDED if the cluster no longer has that. */
   put(key: string, value: string, options?: PutOptions): Promise<void>;
+  /** It takes a lease as `put` does. */
+  compareAndSet(
+    key: string,
+    expected: string | undefined,
+    value: string,
+    options?: PutOptions,
+  ): Promise<boolean>;
   /**
    * Reads pairs with their revisions. All are from one revision, however many requests they take. Rejects with
    * RAFTKVS_COMPACTED if the history no longer has it.
@@ -42,8 +51,8 @@ export interface RaftkvsStore extends RaftkvsClient {
   /** Grants a lease, and renews it until it is revoked or the connection closes. The time is in whole seconds. */
   lease(ttlSeconds: number): Promise<Lease>;
   /**
-   * Waits for a lock, which contenders get in the order of their arrival. Rejects with the reason of `options.signal`, or
-   * with RAFTKVS_LOCK_LOST if its place in the queue is lost.
+   * Waits for a lock, which contenders get in the order of their arrival. Rejects with the reason of `options.signal`,
+   * with RAFTKVS_LOCK_TAKEN after `options.waitMilliseconds`, or with RAFTKVS_LOCK_LOST if it loses its place in the queue.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
 }
@@ -52,16 +61,52 @@ export function storeOf(client: RaftkvsClient, host: LockHost): RaftkvsStore {
   const { operations, feed } = host;
   // Each lease listens.
   setMaxListeners(0, host.ended);
+  const warn = strayOptionWarner(host.environment);
+  const writeLeased = async (
+    write: Exclude<Write, { type: 'delete' }>,
+    { lease, idempotencyKey }: PutOptions,
+  ): Promise<boolean> => {
+    checkRequest(write);
+    const { key, value } = write;
+    const conditions: Condition[] = [];
+    if (write.type === 'cas')
+      conditions.push(write.expected === undefined ? { key, version: 0 } : { key, value: write.expected });
+    const transaction = { if: conditions, then: [{ put: key, value, lease }] };
+    return (await transact(operations, transaction, { idempotencyKey })).ok;
+  };
+  const hasLease = (
+    method: 'put' | 'compareAndSet',
+    options: PutOptions | undefined,
+  ): options is PutOptions => {
+    if (options instanceof RenewedLease) throw badRequest(`${method} takes its lease as { lease }`);
+    warn(method, options);
+    return options?.lease !== undefined;
+  };
   return {
     ...client,
+    get: (key, options?: unknown) => {
+      warn('get', options);
+      return client.get(key);
+    },
     put: async (key, value, options) => {
-      const { lease, idempotencyKey } = options ?? {};
-      if (lease !== undefined)
-        await transact(operations, { then: [{ put: key, value, lease }] }, { idempotencyKey });
-      // Released programs may pass other fields, so only the mistake that would keep a key for ever is refused.
-      else if (options !== undefined && 'ttlSeconds' in Object(options))
-        throw badRequest('put takes its lease as { lease }: get one from lease(ttlSeconds)');
+      if (hasLease('put', options)) await writeLeased({ type: 'put', key, value }, options);
       else await client.put(key, value, options);
+    },
+    delete: (key, options) => {
+      warn('delete', options);
+      return client.delete(key, options);
+    },
+    compareAndSet: async (key, expected, value, options) =>
+      hasLease('compareAndSet', options)
+        ? await writeLeased({ type: 'cas', key, expected, value }, options)
+        : await client.compareAndSet(key, expected, value, options),
+    list: (options) => {
+      warn('list', options);
+      return client.list(options);
+    },
+    listPage: (options) => {
+      warn('listPage', options);
+      return client.listPage(options);
     },
     read: (keys, options) => read(operations, keys, options),
     transaction: (transaction, options) => transact(operations, transaction, options),

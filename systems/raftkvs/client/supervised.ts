@@ -2,12 +2,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { codeOf, messageOf } from '../../shared/text.ts';
 
 const hasGroups = process.platform !== 'win32';
-const pollMilliseconds = 10;
+const pollMilliseconds = 25;
 
 /** The exit codes of a shell. */
 const [notExecutableCode, notFoundCode] = [126, 127];
@@ -21,6 +22,9 @@ export class Supervised {
   /** Resolves to the code that a shell would report. Never rejects. */
   readonly exited: Promise<number>;
   private child: ChildProcess | undefined = undefined;
+  /** The processes of the group at the last search. */
+  private members: readonly string[] = [];
+  private isDismissed = false;
   /** It starts first, because a start takes long enough for a kill to fall into it. */
   private readonly watchdog = hasGroups ? startWatchdog() : undefined;
 
@@ -46,23 +50,59 @@ export class Supervised {
     if (pid === undefined) return false;
     try {
       return process.kill(hasGroups ? -pid : pid, signal);
-    } catch {
-      return false;
+    } catch (error) {
+      // The remaining processes belong to another user, as after sudo.
+      return codeOf(error) === 'EPERM';
     }
+  }
+
+  /** Resolves when no process of the group runs, or the supervision has ended. */
+  async untilEmpty(): Promise<undefined> {
+    while (hasGroups && !this.isDismissed && this.isRunning()) await sleep(pollMilliseconds);
+  }
+
+  /** A signal also reaches zombies, and in a container without an init process they stay for ever. */
+  private isRunning(): boolean {
+    if (!this.send(0)) return false;
+    const [group, before] = [String(this.child?.pid), this.members];
+    if (before.some((pid) => ![undefined, 'Z'].includes(stateIn(group, pid)))) return true;
+    this.members = processIds().filter((pid) => stateIn(group, pid) !== undefined);
+    return this.members.length === 0 || this.members.join() !== before.join();
   }
 
   /** Sends SIGTERM, and SIGKILL to the processes that are left after the grace period. */
   async stop(graceMilliseconds: number): Promise<void> {
     const end = performance.now() + graceMilliseconds;
     this.send('SIGTERM');
-    while (performance.now() < end && this.send(0)) await sleep(pollMilliseconds);
+    while (performance.now() < end && this.isRunning()) await sleep(pollMilliseconds);
     this.send('SIGKILL');
     await this.exited;
   }
 
-  /** Ends the supervision. Processes that the command has left in the background continue. */
   dismiss(): void {
+    this.isDismissed = true;
     this.watchdog?.stdin?.end('\n');
+  }
+}
+
+/** Empty on a system without /proc. */
+function processIds(): string[] {
+  try {
+    return readdirSync('/proc').filter((name) => /^\d+$/u.test(name));
+  } catch {
+    return [];
+  }
+}
+
+/** The letter of a process's state, or undefined if the group has no such process. */
+function stateIn(group: string, pid: string): string | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+    // The name in parentheses may contain any character.
+    const [state, , ownGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return ownGroup === group ? state : undefined;
+  } catch {
+    return undefined;
   }
 }
 

@@ -4,7 +4,8 @@ import { noLease, plainPut, wholeRange } from '../protocol/operations.ts';
 import type { Comparison, KeyOperation, Operation, Operations, Result } from '../protocol/operations.ts';
 import { onceOfOperation } from '../protocol/requests.ts';
 import type { WriteOptions } from '../protocol/requests.ts';
-import { badRequest, checkFields, pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
+import { checkFields, checkLimit } from './options.ts';
+import { badRequest, pairOf, rangeOf, requireResult, storedOf } from './pairs.ts';
 import type { Bytes, Keys, Pair } from './pairs.ts';
 
 /** A lease, or its id. */
@@ -34,11 +35,11 @@ export type Step =
   | { readonly put: Bytes; readonly value: Bytes; readonly lease?: LeaseName | undefined }
   | { readonly delete: Keys };
 
-/** Runs `then` if all conditions hold, and otherwise `else`. */
+/** Runs `then` if all conditions hold, and otherwise `else`. A list may be left out, but not be undefined. */
 export interface Transaction {
-  readonly if?: readonly Condition[] | undefined;
-  readonly then?: readonly Step[] | undefined;
-  readonly else?: readonly Step[] | undefined;
+  readonly if?: readonly Condition[];
+  readonly then?: readonly Step[];
+  readonly else?: readonly Step[];
 }
 
 export interface StepResult {
@@ -68,9 +69,9 @@ export async function transact(
   checkFields('the options of transaction', options, ['idempotencyKey']);
   const operation: Operation = {
     op: 'txn',
-    compare: listOf('if', transaction.if).flatMap(comparisonsOf),
-    success: listOf('then', transaction.then).map(operationOf),
-    failure: listOf('else', transaction.else).map(operationOf),
+    compare: listOf<Condition>(transaction, 'if').flatMap(comparisonsOf),
+    success: listOf<Step>(transaction, 'then').map(operationOf),
+    failure: listOf<Step>(transaction, 'else').map(operationOf),
   };
   checkOperation(operation);
   const key = options.idempotencyKey;
@@ -80,8 +81,11 @@ export async function transact(
   return { ok: result.ok, revision: result.revision, results, isRepeat: result.kind === 'repeated' };
 }
 
-function listOf<Item>(name: string, list: readonly Item[] = []): Item[] {
-  if (!Array.isArray(list)) throw badRequest(`the \`${name}\` of a transaction must be an array`);
+/** An `if` that is undefined by mistake would remove the guard, and such a `then` would lose the writes. */
+function listOf<Item>(transaction: Transaction, name: keyof Transaction): Item[] {
+  const list = name in transaction ? transaction[name] : [];
+  if (!Array.isArray(list))
+    throw badRequest(`the \`${name}\` of a transaction must be an array: leave it out, or pass [] for none`);
   // The copy has undefined for each hole, which `map` would skip.
   return [...(list as readonly Item[])];
 }
@@ -129,9 +133,14 @@ function operationOf(step: Step): KeyOperation {
   if (!(isStep('get') && 'get' in step))
     throw badRequest('a step must be { get }, { put, value } or { delete }');
   checkFields('a get', step, ['get', 'limit']);
-  const { limit } = step;
+  const { limit = Infinity } = step;
+  checkLimit(limit, 0);
   // The store takes a limit of 0 for none.
-  return { ...wholeRange(rangeOf(step.get)), limit: limit ?? 0, shows: limit === 0 ? 'count' : 'pairs' };
+  return {
+    ...wholeRange(rangeOf(step.get)),
+    limit: limit === Infinity ? 0 : limit,
+    shows: limit === 0 ? 'count' : 'pairs',
+  };
 }
 
 function leaseIdOf(lease: unknown): string {

@@ -24,18 +24,23 @@ export function unlessAborted<Result>(
   });
 }
 
-/** Repeats a request until it gets an answer or the signal aborts. The request must be safe to take effect twice. */
+/**
+ * Repeats a request until it gets an answer or the signal aborts. The request must be safe to take effect twice.
+ * @param patience Once it has aborted, a request that fails is not repeated.
+ */
 export async function persistently<Result>(
   clock: Clock,
   signal: AbortSignal,
   request: () => Promise<Result>,
+  patience?: AbortSignal,
 ): Promise<Result> {
   for (;;) {
     signal.throwIfAborted();
     try {
       return await unlessAborted(signal, request());
     } catch (error) {
-      if (codeOf(error) !== 'RAFTKVS_NO_ANSWER' && codeOf(error) !== 'RAFTKVS_BUSY') throw error;
+      const isPassing = codeOf(error) === 'RAFTKVS_NO_ANSWER' || codeOf(error) === 'RAFTKVS_BUSY';
+      if (!isPassing || patience?.aborted === true) throw error;
     }
     await pause(clock, retryMilliseconds, signal);
   }

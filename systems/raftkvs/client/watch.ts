@@ -1,10 +1,10 @@
 /** `watch` of the library: a watcher of the feed as an async iterator. */
-import { showValue } from '../../shared/text.ts';
 import type { Change } from '../protocol/operations.ts';
 import { checkSize } from '../protocol/requests.ts';
 import { isEmptyRange } from './feed-index.ts';
 import type { Feed, Watcher } from './feed.ts';
-import { badRequest, checkFields, pairOf, rangeOf } from './pairs.ts';
+import { checkFields, checkOption, checkRevision, checkSignal } from './options.ts';
+import { badRequest, pairOf, rangeOf } from './pairs.ts';
 import type { Keys, Pair } from './pairs.ts';
 import { unlessAborted } from './waiting.ts';
 
@@ -32,7 +32,7 @@ export interface WatchedRevision {
 }
 
 export interface Watch extends AsyncIterableIterator<WatchedRevision, undefined> {
-  /** The watch has yielded every change up to this revision. Another one can continue at the next. */
+  /** The watch has no more changes to yield up to this revision. Another one can continue at the next. */
   readonly revision: number;
   /** Ends the watch, as `break` does. A loop that waits for it ends too. */
   return(): Promise<IteratorResult<WatchedRevision, undefined>>;
@@ -47,8 +47,9 @@ export async function startWatch(feed: Feed, keys: Keys, options: WatchOptions =
   for (const bound of [range.key, range.end[0]?.slice(0, -2) ?? '']) checkSize(bound, '');
   if (isEmptyRange(range))
     throw badRequest('the range of the watch is empty: `from` must sort before `before`');
-  if (start !== undefined && !(Number.isSafeInteger(start) && start > 0))
-    throw badRequest(`the start of a watch must be a revision from 1 on, but got ${showValue(start)}`);
+  checkRevision('start', start);
+  checkOption('previous', previous, typeof previous === 'boolean', 'true or false');
+  checkSignal(signal);
   signal?.throwIfAborted();
   const known = await unlessAborted(signal, feed.history());
   signal?.throwIfAborted();

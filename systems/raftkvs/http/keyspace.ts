@@ -66,7 +66,8 @@ export class Keyspace {
       async (operations) =>
         requireResult(await operations.execute({ ...range, shows: 'page', limit: options.limit }), 'pairs'),
       async (store) => {
-        const { pairs, next } = await store.listPage(options);
+        const { from, after, limit } = options;
+        const { pairs, next } = await store.listPage({ prefix, from, after, limit });
         return { pairs: pairs.map(([key, value]) => ({ key, value })), more: next !== undefined };
       },
     );

@@ -54,11 +54,48 @@ it('lock waits for its turn, and leaves the queue at a signal or after --wait', 
   await until('the queue', async () => (await queueOf('busy')).length === 3);
   quitter.child.kill('SIGINT');
   expect(await quitter.ended).toEqual({ code: 130, stdout: '', stderr: '' });
-  const stderr = 'raftkvs-client: did not get the lock "busy" in 500 ms\n';
+  const stderr = 'raftkvs-client: the lock "busy" is still taken after 500 ms\n';
   expect(await start(words('--wait', '500ms')).ended).toEqual({ code: 4, stdout: '', stderr });
+  expect(await start(words('--wait', '0')).ended).toMatchObject({ code: 4, stdout: '' });
   expect(patient.child.exitCode).toBeNull();
   await lock.release();
   expect(await patient.ended).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
+  expect(await start(words('--wait', '0s')).ended).toEqual({ code: 0, stdout: 'ran\n', stderr: '' });
+});
+
+/** Starts a command that leaves a process behind, which ignores SIGTERM and runs until it gets a line. */
+async function startAndLeave(name: string, ending: 'wait' | 'exit', ttl = '10m') {
+  const script = `exec 3<&0; trap "" TERM; (read -r line <&3; echo "$line") & trap - TERM; echo started; ${ending}`;
+  const run = start([...servers, 'lock', name, '--ttl', ttl, '--', 'sh', '-c', script]);
+  await run.firstLine();
+  if (ending === 'wait') run.child.kill('SIGTERM');
+  expect(String(await once(run.child.stderr, 'data'))).toContain(
+    'the lock is held until its other processes end',
+  );
+  expect(await queueOf(name)).toHaveLength(1);
+  return run;
+}
+
+it('lock holds until the last process of its command has ended', async () => {
+  const { child, ended } = await startAndLeave('group', 'wait');
+  child.stdin.end('finished\n');
+  expect(await ended).toMatchObject({ code: 143, stdout: 'started\nfinished\n' });
+  expect(await queueOf('group')).toEqual([]);
+});
+
+it('a signal stops the processes that a command has left', async () => {
+  const { child, ended } = await startAndLeave('left', 'exit', '10');
+  child.kill('SIGINT');
+  expect(await ended).toMatchObject({ code: 130, stdout: 'started\n' });
+  expect(await queueOf('left')).toEqual([]);
+});
+
+it.runIf(process.platform === 'linux')('lock waits neither for a daemon nor for a zombie', async () => {
+  // The daemon leaves the group, and never collects its child there.
+  const script = '(sleep 0.2 & exec setsid sleep 30) >/dev/null 2>&1 & echo $!';
+  const { code, stdout } = await start([...lockWords('daemon'), '--', 'sh', '-c', script]).ended;
+  expect(stdout).toMatch(/^[1-9]\d*\n$/u);
+  expect([code, process.kill(Number(stdout))]).toEqual([0, true]);
 });
 
 it('lock passes a signal on to all processes of its command', async () => {
@@ -104,6 +141,9 @@ it.each<[string[], number, string]>([
   [['lock', 'wrong', '--', `${process.execPath}/below`], 126, 'cannot run'],
   [['lock', '--', 'echo', 'ran'], 2, 'expected lock NAME'],
   [['lock', 'wrong', '--ttl', '1500ms'], 2, '--ttl expects whole seconds'],
+  [['lock', 'wrong', 'echo', '--', 'ran'], 2, 'expected lock NAME'],
+  [['lock', 'wrong', '--ttl', '0'], 2, '--ttl expects whole seconds'],
+  [['lock', 'wrong', '--wait', '25h'], 2, '--wait expects a time from 0 to 24h'],
   [['get', 'k', '--ttl', '1s'], 2, '--ttl is for lock'],
 ])('%j exits with %i and says %j', async (words, code, message) => {
   const result = await runProgram('client', [...servers, ...words]);

@@ -247,14 +247,57 @@ scenario('a lock survives requests that took effect without an answer', async (s
   ]);
 });
 
-scenario('close aborts leases, locks and waits, and their keys expire', async (scene, world) => {
+scenario('waitMilliseconds limits only the wait behind another contender', async (scene, world) => {
+  const client = scene.client('client');
+  await intercept(client, (_operation, send) => world.sleep(100).then(send));
+  const take = (waitMilliseconds: number) =>
+    client.call(({ store }) => store.lock('job', { waitMilliseconds }));
+  const lock = await take(0);
+  await expect(take(0)).rejects.toMatchObject({ ...coded('LOCK_TAKEN'), message: 'the lock "job" is taken' });
+  await expect(take(1_000)).rejects.toThrow('the lock "job" is still taken after 1 s');
+  expect(await scene.keys()).toEqual([lock.key]);
+  const waiter = await scene.contend(client, { waitMilliseconds: 1_000 });
+  await world.sleep(500);
+  await client.call(() => lock.release());
+  const next = await waiter.lock;
+  await world.sleep(1_000);
+  expect(next.signal.aborted).toBe(false);
+});
+
+scenario('after waitMilliseconds, a request without an answer is not repeated', async (scene) => {
+  const client = scene.client('client');
+  await intercept(client, ({ op }, send) =>
+    op === 'txn' ? Promise.reject(new RaftkvsError('RAFTKVS_NO_ANSWER', 'lost')) : send(),
+  );
+  const attempt = client.call(({ store }) => store.lock('job', { waitMilliseconds: 200 }));
+  await expect(attempt).rejects.toMatchObject(coded('NO_ANSWER'));
+  await scene.requireNothingLeft();
+});
+
+scenario('close aborts leases, locks and waits, and removes the keys of the waits', async (scene, world) => {
   const client = scene.client('client');
   const lock = await (await scene.contend(client)).lock;
-  const waiter = await scene.contend(client);
-  await client.call(({ store }) => store.close());
+  const waiter = await scene.contend(client, { ttlSeconds: 600 });
+  const impatience = new AbortController();
+  const quitter = await scene.contend(client, { ttlSeconds: 600, signal: impatience.signal });
+  await client.call(({ store }) => {
+    impatience.abort('enough');
+    return store.close();
+  });
   expect([lock.signal.reason, lock.lease.signal.reason]).toMatchObject([coded('CLOSED'), coded('CLOSED')]);
   await expect(waiter.lock).rejects.toMatchObject(coded('CLOSED'));
-  expect(await scene.keys()).toHaveLength(2);
+  await expect(quitter.lock).rejects.toBe('enough');
+  expect(await scene.keys()).toEqual([lock.key]);
   await world.sleep(2_500);
   await scene.requireNothingLeft();
+});
+
+scenario('close does not wait long for a cluster that cannot remove a waiter', async (scene, world) => {
+  await scene.contend(scene.client('holder'), { ttlSeconds: 600 });
+  const client = scene.client('client');
+  const waiter = await scene.contend(client, { ttlSeconds: 600 });
+  scene.cutOff(client);
+  const closed = client.call(({ store }) => store.close()).then(() => 'closed');
+  expect(await Promise.race([closed, world.sleep(2_500)])).toBe('closed');
+  await expect(waiter.lock).rejects.toMatchObject(coded('CLOSED'));
 });

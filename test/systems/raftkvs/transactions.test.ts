@@ -1,3 +1,4 @@
+import { nodeEnvironment } from 'mpcal-ts/runtime';
 import { afterAll, beforeAll, expect, expectTypeOf, it } from 'vitest';
 import type { Condition, RaftkvsClient, RaftkvsStore, Transaction } from '../../../systems/raftkvs/index.ts';
 import { TestCluster } from './cluster.ts';
@@ -110,6 +111,9 @@ it('a malformed or refused transaction changes nothing', async () => {
   const wrong: unknown[] = [
     undefined,
     { iff: [], then: [put] },
+    { if: undefined, then: [put] },
+    { then: undefined },
+    new Map([['then', [put]]]),
     { if: { key: 'k', version: 0 }, then: [put] },
     ...[
       null,
@@ -133,17 +137,107 @@ it('a malformed or refused transaction changes nothing', async () => {
       { delete: 'k', limit: 1 },
       { delete: { prefix: 'ref' } },
       { get: 'k', limit: -1 },
+      { get: 'k', limit: null },
     ].map((step) => ({ then: [put, step] })),
     { then: [put, ...Array.from({ length: 128 }, () => ({ get: 'k' }))] },
   ];
   for (const transaction of wrong)
     await expect(store.transaction(transaction as Transaction)).rejects.toMatchObject(coded('BAD_REQUEST'));
-  const lease = { id: '00000000000000ab', ttlSeconds: 5 } as object;
-  await expect(store.put('leased', 'v', lease)).rejects.toThrow('put takes its lease as { lease }');
+  const lease = await store.lease(600);
+  await expect(store.put('refused', 'v', lease as object)).rejects.toThrow(
+    'put takes its lease as { lease }',
+  );
+  await expect(store.compareAndSet('refused', undefined, 'v', lease as object)).rejects.toThrow(
+    'as { lease }',
+  );
   await expect(store.transaction({ then: [put] }, { lease } as object)).rejects.toThrow('the field `lease`');
   const then = [put, { put: 'leased', value: 'v', lease: '00000000000000ab' }];
   await expect(store.transaction({ then })).rejects.toMatchObject(coded('LEASE_ENDED'));
   expect(await store.get('refused')).toBeUndefined();
+});
+
+it('compareAndSet attaches a lease, once for each idempotency key', async () => {
+  const lease = await store.lease(600);
+  const swap = (expected: string | undefined, value: string, idempotencyKey?: string) =>
+    store.compareAndSet('leader', expected, value, { lease, idempotencyKey });
+  expect([await swap('', 'a'), await swap(undefined, 'a'), await swap(undefined, 'b')]).toEqual([
+    false,
+    true,
+    false,
+  ]);
+  expect([await swap('a', 'c', 'swap'), await swap('a', 'c', 'swap'), await swap('a', 'd')]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  await expect(swap({ not: 'a' } as never, 'e')).rejects.toMatchObject(coded('BAD_REQUEST'));
+  expect((await store.read('leader')).pairs).toMatchObject([{ value: 'c', version: 2, lease: lease.id }]);
+  await lease.revoke();
+  await expect(swap(undefined, 'f')).rejects.toMatchObject(coded('LEASE_ENDED'));
+  expect(await store.get('leader')).toBeUndefined();
+});
+
+it('the older methods accept other fields, and warn once of those that look like options', async () => {
+  const warnings: string[] = [];
+  const environment = { ...nodeEnvironment(), warn: ({ message }: Error) => void warnings.push(message) };
+  const client = await cluster.connect({ clientIds: [], environment });
+  const other = { id: 7, signal: 5, owner: 'ada' };
+  for (const options of [other, { ttl: 5 }, { ttl: 6 }, { ttlSeconds: 5 }, { leese: 1 }, null, 3])
+    await client.put('stray', 'v', options as object);
+  expect(await client.compareAndSet('stray', 'v', 'w', { ...other, idempotencykey: 'k' } as object)).toBe(
+    true,
+  );
+  expect(await Reflect.apply(client.get.bind(client), client, ['stray', { revision: 1 }])).toBe('w');
+  expect(await client.list({ prefix: 'stray', limt: 0 } as object)).toHaveLength(1);
+  expect((await client.listPage({ prefix: 'stray', revision: 1 } as object)).pairs).toHaveLength(1);
+  expect(await client.delete('stray', { lease: 'ab' } as object)).toBe(true);
+  const leaseRemedy = 'put and compareAndSet take { lease }, from lease(ttlSeconds)';
+  const revisionRemedy = 'read takes { revision }, and a transaction can compare one';
+  expect(warnings).toEqual([
+    `put ignores the option \`ttl\`: ${leaseRemedy}`,
+    `put ignores the option \`ttlSeconds\`: ${leaseRemedy}`,
+    'put ignores the option `leese`: write `lease`',
+    'compareAndSet ignores the option `idempotencykey`: write `idempotencyKey`',
+    `get ignores the option \`revision\`: ${revisionRemedy}`,
+    'list ignores the option `limt`: write `limit`',
+    `listPage ignores the option \`revision\`: ${revisionRemedy}`,
+    `delete ignores the option \`lease\`: ${leaseRemedy}`,
+  ]);
+});
+
+it('each option of the newer methods refuses values of other types', async () => {
+  const circular: unknown[] = [];
+  circular.push(circular);
+  const wrong = [
+    null,
+    1n,
+    NaN,
+    -1,
+    Symbol('s'),
+    circular,
+    () => 1,
+    new AbortController(),
+    Object.create(null),
+  ];
+  const methods: (readonly [(options: never) => Promise<unknown>, readonly string[]])[] = [
+    [(options) => store.read('typed', options), ['revision', 'limit', 'from', 'after']],
+    [(options) => store.watch('typed', options), ['start', 'previous', 'signal']],
+    [(options) => store.lock('typed', options), ['ttlSeconds', 'value', 'waitMilliseconds', 'signal']],
+    [(options) => store.transaction({}, options), ['idempotencyKey']],
+    [(options) => store.transaction(options), ['if', 'then', 'else']],
+  ];
+  for (const [call, names] of methods) {
+    const fields = names.flatMap((name) => wrong.map((value: unknown) => ({ [name]: value })));
+    for (const options of [null, 5, [], new AbortController().signal, Promise.resolve({}), ...fields])
+      await expect(call(options as never)).rejects.toMatchObject(coded('BAD_REQUEST'));
+  }
+  for (const value of wrong) {
+    await expect(store.lease(value as never)).rejects.toMatchObject(coded('BAD_REQUEST'));
+    await expect(store.put('typed', 'v', { lease: value as never })).rejects.toMatchObject(
+      coded('BAD_REQUEST'),
+    );
+  }
+  expect(await store.list({ prefix: 'typed' })).toEqual([]);
 });
 
 it('read gives all pairs from one revision, although they take several requests', async () => {

@@ -54,6 +54,9 @@ describe('a watch of the library', () => {
     expect((await future.next()).value?.events).toEqual([
       { type: 'put', pair: { ...pair, value: '3', modified: revision + 2, version: 3 } },
     ]);
+    await store.delete('b');
+    const tombstone = { key: 'b', value: '', created: 0, modified: revision + 3, version: 0 };
+    expect((await future.next()).value?.events).toEqual([{ type: 'delete', pair: tombstone }]);
     await Promise.all([past.return(), future.return()]);
   });
 
@@ -84,6 +87,7 @@ describe('a watch of the library', () => {
     ['a', { revision: 7 }, 'found the field `revision`'],
     ['a', { start: 0 }, 'a revision from 1 on, but got 0'],
     ['a', { start: '7' }, 'a revision from 1 on, but got "7"'],
+    ['a', { previous: 'no' }, 'the option `previous` must be true or false, but got "no"'],
   ] as const)('refuses bad arguments (%#)', async ([keys, options, message]) => {
     await expect(connection.store.watch(keys as string, options as object)).rejects.toMatchObject({
       code: 'RAFTKVS_BAD_REQUEST',

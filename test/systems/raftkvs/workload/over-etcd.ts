@@ -225,5 +225,5 @@ export function connectOverEtcd(addresses: readonly string[]): Access {
   const close = (): Promise<void> =>
     Promise.resolve(ending.abort(new RaftkvsError('RAFTKVS_CLOSED', 'closed')));
   const host = { operations, feed: new Feed(operations, ended), environment: nodeEnvironment(), ended };
-  return { operations, store: storeOf({ close } as RaftkvsClient, host) };
+  return { operations, store: storeOf({ close } as RaftkvsClient, { ...host, waiters: new Set() }) };
 }
