@@ -92,8 +92,10 @@ export class KnownServers extends Gauge {
   /** Returns a server that still runs the first version after a few seconds, if any. */
   async findOld(): Promise<number | undefined> {
     const end = this.now() + redialMilliseconds;
-    while (this.mayHaveOld && this.now() < end) await pause(this.hub.environment.clock, 2);
-    return this.mayHaveOld ? this.contacts().find(({ version }) => version === 1)?.id : undefined;
+    // A closing hub reads no introduction, so any server may look old to it.
+    const isInDoubt = (): boolean => this.mayHaveOld && !this.hub.isClosed;
+    while (isInDoubt() && this.now() < end) await pause(this.hub.environment.clock, 2);
+    return isInDoubt() ? this.contacts().find(({ version }) => version === 1)?.id : undefined;
   }
 
   /** True if a server of the chosen cluster has last reported a revision. Revisions never end once they have started. */
@@ -103,10 +105,10 @@ export class KnownServers extends Gauge {
 
   /** Returns a member that is known to lack a feature, if any. It may just have been upgraded, so all are asked again. */
   async findWithout(feature: string): Promise<number | undefined> {
+    const lacksIt = ({ mailboxAddr }: Contact): boolean => this.hub.featuresOf(mailboxAddr)?.includes(feature) === false;
     const find = (): number | undefined =>
-      this.members.find(({ mailboxAddr }) => this.hub.featuresOf(mailboxAddr)?.includes(feature) === false)
-        ?.id;
-    if (find() === undefined || this.hub.isClosed) return find();
+      this.hub.isClosed ? undefined : this.members.find(lacksIt)?.id;
+    if (find() === undefined) return undefined;
     await (this.recheck ??= this.survey(recognitionMilliseconds).finally(() => (this.recheck = undefined)));
     return find();
   }
