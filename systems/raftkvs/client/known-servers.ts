@@ -105,9 +105,9 @@ export class KnownServers extends Gauge {
 
   /** Returns a member that is known to lack a feature, if any. It may just have been upgraded, so all are asked again. */
   async findWithout(feature: string): Promise<number | undefined> {
-    const lacksIt = ({ mailboxAddr }: Contact): boolean => this.hub.featuresOf(mailboxAddr)?.includes(feature) === false;
-    const find = (): number | undefined =>
-      this.hub.isClosed ? undefined : this.members.find(lacksIt)?.id;
+    const lacksIt = ({ mailboxAddr }: Contact): boolean =>
+      this.hub.featuresOf(mailboxAddr)?.includes(feature) === false;
+    const find = (): number | undefined => (this.hub.isClosed ? undefined : this.members.find(lacksIt)?.id);
     if (find() === undefined) return undefined;
     await (this.recheck ??= this.survey(recognitionMilliseconds).finally(() => (this.recheck = undefined)));
     return find();

@@ -302,15 +302,18 @@ scenario('close does not wait long for a cluster that cannot remove a waiter', a
   await expect(waiter.lock).rejects.toMatchObject(coded('CLOSED'));
 });
 
-scenario('a connection that closes before it knows the servers rejects its calls at once', async (scene, world) => {
-  await scene.keys();
-  const client = scene.client('client');
-  scene.cutOff(client);
-  const ends = client.call(async ({ store }) => {
-    const calls = Promise.allSettled([store.lock('job'), store.watch('a'), store.get('a')]);
-    await store.close();
-    return calls;
-  });
-  const closed = { reason: coded('CLOSED') };
-  expect(await Promise.race([ends, world.sleep(100)])).toMatchObject([closed, closed, closed]);
-});
+scenario(
+  'a connection that closes before it knows the servers rejects its calls at once',
+  async (scene, world) => {
+    await scene.keys();
+    const client = scene.client('client');
+    scene.cutOff(client);
+    const ends = client.call(async ({ store }) => {
+      const calls = Promise.allSettled([store.lock('job'), store.watch('a'), store.get('a')]);
+      await store.close();
+      return calls;
+    });
+    const closed = { reason: coded('CLOSED') };
+    expect(await Promise.race([ends, world.sleep(100)])).toMatchObject([closed, closed, closed]);
+  },
+);
