@@ -9,6 +9,11 @@ const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 const frameHeadBytes = 9;
 const [headersType, settingsType, windowUpdateType] = [1, 4, 8];
 
+/** For curl, and for the clients of etcd's JSON gateway or v2 API. */
+const otherProtocol =
+  'HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n' +
+  "This port of raftkvs serves only etcd's v3 gRPC API. Use --status for /health and /metrics, and --http for JSON.\n";
+
 /** A client must acknowledge the settings within this time, and before it has sent this much. */
 const [greetingMilliseconds, greetingBytes] = [10_000, 1024 * 1024];
 
@@ -24,7 +29,9 @@ const schemes = [
   { start: Buffer.from('9d29ad1718', 'hex'), flips: Buffer.from('000000000104', 'hex') },
 ];
 
-/** Calls `proceed` with the socket paused and its bytes unread, or destroys the socket. `settings` are packed. */
+const slash = 0b011000;
+
+/** Calls `proceed` with the socket paused and its bytes unread, or ends the connection. `settings` are packed. */
 export function greet(socket: Socket, settings: Buffer, proceed: () => void): void {
   let bytes = Buffer.alloc(0);
   let position = preface.length;
@@ -37,12 +44,14 @@ export function greet(socket: Socket, settings: Buffer, proceed: () => void): vo
     setImmediate(() => socket.destroyed || proceed());
   };
   const read = (chunk: Buffer): void => {
+    const hadPreface = bytes.length >= preface.length;
     bytes = Buffer.concat([bytes, chunk]);
-    if (
-      bytes.length > greetingBytes ||
-      !preface.subarray(0, bytes.length).equals(bytes.subarray(0, preface.length))
-    )
-      return void socket.destroy();
+    if (bytes.length > greetingBytes) return void socket.destroy();
+    if (!preface.subarray(0, bytes.length).equals(bytes.subarray(0, preface.length)))
+      return void socket.off('data', read).end(otherProtocol);
+    // The Go client sends no request before it has the server's settings.
+    if (!hadPreface && bytes.length >= preface.length)
+      socket.write(Buffer.concat([Buffer.of(0, 0, settings.length, settingsType, 0, 0, 0, 0, 0), settings]));
     while (position + frameHeadBytes <= bytes.length) {
       const end = position + frameHeadBytes + bytes.readUIntBE(position, 3);
       if (end > bytes.length) break;
@@ -62,8 +71,6 @@ export function greet(socket: Socket, settings: Buffer, proceed: () => void): vo
     if (isAcknowledged && hasBegun) finish();
   };
   socket.on('error', () => undefined).once('close', () => clearTimeout(timer));
-  // The Go client sends no request before it has the server's settings.
-  socket.write(Buffer.concat([Buffer.of(0, 0, settings.length, settingsType, 0, 0, 0, 0, 0), settings]));
   socket.on('data', read).resume();
 }
 
@@ -76,5 +83,10 @@ function repair(block: Buffer): void {
   if (field[0] !== newAuthority || length < 6) return;
   const value = field.subarray(2, 2 + length);
   const scheme = schemes.find(({ start }) => start.equals(value.subarray(0, start.length)));
-  scheme?.flips.forEach((bits, index) => (value[index] = (value[index] ?? 0) ^ bits));
+  if (scheme === undefined || value.length < length) return;
+  scheme.flips.forEach((bits, index) => (value[index] = (value[index] ?? 0) ^ bits));
+  // A slash may follow the port. Only padding of ones follows its last bit, and no digit ends in such bits.
+  const tail = value.readUInt16BE(length - 2);
+  const lastZero = ~tail & (tail + 1);
+  if (Math.floor(tail / lastZero) % 64 === slash) value.writeUInt16BE(tail | lastZero, length - 2);
 }

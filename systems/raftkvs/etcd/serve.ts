@@ -65,15 +65,17 @@ export async function serveEtcd(
   const service = servicesOf(backendOf(server, gateway), options);
   const dispatcher = new Dispatcher(service, server, capacityOf(server), logger);
   const sessions = new Set<ServerHttp2Session>();
-  const closeAllConnections = (): void => sessions.forEach((session) => session.destroy());
-  const arriving = new Set<Socket>();
+  const [sockets, arriving] = [new Set<Socket>(), new WeakSet<Socket>()];
+  // A closed session only ends its half of the socket, and waits for the peer without a limit.
+  const closeAllConnections = (): void => [...sessions, ...sockets].forEach((each) => each.destroy());
   // A session shows only a proxy of its socket, and TLS knows a caller by the socket itself.
   let latest: Socket;
   /** Puts the greeting before the listener with which node:http2 starts a session. */
   const greeting = <Kind extends EventEmitter>(port: Kind, event: string): Kind => {
     const [startSession] = port.listeners(event) as [(socket: Socket) => void];
     return port.off(event, startSession).on(event, (socket: Socket) => {
-      arriving.add(socket.once('close', () => arriving.delete(socket)));
+      sockets.add(socket.once('close', () => sockets.delete(socket)));
+      arriving.add(socket);
       greet(socket, getPackedSettings(http2Options.settings), () => {
         arriving.delete(socket);
         startSession.call(port, (latest = socket));
@@ -99,7 +101,7 @@ export async function serveEtcd(
   logger.info({ event: 'etcd', url }, `serves the etcd API at ${url}`);
   const close = async (): Promise<void> => {
     const closed = new Promise((resolve) => port.close(resolve));
-    for (const socket of arriving) socket.destroy();
+    for (const socket of sockets) if (arriving.has(socket)) socket.destroy();
     dispatcher.endStreams();
     for (const session of sessions) session.close();
     const deadline = setTimeout(closeAllConnections, timeoutMilliseconds + 100);
@@ -143,5 +145,6 @@ function urlOf(config: RaftkvsConfig, id: number, { address, advertisedAddress }
   const { host, port } = parseAddress(advertisedAddress ?? address) as Address;
   const own = parseAddress(config.servers.get(id)?.mailboxAddr ?? '')?.host ?? host;
   const place = canonicalAddress({ host: ['', '0.0.0.0', '::'].includes(host) ? own : host, port });
-  return `${config.tls === undefined ? 'http' : 'https'}://${place}`;
+  // In the mode allow, clients may not have their credentials yet.
+  return `${config.tls === undefined || config.tls.mode === 'allow' ? 'http' : 'https'}://${place}`;
 }

@@ -324,5 +324,6 @@ export const scenes: Readonly<Record<string, Scene>> = {
       (rest) => `endpoint ${rest}`,
     );
     for (const line of ['member list', ...endpoints]) await t.end(t.start(line), undefined, shape);
+    await t.end(t.start(`endpoint status --endpoints http://${t.address}/`), undefined, shape);
   },
 };

@@ -33,7 +33,7 @@ export class Command {
 
 /** Runs etcdctl against one server, and writes down what it prints. */
 export class Terminal {
-  private readonly address: string;
+  readonly address: string;
   private readonly running = new Map<Command, string>();
   private readonly leases = new Map<bigint, string>();
   private text = '';

@@ -1,0 +1,146 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { connect as connectTls } from 'node:tls';
+import { credentials, status } from '@grpc/grpc-js';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { Authority } from '../../certificates.ts';
+import { quickSettings, TestCluster, until } from './cluster.ts';
+import { EtcdClient, etcdRefusal, serveEtcdDuring } from './etcd-api.ts';
+import { access, tlsSection, tokens } from './secure-cluster.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'raftkvs-etcd-'));
+const [authority, former] = [new Authority(folder), new Authority(folder, 'former', 'former-ca')];
+const ca = Buffer.from(authority.pem);
+const endings: (() => unknown)[] = [];
+let cluster: TestCluster;
+let port: number;
+
+beforeAll(async () => {
+  writeFileSync(authority.path, authority.pem + former.pem);
+  const tls = { ...tlsSection(authority, 1), mode: 'allow' };
+  authority.issue('server-1', { dnsNames: ['localhost'] });
+  const settings = `${quickSettings}\ntls: ${JSON.stringify(tls)}\naccess: ${JSON.stringify(access)}`;
+  cluster = await TestCluster.start({ servers: 1, clients: 1, settings });
+  const during = { onTestFinished: (end: unknown) => void endings.push(end as () => unknown) };
+  port = Number((await serveEtcdDuring(during, cluster)).address.split(':')[1]);
+});
+
+afterAll(async () => {
+  await Promise.all(endings.map((end) => end()));
+  await cluster.stop();
+  rmSync(folder, { recursive: true });
+});
+
+function pairOf(name: string, issuer = authority): { key: Buffer; cert: Buffer } {
+  const { key, cert } = issuer.issue(name);
+  return { key: readFileSync(key), cert: readFileSync(cert) };
+}
+
+function clientOf({ key, cert }: Partial<ReturnType<typeof pairOf>> = {}): EtcdClient {
+  const client = new EtcdClient(`127.0.0.1:${port}`, credentials.createSsl(ca, key, cert), {
+    'grpc.ssl_target_name_override': 'localhost',
+  });
+  onTestFinished(() => client.close());
+  return client;
+}
+
+const plain = (): Socket => connect(port, '127.0.0.1');
+const secure = (issuer = authority): Socket =>
+  connectTls({ host: '127.0.0.1', port, ca, ALPNProtocols: ['h2'], ...pairOf('app', issuer) });
+
+/** Returns a function that waits for a text from the server or for the end, and says whether the text has come. */
+function listen(socket: Socket): (text: string) => Promise<boolean> {
+  let received = '';
+  onTestFinished(() => void socket.destroy());
+  socket.setNoDelay().on('error', () => undefined);
+  socket.on('data', (chunk: Buffer) => (received += chunk.toString('latin1')));
+  return async (text) => {
+    await until(`the text ${text}`, () => received.includes(text) || socket.destroyed);
+    return received.includes(text);
+  };
+}
+
+const opening = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0');
+const acknowledgement = Buffer.from('000000040100000000', 'hex');
+
+/** From `etcdctl --endpoints http://127.0.0.1:40501 endpoint status`, without the headers after the content type. */
+const statusCall = Buffer.from(
+  '00003a0104000000018386459760a924882d9dcb6571afa066a925a87510ac6e48d36a3f' +
+    '41909d29aee30c044eae05c0b86e3406c01f5f8b1d75d0620d263d4c4d6564' +
+    '0000050001000000010000000000',
+  'hex',
+);
+
+it.for([
+  ['plain TCP', plain],
+  ['TLS', secure],
+] as const)('answers a first request whose authority is a URL, byte by byte over %s', async ([, dial]) => {
+  const socket = dial();
+  const receives = listen(socket);
+  const send = async (...parts: Buffer[]): Promise<void> => {
+    for (const byte of Buffer.concat(parts)) {
+      await new Promise((resolve) => socket.write(Buffer.of(byte), resolve));
+      await nextTurn();
+    }
+  };
+  await Promise.all([once(socket, 'data'), send(opening)]);
+  await send(acknowledgement, statusCall);
+  expect(await receives('3.4.23')).toBe(true);
+});
+
+it('tells a caller of HTTP/1 what the port serves', async () => {
+  const socket = plain();
+  const receives = listen(socket);
+  socket.write('GET /health HTTP/1.1\r\nHost: etcd\r\n\r\n');
+  expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 400 /u);
+  expect(await receives('Use --status for /health')).toBe(true);
+});
+
+it('lists a plain URL while clients may lack credentials', async () => {
+  const { members } = await clientOf(pairOf('viewer')).call('MemberList', {});
+  expect(members).toMatchObject([{ clientUrls: [`http://127.0.0.1:${port}`] }]);
+});
+
+it('closes although a client never ends its connection', async (context) => {
+  const api = await serveEtcdDuring(context, cluster, 1, { timeoutMilliseconds: 1 });
+  const socket = connect({ host: '127.0.0.1', port: Number(api.address.split(':')[1]), allowHalfOpen: true });
+  const receives = listen(socket);
+  socket.write(Buffer.concat([opening, acknowledgement, statusCall]));
+  expect(await receives('3.4.23')).toBe(true);
+  await expect(api.close()).resolves.toBeUndefined();
+});
+
+it('gives each certificate and token its role', async () => {
+  const [app, viewer, nobody] = [clientOf(pairOf('app')), clientOf(pairOf('viewer')), clientOf()];
+  const [pair, denied] = [{ key: 'a' }, etcdRefusal(status.PERMISSION_DENIED, 'permission denied')];
+  await app.call('Put', { ...pair, value: 'x'.repeat(200_000) });
+  expect(await viewer.call('Txn', { success: [{ requestRange: pair }] })).toMatchObject({ succeeded: true });
+  await expect(viewer.call('Txn', { failure: [{ requestPut: pair }] })).rejects.toMatchObject(denied);
+  for (const name of ['Put', 'DeleteRange', 'Compact', 'LeaseGrant', 'LeaseRevoke'] as const)
+    await expect(viewer.call(name, {})).rejects.toMatchObject(denied);
+  expect(await once(viewer.stream('LeaseKeepAlive').resume(), 'error')).toMatchObject([denied]);
+  await expect(nobody.call('Range', pair)).rejects.toMatchObject({
+    code: status.UNAUTHENTICATED,
+    details: 'raftkvs: no certificate or token was presented',
+  });
+  await expect(nobody.call('Put', pair, { token: tokens.reader })).rejects.toMatchObject(denied);
+  await nobody.call('Put', pair, { authorization: `Bearer ${tokens.writer}` });
+});
+
+it('ends the connections of a removed authority, also those that have not begun HTTP/2', async () => {
+  const [early, late] = [secure(former), secure(former)];
+  const [earlyReceives, lateReceives] = [listen(early), listen(late)];
+  early.write(opening);
+  late.write(Buffer.concat([opening, acknowledgement, statusCall]));
+  await once(early, 'data');
+  expect(await lateReceives('3.4.23')).toBe(true);
+  writeFileSync(authority.path, authority.pem);
+  await until('the end of the open connection', () => late.destroyed);
+  early.write(Buffer.concat([acknowledgement, statusCall]));
+  expect(await earlyReceives('3.4.23')).toBe(false);
+});
