@@ -31,14 +31,19 @@ export function clusterService(backend: Backend): Service {
     Status: {
       role: 'read',
       unary: () => {
-        const { leader, term, commitIndex, usedBytes, isLearner, revision = 1 } = server.status();
+        const { leader, term, commitIndex, usedBytes, quotaBytes, isLearner, revision = 1 } = server.status();
+        // From 3.6 on, etcdctl divides by the size.
+        const size = Math.max(1, usedBytes);
         return Promise.resolve({
           header: backend.header(revision),
           version: etcdVersion,
-          ...{ dbSize: usedBytes, dbSizeInUse: usedBytes },
+          ...{ dbSize: size, dbSizeInUse: size },
           ...{ raftIndex: commitIndex, raftAppliedIndex: commitIndex, raftTerm: term },
           leader: leader ?? 0,
-          errors: leader === null ? [etcdError('noLeader').message] : [],
+          errors: [
+            ...(leader === null ? [etcdError('noLeader').message] : []),
+            ...(usedBytes < quotaBytes ? [] : [`memberID:${server.id} alarm:NOSPACE `]),
+          ],
           isLearner,
         });
       },

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { codeOf } from '../../shared/text.ts';
 import { longestTtlSeconds } from '../protocol/operation-checks.ts';
 import { noLease } from '../protocol/operations.ts';
 import type { Result } from '../protocol/operations.ts';
@@ -70,8 +71,12 @@ async function keepAlive(
     const ttl = isMissing(result) ? 0 : accepted<'lease'>(result).ttl;
     await stream.send({ header: backend.header(result.revision), id, ttl });
   };
+  const fail = (error: unknown): void => {
+    const lacksLeader = codeOf(error) === 'RAFTKVS_NO_ANSWER' && backend.server.glance().leader === null;
+    stream.fail(lacksLeader ? etcdError('noLeader') : error);
+  };
   for await (const { id } of stream.requests()) {
-    answers.push(answer(id, answers.at(-1)).catch((error: unknown) => stream.fail(error)));
+    answers.push(answer(id, answers.at(-1)).catch(fail));
     if (answers.length >= concurrentRenewals) await answers.shift();
   }
   await answers.at(-1);

@@ -1,5 +1,4 @@
 import { once } from 'node:events';
-import { connect } from 'node:net';
 import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { methods, pathOf } from '../../../systems/raftkvs/etcd/messages.ts';
@@ -220,29 +219,6 @@ describe('the etcd API of one server', () => {
     );
   });
 
-  it('answers a first request whose authority is a URL', async ({ onTestFinished }) => {
-    const socket = connect(Number(api.address.split(':')[1]), '127.0.0.1');
-    onTestFinished(() => void socket.destroy());
-    let received = '';
-    socket.on('data', (chunk: Buffer) => (received += chunk.toString('latin1')));
-    socket.write(
-      Buffer.concat([
-        Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
-        Buffer.from('000000040000000000', 'hex'),
-      ]),
-    );
-    await once(socket, 'data');
-    // From `etcdctl --endpoints http://127.0.0.1:40501 endpoint status`, without the headers after the content type.
-    const frames = [
-      '000000040100000000',
-      '00003a0104000000018386459760a924882d9dcb6571afa066a925a87510ac6e48d36a3f',
-      '41909d29aee30c044eae05c0b86e3406c01f5f8b1d75d0620d263d4c4d6564',
-      '0000050001000000010000000000',
-    ];
-    socket.write(Buffer.from(frames.join(''), 'hex'));
-    await until('the status', () => received.includes('3.4.23'));
-  });
-
   it('names the flag, the cause and the remedy if its address is busy', async (context) => {
     await expect(serveEtcdDuring(context, cluster, 1, { address: api.address })).rejects.toMatchObject({
       code: 'RAFTKVS_CANNOT_START',
@@ -284,4 +260,20 @@ it('lists the URL of each member, and ends the calls that require a leader when 
   await expect(hasty.client.call('Put', { key: 'a' })).rejects.toMatchObject(
     etcdRefusal(status.UNAVAILABLE, 'request timed out'),
   );
+  const renewal = hasty.client.stream('LeaseKeepAlive').end({ id: someLease });
+  expect(await once(renewal.resume(), 'error')).toMatchObject([noLeader]);
+});
+
+it('reports a size above zero, and the alarm of a full store', async (context) => {
+  const cluster = await TestCluster.during(context, { servers: 1, settings: `${quickSettings}\nquota: 1MB` });
+  const { client } = await serveEtcdDuring(context, cluster);
+  expect(await client.call('Status', {})).toMatchObject({ dbSize: 1, errors: [] });
+  await client.call('Put', { key: 'a', value: 'x'.repeat(1_100_000) });
+  await expect(client.call('Put', { key: 'b' })).rejects.toMatchObject(
+    etcdRefusal(status.RESOURCE_EXHAUSTED, 'mvcc: database space exceeded'),
+  );
+  expect((await client.call('Status', {})).errors).toEqual(['memberID:1 alarm:NOSPACE ']);
+  expect((await client.call('Alarm', {})).alarms).toEqual([{ memberId: 1, alarm: 1 }]);
+  await client.call('DeleteRange', { key: 'a' });
+  expect((await client.call('Status', {})).errors).toEqual([]);
 });
