@@ -11,7 +11,8 @@ import {
   memberOf, mergeFunctions, mergeWithPair, modulo, multiply, negate, newBoundContext, notEquals,
   notMemberOf, plainOperators, powerSet, recordMaker, recordShape, schema, selectSeq, seqSet,
   setFilter, setMap, setOnDemand, setToBag, singletonFunction, site, sortSeq, subSeq, subsetOf,
-  subtract, tail, timedComparison, toStringOf, union, unionOfMap, unionWith, withConstants,
+  subtract, tail, timedComparison, timedDivision, toStringOf, union, unionOfMap, unionWith,
+  withConstants,
 } from 'mpcal-ts/runtime/generated';
 import type {
   ArchetypeInterface, Indexed, MPCalArchetype, MPCalContext, MPCalContextConfig, MPCalJumpTable,
@@ -21,7 +22,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: '88f898e6',
+  digest: 'c031ad89',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -351,6 +352,7 @@ export interface AServerExpireLeasesBindings<Data$ = Value> {
     readonly appendEntriesCh: Indexed<never, Writable>;
     readonly isHandingOver: Indexed<never, Readable>;
     readonly clock: Readable;
+    readonly quota: Readable;
   };
 }
 
@@ -589,7 +591,7 @@ export function newAServerCrasher(bindings: AServerCrasherBindings<Plain>, ...co
 
 // -------- types --------
 
-/** SimpleResult, RaftTypes.tla:218 */
+/** SimpleResult, RaftTypes.tla:219 */
 export type SimpleResult = {
   readonly session: number;
   readonly idx: number;
@@ -597,7 +599,7 @@ export type SimpleResult = {
   readonly value: string;
   readonly ok: boolean
 };
-/** SimpleResult, RaftTypes.tla:218 */
+/** SimpleResult, RaftTypes.tla:219 */
 export const SimpleResult: Schema<SimpleResult> = schema.record({
   session: schema.integer,
   idx: schema.natural,
@@ -873,7 +875,7 @@ export const AnyResult: Schema<AnyResult> = schema.union(
   OtherResult
 );
 
-/** CommandResult, RaftTypes.tla:220 */
+/** CommandResult, RaftTypes.tla:221 */
 export type CommandResult =
   | SimpleResult
   | {
@@ -900,7 +902,7 @@ export type CommandResult =
       readonly ok: boolean;
       readonly results: readonly AnyResult[]
     };
-/** CommandResult, RaftTypes.tla:220 */
+/** CommandResult, RaftTypes.tla:221 */
 export const CommandResult: Schema<CommandResult> = schema.union(
   SimpleResult,
   schema.record({
@@ -930,7 +932,7 @@ export const CommandResult: Schema<CommandResult> = schema.union(
 );
 
 /**
- * MessageToClient, RaftTypes.tla:237
+ * MessageToClient, RaftTypes.tla:238
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type MessageToClient =
@@ -970,7 +972,7 @@ export type MessageToClient =
     };
 
 /**
- * ElectionMessage, RaftTypes.tla:161
+ * ElectionMessage, RaftTypes.tla:162
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ElectionMessage =
@@ -1646,6 +1648,14 @@ export type LeaderCommand =
       readonly stamps: readonly number[]
     }
   | {
+      readonly type: 'resize';
+      readonly session: number;
+      readonly idx: number;
+      readonly key: string;
+      readonly value: string;
+      readonly room: number
+    }
+  | {
       readonly type: 'members';
       readonly session: number;
       readonly idx: number;
@@ -1673,7 +1683,7 @@ export type LeaderCommand =
     };
 
 /**
- * LogEntry, RaftTypes.tla:133
+ * LogEntry, RaftTypes.tla:134
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type LogEntry = {
@@ -1683,7 +1693,7 @@ export type LogEntry = {
 };
 
 /**
- * ReplicationMessage, RaftTypes.tla:175
+ * ReplicationMessage, RaftTypes.tla:176
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ReplicationMessage =
@@ -1747,7 +1757,7 @@ export type ReplicationMessage =
     };
 
 /**
- * SessionTable, RaftTypes.tla:137
+ * SessionTable, RaftTypes.tla:138
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SessionTable = ReadonlyMap<
@@ -1755,12 +1765,12 @@ export type SessionTable = ReadonlyMap<
   { readonly session: number; readonly idx: number; readonly ok: boolean; readonly nonce: number }
 >;
 
-/** ReceiptTable, RaftTypes.tla:138 */
+/** ReceiptTable, RaftTypes.tla:139 */
 export type ReceiptTable = {
   readonly [key: string]: { readonly digest: string; readonly ok: boolean }
     | { readonly digest: string; readonly ok: boolean; readonly revision: number }
 };
-/** ReceiptTable, RaftTypes.tla:138 */
+/** ReceiptTable, RaftTypes.tla:139 */
 export const ReceiptTable: Schema<ReceiptTable> = schema.object(
   schema.string,
   schema.union(
@@ -1769,13 +1779,13 @@ export const ReceiptTable: Schema<ReceiptTable> = schema.object(
   )
 );
 
-/** ReceiptsPart, RaftTypes.tla:141 */
+/** ReceiptsPart, RaftTypes.tla:142 */
 export type ReceiptsPart = {
   readonly count: number;
   readonly recent: ReceiptTable;
   readonly earlier: ReceiptTable
 };
-/** ReceiptsPart, RaftTypes.tla:141 */
+/** ReceiptsPart, RaftTypes.tla:142 */
 export const ReceiptsPart: Schema<ReceiptsPart> = schema.record({
   count: schema.natural,
   recent: ReceiptTable,
@@ -1783,7 +1793,7 @@ export const ReceiptsPart: Schema<ReceiptsPart> = schema.record({
 });
 
 /**
- * ResultTable, RaftTypes.tla:139
+ * ResultTable, RaftTypes.tla:140
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type ResultTable = ReadonlyMap<
@@ -1792,7 +1802,7 @@ export type ResultTable = ReadonlyMap<
 >;
 
 /**
- * StorePart, RaftTypes.tla:143
+ * StorePart, RaftTypes.tla:144
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type StorePart = {
@@ -1811,6 +1821,7 @@ export type StorePart = {
     readonly first: number;
     readonly next: number;
     readonly size: number;
+    readonly room: number;
     readonly oldest: number;
     readonly compacted: number
   };
@@ -1830,7 +1841,7 @@ export type StorePart = {
 };
 
 /**
- * SnapshotContent, RaftTypes.tla:151
+ * SnapshotContent, RaftTypes.tla:152
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotContent =
@@ -1864,7 +1875,7 @@ export type SnapshotContent =
     };
 
 /**
- * SnapshotMessage, RaftTypes.tla:189
+ * SnapshotMessage, RaftTypes.tla:190
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type SnapshotMessage =
@@ -1916,7 +1927,7 @@ export type SnapshotMessage =
     };
 
 /**
- * JoinMessage, RaftTypes.tla:200
+ * JoinMessage, RaftTypes.tla:201
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type JoinMessage =
@@ -1968,7 +1979,7 @@ export const ChangeRequest: Schema<ChangeRequest> = schema.record({
 });
 
 /**
- * RequestMessage, RaftTypes.tla:213
+ * RequestMessage, RaftTypes.tla:214
  * It depends on constants, so its schema is in model(constants).schemas.
  */
 export type RequestMessage =
@@ -2013,7 +2024,7 @@ export type RequestMessage =
     };
 
 /**
- * MessageToServer, RaftTypes.tla:232
+ * MessageToServer, RaftTypes.tla:233
  * A server sends itself a message only to step down. Nobody may write to the cluster's own session.
  * It depends on constants, so its schema is in model(constants).schemas.
  */
@@ -2168,6 +2179,14 @@ function set$schemas(iface: ArchetypeInterface) {
       stamps: schema.sequence(schema.natural)
     }),
     schema.record({
+      type: schema.oneOf('resize'),
+      session: schema.integer,
+      idx: schema.natural,
+      key: schema.string,
+      value: schema.string,
+      room: schema.natural
+    }),
+    schema.record({
       type: schema.oneOf('members'),
       session: schema.integer,
       idx: schema.natural,
@@ -2284,6 +2303,7 @@ function set$schemas(iface: ArchetypeInterface) {
       first: schema.natural,
       next: schema.natural,
       size: schema.natural,
+      room: schema.natural,
       oldest: schema.natural,
       compacted: schema.integer
     }),
@@ -2461,12 +2481,12 @@ function set$schemas(iface: ArchetypeInterface) {
   const MessageToServer: Schema<MessageToServer> = schema.where(
     schema.union(ElectionMessage, ReplicationMessage, SnapshotMessage, JoinMessage, RequestMessage),
     (message) => (notEquals(
-      fieldOf(message, 'msource', $RaftTypes_234_9),
-      fieldOf(message, 'mdest', $RaftTypes_234_27),
-      $RaftTypes_234_9b
+      fieldOf(message, 'msource', $RaftTypes_235_9),
+      fieldOf(message, 'mdest', $RaftTypes_235_27),
+      $RaftTypes_235_9b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_234_44), requestVoteResponse(iface), $RaftTypes_234_44b)) &&
-      notEquals(fieldOf(message, 'msource', $RaftTypes_235_9), clusterClient(iface), $RaftTypes_235_9b),
+      equals(fieldOf(message, 'mtype', $RaftTypes_235_44), requestVoteResponse(iface), $RaftTypes_235_44b)) &&
+      notEquals(fieldOf(message, 'msource', $RaftTypes_236_9), clusterClient(iface), $RaftTypes_236_9b),
     '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...'
   );
   return {
@@ -2567,6 +2587,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       EndSessions: [endSessions, [], schema.string],
       Revisions: [revisions, [], schema.string],
       Expire: [expire, [], schema.string],
+      Resize: [resize, [], schema.string],
       IsKeyed: [isKeyed, ['cmd'], schema.boolean],
       IsRead: [isRead, ['cmd'], schema.boolean],
       NeedsRevisions: [needsRevisions, ['cmd'], schema.boolean],
@@ -2924,7 +2945,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       IsUpgraded: [isUpgraded, ['versions', 'server'], schema.boolean],
       NoLease: [noLease, [], schema.string],
       MaxHistory: [maxHistory, [], schema.integer],
+      MinHistory: [minHistory, [], schema.integer],
       ChangeWeight: [changeWeight, [], schema.integer],
+      RoomFor: [roomFor, ['quota']],
       HasRevisions: [hasRevisions, ['xsm'], schema.boolean],
       NoLeases: [noLeases, [], schema.record({
         stamp: schema.oneOf(0),
@@ -2978,6 +3001,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
         readonly lease: Plain
       }>],
       Trimmed: [trimmed, ['history']],
+      WithRoom: [withRoom, ['xsm', 'room']],
       WithChange: [withChange, ['history', 'before', 'pair']],
       Search: [search, ['changes', 'field', 'bound', 'low', 'high']],
       PositionOf: [positionOf, ['history', 'revision']],
@@ -3112,7 +3136,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       Executed: [executed, ['op', 'xsm']],
       MayGrow: [mayGrow, ['op', 'data'], schema.boolean],
       MaxAnswer: [maxAnswer, [], schema.integer],
-      MaxKeptResults: [maxKeptResults, [], schema.integer],
+      KeptResults: [keptResults, ['xsm'], schema.integer],
       ExecutedFrom: [executedFrom, ['ops', 'xsm', 'results', 'weight', 'lastSize']],
       ExecutedAll: [executedAll, ['ops', 'xsm']],
       WithResults: [withResults, ['xsm', 'client', 'results', 'weight']],
@@ -3544,7 +3568,7 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       get network(): Plain {
         return fromValue(makeFunction(
           nodeSet(iface),
-          () => record$78(/* bag: */ emptyBag, /* enabled: */ true),
+          () => record$79(/* bag: */ emptyBag, /* enabled: */ true),
           $85_13
         ));
       },
@@ -3601,6 +3625,9 @@ export function model(constants: Partial<Constants<Plain>> = {}) {
       },
       get isAbandoned(): boolean {
         return fromValue(requestsMayFail(iface)) as boolean;
+      },
+      get quota(): number {
+        return fromValue(multiply(3, maxHistory(iface), $89_96)) as number;
       },
     },
     schemas,
@@ -3768,11 +3795,16 @@ const record$18 = (
   history: Value,
   results: Value
 ): Value => makeRecord(shape$18, [created, history, leases, results, revision, updated]);
-const shape$19 = recordShape(['changes', 'compacted', 'first', 'next', 'oldest', 'size']);
-const record$19 = (changes: Value, first: Value, next: Value, size: Value, compacted: Value, oldest: Value): Value => makeRecord(
-  shape$19,
-  [changes, compacted, first, next, oldest, size]
-);
+const shape$19 = recordShape(['changes', 'compacted', 'first', 'next', 'oldest', 'room', 'size']);
+const record$19 = (
+  changes: Value,
+  first: Value,
+  next: Value,
+  size: Value,
+  room: Value,
+  compacted: Value,
+  oldest: Value
+): Value => makeRecord(shape$19, [changes, compacted, first, next, oldest, room, size]);
 const literal$4 = recordMaker(['size', 'recent', 'earlier'])([0, emptyTuple, emptyTuple]);
 const shape$20 = recordShape(['created', 'key', 'lease', 'modified', 'value', 'version']);
 const record$20 = (key: Value, value: Value, created: Value, modified: Value, version: Value, lease: Value): Value => makeRecord(
@@ -4021,22 +4053,27 @@ const record$71 = (session: Value, idx: Value, type_: Value, key: Value, value: 
 const rates$1 = { clock: [1, 1] } as const;
 const shape$72 = recordShape(['stamps']);
 const record$72 = (stamps: Value): Value => makeRecord(shape$72, [stamps]);
-const shape$73 = recordShape(['cmd', 'cnt']);
-const record$73 = (cmd: Value, cnt: Value): Value => makeRecord(shape$73, [cmd, cnt]);
-const shape$74 = recordShape(['refusal']);
-const record$74 = (refusal_2: Value): Value => makeRecord(shape$74, [refusal_2]);
-const shape$75 = recordShape(['cmd', 'dropped']);
-const record$75 = (cmd: Value, dropped: Value): Value => makeRecord(shape$75, [cmd, dropped]);
+const rates$2 = { quota: [-1, 0, 'step'] } as const;
+const rates$3 = { quota: [-1, -1, 'step'] } as const;
+const rates$4 = { quota: [1, 1] } as const;
+const shape$73 = recordShape(['room']);
+const record$73 = (room: Value): Value => makeRecord(shape$73, [room]);
+const shape$74 = recordShape(['cmd', 'cnt']);
+const record$74 = (cmd: Value, cnt: Value): Value => makeRecord(shape$74, [cmd, cnt]);
+const shape$75 = recordShape(['refusal']);
+const record$75 = (refusal_2: Value): Value => makeRecord(shape$75, [refusal_2]);
+const shape$76 = recordShape(['cmd', 'dropped']);
+const record$76 = (cmd: Value, dropped: Value): Value => makeRecord(shape$76, [cmd, dropped]);
 const literal$41 = recordMaker(['entries'])([emptyTuple]);
-const shape$76 = recordShape(['members', 'sm', 'start']);
-const record$76 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
-  shape$76,
+const shape$77 = recordShape(['members', 'sm', 'start']);
+const record$77 = (start: Value, members_2: Value, sm: Value): Value => makeRecord(
+  shape$77,
   [members_2, sm, start]
 );
-const shape$77 = recordShape(['name', 'since']);
-const record$77 = (name: Value, since: Value): Value => makeRecord(shape$77, [name, since]);
-const shape$78 = recordShape(['bag', 'enabled']);
-const record$78 = (bag: Value, enabled: Value): Value => makeRecord(shape$78, [bag, enabled]);
+const shape$78 = recordShape(['name', 'since']);
+const record$78 = (name: Value, since: Value): Value => makeRecord(shape$78, [name, since]);
+const shape$79 = recordShape(['bag', 'enabled']);
+const record$79 = (bag: Value, enabled: Value): Value => makeRecord(shape$79, [bag, enabled]);
 
 const label$AServerRequestVote_serverRequestVoteLoop = 0;
 const label$AServerRequestVote_requestVoteLoop = 1;
@@ -4367,38 +4404,46 @@ export function expire(_iface: ArchetypeInterface): Value {
   return 'expire';
 }
 
+/** Resize, RaftLog.tla:25 */
+export function resize(_iface: ArchetypeInterface): Value {
+  return 'resize';
+}
+
 /**
- * IsKeyed, RaftLog.tla:27
+ * IsKeyed, RaftLog.tla:28
  * A write may have the field `once`: the [key, digest] of its user's idempotency key and request. See RaftReceipts.
  */
 export function isKeyed(_iface: ArchetypeInterface, cmd: Value): boolean {
-  return inDomain('once', cmd, $RaftLog_27_28, $RaftLog_27_17);
+  return inDomain('once', cmd, $RaftLog_28_28, $RaftLog_28_17);
 }
 
-/** IsRead, RaftLog.tla:29 */
+/** IsRead, RaftLog.tla:30 */
 export function isRead(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $RaftLog_29_27), get_(iface), $RaftLog_29_27b) ||
-    equals(fieldOf(cmd, 'type', $RaftLog_29_45), list(iface), $RaftLog_29_45b) ||
-    equals(fieldOf(cmd, 'type', $RaftLog_29_64), query(iface), $RaftLog_29_64b) ||
-    equals(fieldOf(cmd, 'type', $RaftLog_29_84), watch(iface), $RaftLog_29_84b);
+  return equals(fieldOf(cmd, 'type', $RaftLog_30_27), get_(iface), $RaftLog_30_27b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_30_45), list(iface), $RaftLog_30_45b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_30_64), query(iface), $RaftLog_30_64b) ||
+    equals(fieldOf(cmd, 'type', $RaftLog_30_84), watch(iface), $RaftLog_30_84b);
 }
 
-/** NeedsRevisions, RaftLog.tla:30 */
+/** NeedsRevisions, RaftLog.tla:31 */
 export function needsRevisions(iface: ArchetypeInterface, cmd: Value): boolean {
   return memberOf(
-    fieldOf(cmd, 'type', $RaftLog_30_27),
-    makeSet([batch(iface), query(iface), watch(iface), revisions(iface), expire(iface)], $RaftLog_30_40),
-    $RaftLog_30_27b
+    fieldOf(cmd, 'type', $RaftLog_31_27),
+    makeSet(
+      [batch(iface), query(iface), watch(iface), revisions(iface), expire(iface), resize(iface)],
+      $RaftLog_31_40
+    ),
+    $RaftLog_31_27b
   );
 }
 
-/** IsVersion1Command, RaftLog.tla:31 */
+/** IsVersion1Command, RaftLog.tla:32 */
 export function isVersion1Command(iface: ArchetypeInterface, cmd: Value): boolean {
-  return equals(fieldOf(cmd, 'type', $RaftLog_31_27), get_(iface), $RaftLog_31_27b) ||
-    (equals(fieldOf(cmd, 'type', $RaftLog_31_46), put(iface), $RaftLog_31_46b) && !isKeyed(iface, cmd));
+  return equals(fieldOf(cmd, 'type', $RaftLog_32_27), get_(iface), $RaftLog_32_27b) ||
+    (equals(fieldOf(cmd, 'type', $RaftLog_32_46), put(iface), $RaftLog_32_46b) && !isKeyed(iface, cmd));
 }
 
-/** Command, RaftLog.tla:33 */
+/** Command, RaftLog.tla:34 */
 export function command(iface: ArchetypeInterface, type_: Value): Value {
   return record$1(
     /* session: */ 0,
@@ -4409,13 +4454,13 @@ export function command(iface: ArchetypeInterface, type_: Value): Value {
   );
 }
 
-/** NoOpCommand, RaftLog.tla:35 */
+/** NoOpCommand, RaftLog.tla:36 */
 export function noOpCommand(iface: ArchetypeInterface): Value {
   return (iface.memo[0] ??= command(iface, noOperation(iface)));
 }
 
 /**
- * InternalEntry, RaftLog.tla:38
+ * InternalEntry, RaftLog.tla:39
  * An entry is [term, client, cmd]. An internal one has no client.
  */
 export function internalEntry(iface: ArchetypeInterface, term: Value, cmd: Value): Value {
@@ -4423,71 +4468,71 @@ export function internalEntry(iface: ArchetypeInterface, term: Value, cmd: Value
 }
 
 /**
- * EmptyLog, RaftLog.tla:41
+ * EmptyLog, RaftLog.tla:42
  * A log holds the entries after `index`. A snapshot covers the earlier ones, the last of which had the given `term`.
  */
 export function emptyLog(_iface: ArchetypeInterface): Value {
   return literal$1;
 }
 
-/** LastIndex, RaftLog.tla:43 */
+/** LastIndex, RaftLog.tla:44 */
 export function lastIndex(_iface: ArchetypeInterface, xlog: Value): Value {
   return add(
-    fieldOf(xlog, 'index', $RaftLog_43_20),
-    len(fieldOf(xlog, 'entries', $RaftLog_43_37), $RaftLog_43_33),
-    $RaftLog_43_20b
+    fieldOf(xlog, 'index', $RaftLog_44_20),
+    len(fieldOf(xlog, 'entries', $RaftLog_44_37), $RaftLog_44_33),
+    $RaftLog_44_20b
   );
 }
 
-/** EntryAt, RaftLog.tla:45 */
+/** EntryAt, RaftLog.tla:46 */
 export function entryAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return applyFunction(
-    fieldOf(xlog, 'entries', $RaftLog_45_25),
-    subtract(index, fieldOf(xlog, 'index', $RaftLog_45_46), $RaftLog_45_38),
-    $RaftLog_45_25b
+    fieldOf(xlog, 'entries', $RaftLog_46_25),
+    subtract(index, fieldOf(xlog, 'index', $RaftLog_46_46), $RaftLog_46_38),
+    $RaftLog_46_25b
   );
 }
 
-/** TermAt, RaftLog.tla:47 */
+/** TermAt, RaftLog.tla:48 */
 export function termAt(_iface: ArchetypeInterface, xlog: Value, index: Value): Value {
-  return equals(index, fieldOf(xlog, 'index', $RaftLog_47_35), $RaftLog_47_27)
-    ? fieldOf(xlog, 'term', $RaftLog_47_51)
+  return equals(index, fieldOf(xlog, 'index', $RaftLog_48_35), $RaftLog_48_27)
+    ? fieldOf(xlog, 'term', $RaftLog_48_51)
     : fieldOf(
       applyFunction(
-        fieldOf(xlog, 'entries', $RaftLog_47_66),
-        subtract(index, fieldOf(xlog, 'index', $RaftLog_47_87), $RaftLog_47_79),
-        $RaftLog_47_66b
+        fieldOf(xlog, 'entries', $RaftLog_48_66),
+        subtract(index, fieldOf(xlog, 'index', $RaftLog_48_87), $RaftLog_48_79),
+        $RaftLog_48_66b
       ),
       'term',
-      $RaftLog_47_66c
+      $RaftLog_48_66c
     );
 }
 
-/** LastTerm, RaftLog.tla:49 */
+/** LastTerm, RaftLog.tla:50 */
 export function lastTerm(iface: ArchetypeInterface, xlog: Value): Value {
   return termAt(iface, xlog, lastIndex(iface, xlog));
 }
 
 /**
- * EntriesFrom, RaftLog.tla:52
+ * EntriesFrom, RaftLog.tla:53
  * The entries from index `first` to index `last`, both included.
  */
 export function entriesFrom(_iface: ArchetypeInterface, xlog: Value, first: Value, last: Value): Value {
   return subSeq(
-    fieldOf(xlog, 'entries', $RaftLog_52_42),
-    subtract(first, fieldOf(xlog, 'index', $RaftLog_52_64), $RaftLog_52_56),
-    subtract(last, fieldOf(xlog, 'index', $RaftLog_52_83), $RaftLog_52_76),
-    $RaftLog_52_35
+    fieldOf(xlog, 'entries', $RaftLog_53_42),
+    subtract(first, fieldOf(xlog, 'index', $RaftLog_53_64), $RaftLog_53_56),
+    subtract(last, fieldOf(xlog, 'index', $RaftLog_53_83), $RaftLog_53_76),
+    $RaftLog_53_35
   );
 }
 
-/** AppendToLog, RaftLog.tla:54 */
+/** AppendToLog, RaftLog.tla:55 */
 export function appendToLog(_iface: ArchetypeInterface, xlog: Value, entry: Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry, $RaftLog_54_54), $RaftLog_54_29);
+  return except(xlog, 'entries', (old) => append(old, entry, $RaftLog_55_54), $RaftLog_55_29);
 }
 
 /**
- * TruncateAndAppend, RaftLog.tla:57
+ * TruncateAndAppend, RaftLog.tla:58
  * Keeps the log up to index `last`, and appends `entries`.
  */
 export function truncateAndAppend(_iface: ArchetypeInterface, xlog: Value, last: Value, entries: Value): Value {
@@ -4495,76 +4540,76 @@ export function truncateAndAppend(_iface: ArchetypeInterface, xlog: Value, last:
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $RaftLog_57_88), $RaftLog_57_81), $RaftLog_57_68),
+      subSeq(old, 1, subtract(last, fieldOf(xlog, 'index', $RaftLog_58_88), $RaftLog_58_81), $RaftLog_58_68),
       entries,
-      $RaftLog_57_68b
+      $RaftLog_58_68b
     ),
-    $RaftLog_57_43
+    $RaftLog_58_43
   );
 }
 
 /**
- * Compact, RaftLog.tla:60
+ * Compact, RaftLog.tla:61
  * Discards the entries up to an index.
  */
 export function compact(iface: ArchetypeInterface, xlog: Value, index: Value): Value {
   return record$3(
     /* index: */ index,
     /* term: */ termAt(iface, xlog, index),
-    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $RaftLog_61_81), lastIndex(iface, xlog))
+    /* entries: */ entriesFrom(iface, xlog, add(index, 1, $RaftLog_62_81), lastIndex(iface, xlog))
   );
 }
 
 /**
- * IsUpToDate, RaftLog.tla:64
+ * IsUpToDate, RaftLog.tla:65
  * Section 5.4.1, the election restriction: the candidate's log is at least as up to date as the voter's.
  */
 export function isUpToDate(iface: ArchetypeInterface, request: Value, xlog: Value): boolean {
-  return greaterThan(fieldOf(request, 'mlastLogTerm', $RaftLog_65_6), lastTerm(iface, xlog), $RaftLog_65_6b) ||
-    (equals(fieldOf(request, 'mlastLogTerm', $RaftLog_66_6), lastTerm(iface, xlog), $RaftLog_66_6b) &&
+  return greaterThan(fieldOf(request, 'mlastLogTerm', $RaftLog_66_6), lastTerm(iface, xlog), $RaftLog_66_6b) ||
+    (equals(fieldOf(request, 'mlastLogTerm', $RaftLog_67_6), lastTerm(iface, xlog), $RaftLog_67_6b) &&
       greaterOrEqual(
-        fieldOf(request, 'mlastLogIndex', $RaftLog_66_47),
+        fieldOf(request, 'mlastLogIndex', $RaftLog_67_47),
         lastIndex(iface, xlog),
-        $RaftLog_66_47b
+        $RaftLog_67_47b
       ));
 }
 
 /**
- * HasEntry, RaftLog.tla:70
+ * HasEntry, RaftLog.tla:71
  * Section 5.3, the consistency check: the log has the leader's entry with this index and term. A compacted entry is
  * committed, so it is the same in every log.
  */
 export function hasEntry(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_70_32) &&
-    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_70_69), $RaftLog_70_61) ||
-      equals(termAt(iface, xlog, index), term, $RaftLog_70_83));
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_71_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_71_69), $RaftLog_71_61) ||
+      equals(termAt(iface, xlog, index), term, $RaftLog_71_83));
 }
 
 /**
- * CommonIndices, RaftLog.tla:73
+ * CommonIndices, RaftLog.tla:74
  * The indices up to `last` that neither log has compacted.
  */
 export function commonIndices(iface: ArchetypeInterface, a: Value, b: Value, last: Value): Value {
   return interval(
     add(
-      greater(iface, fieldOf(a, 'index', $RaftLog_73_39), fieldOf(b, 'index', $RaftLog_73_48)),
+      greater(iface, fieldOf(a, 'index', $RaftLog_74_39), fieldOf(b, 'index', $RaftLog_74_48)),
       1,
-      $RaftLog_73_31
+      $RaftLog_74_31
     ),
     last,
-    $RaftLog_73_30
+    $RaftLog_74_30
   );
 }
 
 /**
- * SameUpTo, RaftLog.tla:76
+ * SameUpTo, RaftLog.tla:77
  * Two logs have the same entries up to index `last`, apart from compacted ones. SnapshotsOK checks those.
  */
 export function sameUpTo(iface: ArchetypeInterface, a: Value, b: Value, last: Value): boolean {
   return forAll(
     commonIndices(iface, a, b, last),
-    (k) => equals(entryAt(iface, a, k), entryAt(iface, b, k), $RaftLog_76_62),
-    $RaftLog_76_25
+    (k) => equals(entryAt(iface, a, k), entryAt(iface, b, k), $RaftLog_77_62),
+    $RaftLog_77_25
   );
 }
 
@@ -5720,36 +5765,53 @@ export function isUpgraded(iface: ArchetypeInterface, versions: Value, server: V
     notMemberOf(server, founders(iface), $RaftMembership_70_60);
 }
 
-/** NoLease, RaftRevisions.tla:15 */
+/** NoLease, RaftRevisions.tla:16 */
 export function noLease(iface: ArchetypeInterface): Value {
   return (iface.memo[22] ??= noValue(iface));
 }
 
 /**
- * MaxHistory, RaftRevisions.tla:18
+ * MaxHistory, RaftRevisions.tla:19
  * Weights estimate memory in bytes. Every server must trim its history alike, so they do not depend on the host.
  */
 export function maxHistory(_iface: ArchetypeInterface): Value {
   return 33554432;
 }
 
-/** ChangeWeight, RaftRevisions.tla:19 */
+/** MinHistory, RaftRevisions.tla:20 */
+export function minHistory(_iface: ArchetypeInterface): Value {
+  return 8388608;
+}
+
+/** ChangeWeight, RaftRevisions.tla:21 */
 export function changeWeight(_iface: ArchetypeInterface): Value {
   return 500;
 }
 
-/** HasRevisions, RaftRevisions.tla:21 */
-export function hasRevisions(_iface: ArchetypeInterface, xsm: Value): boolean {
-  return inDomain('revision', xsm, $RaftRevisions_21_37, $RaftRevisions_21_22);
+/**
+ * RoomFor, RaftRevisions.tla:24
+ * The room that a leader with this quota logs. A small quota stands for a small heap.
+ */
+export function roomFor(iface: ArchetypeInterface, quota: Value): Value {
+  return lesser(
+    iface,
+    maxHistory(iface),
+    greater(iface, minHistory(iface), divide(quota, 3, $RaftRevisions_24_58))
+  );
 }
 
-/** NoLeases, RaftRevisions.tla:23 */
+/** HasRevisions, RaftRevisions.tla:26 */
+export function hasRevisions(_iface: ArchetypeInterface, xsm: Value): boolean {
+  return inDomain('revision', xsm, $RaftRevisions_26_37, $RaftRevisions_26_22);
+}
+
+/** NoLeases, RaftRevisions.tla:28 */
 export function noLeases(_iface: ArchetypeInterface): Value {
   return literal$3;
 }
 
 /**
- * WithRevisions, RaftRevisions.tla:26
+ * WithRevisions, RaftRevisions.tla:31
  * The pairs that exist already belong to revision 1. The history lacks their creation.
  */
 export function withRevisions(iface: ArchetypeInterface, xsm: Value): Value {
@@ -5766,11 +5828,12 @@ export function withRevisions(iface: ArchetypeInterface, xsm: Value): Value {
           /* first: */ 0,
           /* next: */ 0,
           /* size: */ 0,
+          /* room: */ maxHistory(iface),
           /* compacted: */ -1,
           /* oldest: */ equals(
-            domain(fieldOf(xsm, 'data', $RaftRevisions_30_43), $RaftRevisions_30_36),
+            domain(fieldOf(xsm, 'data', $RaftRevisions_35_61), $RaftRevisions_35_54),
             emptySet,
-            $RaftRevisions_30_36b
+            $RaftRevisions_35_54b
           )
             ? 1
             : 2
@@ -5778,11 +5841,11 @@ export function withRevisions(iface: ArchetypeInterface, xsm: Value): Value {
         /* results: */ literal$4
       ),
       xsm,
-      $RaftRevisions_28_8
+      $RaftRevisions_33_8
     );
 }
 
-/** Pair, RaftRevisions.tla:35 */
+/** Pair, RaftRevisions.tla:40 */
 export function pair(
   _iface: ArchetypeInterface,
   key: Value,
@@ -5802,40 +5865,40 @@ export function pair(
   );
 }
 
-/** NoPair, RaftRevisions.tla:38 */
+/** NoPair, RaftRevisions.tla:43 */
 export function noPair(iface: ArchetypeInterface): Value {
   return (iface.memo[23] ??= pair(iface, noValue(iface), noValue(iface), 0, 0, 0, noLease(iface)));
 }
 
-/** PairAt, RaftRevisions.tla:40 */
+/** PairAt, RaftRevisions.tla:45 */
 export function pairAt(iface: ArchetypeInterface, xsm: Value, key: Value): Value {
-  if (!inDomain(key, fieldOf(xsm, 'data', $RaftRevisions_41_24), $RaftRevisions_41_17, $RaftRevisions_41_6)) {
+  if (!inDomain(key, fieldOf(xsm, 'data', $RaftRevisions_46_24), $RaftRevisions_46_17, $RaftRevisions_46_6)) {
     return noPair(iface);
   }
-  if (inDomain(key, fieldOf(xsm, 'updated', $RaftRevisions_42_26), $RaftRevisions_42_19, $RaftRevisions_42_11)) {
-    const last = applyFunction(fieldOf(xsm, 'updated', $RaftRevisions_43_20), key, $RaftRevisions_43_20b);
+  if (inDomain(key, fieldOf(xsm, 'updated', $RaftRevisions_47_26), $RaftRevisions_47_19, $RaftRevisions_47_11)) {
+    const last = applyFunction(fieldOf(xsm, 'updated', $RaftRevisions_48_20), key, $RaftRevisions_48_20b);
     return pair(
       iface,
       key,
-      applyFunction(fieldOf(xsm, 'data', $RaftRevisions_43_50), key, $RaftRevisions_43_50b),
-      fieldOf(last, 'created', $RaftRevisions_43_65),
-      fieldOf(last, 'modified', $RaftRevisions_43_79),
-      fieldOf(last, 'version', $RaftRevisions_43_94),
-      fieldOf(last, 'lease', $RaftRevisions_43_108)
+      applyFunction(fieldOf(xsm, 'data', $RaftRevisions_48_50), key, $RaftRevisions_48_50b),
+      fieldOf(last, 'created', $RaftRevisions_48_65),
+      fieldOf(last, 'modified', $RaftRevisions_48_79),
+      fieldOf(last, 'version', $RaftRevisions_48_94),
+      fieldOf(last, 'lease', $RaftRevisions_48_108)
     );
   }
   const created = inDomain(
     key,
-    fieldOf(xsm, 'created', $RaftRevisions_44_41),
-    $RaftRevisions_44_34,
-    $RaftRevisions_44_26
+    fieldOf(xsm, 'created', $RaftRevisions_49_41),
+    $RaftRevisions_49_34,
+    $RaftRevisions_49_26
   )
-    ? applyFunction(fieldOf(xsm, 'created', $RaftRevisions_44_58), key, $RaftRevisions_44_58b)
+    ? applyFunction(fieldOf(xsm, 'created', $RaftRevisions_49_58), key, $RaftRevisions_49_58b)
     : 1;
   return pair(
     iface,
     key,
-    applyFunction(fieldOf(xsm, 'data', $RaftRevisions_45_21), key, $RaftRevisions_45_21b),
+    applyFunction(fieldOf(xsm, 'data', $RaftRevisions_50_21), key, $RaftRevisions_50_21b),
     created,
     created,
     1,
@@ -5843,31 +5906,31 @@ export function pairAt(iface: ArchetypeInterface, xsm: Value, key: Value): Value
   );
 }
 
-/** Trimmed, RaftRevisions.tla:51 */
+/** Trimmed, RaftRevisions.tla:56 */
 export function trimmed(iface: ArchetypeInterface, history: Value): Value {
   let next_history = history;
   for (;;) {
     const history = next_history;
     if (equals(
-      fieldOf(history, 'first', $RaftRevisions_52_6),
-      fieldOf(history, 'next', $RaftRevisions_52_22),
-      $RaftRevisions_52_6b
+      fieldOf(history, 'first', $RaftRevisions_57_6),
+      fieldOf(history, 'next', $RaftRevisions_57_22),
+      $RaftRevisions_57_6b
     )) {
       return history;
     }
     const change_2 = applyFunction(
-      fieldOf(history, 'changes', $RaftRevisions_53_22),
-      fieldOf(history, 'first', $RaftRevisions_53_38),
-      $RaftRevisions_53_22b
+      fieldOf(history, 'changes', $RaftRevisions_58_22),
+      fieldOf(history, 'first', $RaftRevisions_58_38),
+      $RaftRevisions_58_22b
     );
     if (lessOrEqual(
       subtract(
-        fieldOf(history, 'size', $RaftRevisions_54_14),
-        fieldOf(change_2, 'offset', $RaftRevisions_54_29),
-        $RaftRevisions_54_14b
+        fieldOf(history, 'size', $RaftRevisions_59_14),
+        fieldOf(change_2, 'offset', $RaftRevisions_59_29),
+        $RaftRevisions_59_14b
       ),
-      maxHistory(iface),
-      $RaftRevisions_54_14c
+      fieldOf(history, 'room', $RaftRevisions_59_46),
+      $RaftRevisions_59_14c
     )) {
       return history;
     }
@@ -5876,27 +5939,37 @@ export function trimmed(iface: ArchetypeInterface, history: Value): Value {
         except(
           history,
           'changes',
-          (old) => withoutKey(iface, old, fieldOf(history, 'first', $RaftRevisions_55_66)),
-          $RaftRevisions_55_24
+          (old) => withoutKey(iface, old, fieldOf(history, 'first', $RaftRevisions_60_66)),
+          $RaftRevisions_60_24
         ),
         'first',
-        (old) => add(old, 1, $RaftRevisions_55_92),
-        $RaftRevisions_55_24
+        (old) => add(old, 1, $RaftRevisions_60_92),
+        $RaftRevisions_60_24
       ),
       'oldest',
-      () => add(fieldOf(change_2, 'revision', $RaftRevisions_56_51), 1, $RaftRevisions_56_51b),
-      $RaftRevisions_55_24
+      () => add(fieldOf(change_2, 'revision', $RaftRevisions_61_51), 1, $RaftRevisions_61_51b),
+      $RaftRevisions_60_24
     );
     continue;
   }
 }
 
-/** WithChange, RaftRevisions.tla:58 */
+/** WithRoom, RaftRevisions.tla:63 */
+export function withRoom(iface: ArchetypeInterface, xsm: Value, room: Value): Value {
+  return except(
+    xsm,
+    'history',
+    (old) => trimmed(iface, except(old, 'room', room, $RaftRevisions_63_56)),
+    $RaftRevisions_63_24
+  );
+}
+
+/** WithChange, RaftRevisions.tla:65 */
 export function withChange(iface: ArchetypeInterface, history: Value, before: Value, pair_2: Value): Value {
   const change_2 = lazy(
     () => record$21(
-      /* offset: */ fieldOf(history, 'size', $RaftRevisions_59_29),
-      /* revision: */ fieldOf(pair_2, 'modified', $RaftRevisions_59_56),
+      /* offset: */ fieldOf(history, 'size', $RaftRevisions_66_29),
+      /* revision: */ fieldOf(pair_2, 'modified', $RaftRevisions_66_56),
       /* before: */ before,
       /* pair: */ pair_2
     )
@@ -5906,14 +5979,14 @@ export function withChange(iface: ArchetypeInterface, history: Value, before: Va
       add(
         add(
           changeWeight(iface),
-          len(fieldOf(pair_2, 'key', $RaftRevisions_60_36), $RaftRevisions_60_32),
-          $RaftRevisions_60_17
+          len(fieldOf(pair_2, 'key', $RaftRevisions_67_36), $RaftRevisions_67_32),
+          $RaftRevisions_67_17
         ),
-        len(fieldOf(pair_2, 'value', $RaftRevisions_60_52), $RaftRevisions_60_48),
-        $RaftRevisions_60_17b
+        len(fieldOf(pair_2, 'value', $RaftRevisions_67_52), $RaftRevisions_67_48),
+        $RaftRevisions_67_17b
       ),
-      len(fieldOf(before, 'value', $RaftRevisions_60_70), $RaftRevisions_60_66),
-      $RaftRevisions_60_17c
+      len(fieldOf(before, 'value', $RaftRevisions_67_70), $RaftRevisions_67_66),
+      $RaftRevisions_67_17c
     )
   );
   return trimmed(
@@ -5924,25 +5997,25 @@ export function withChange(iface: ArchetypeInterface, history: Value, before: Va
           history,
           'changes',
           (old) => mergeWithPair(
-            fieldOf(history, 'next', $RaftRevisions_61_43),
+            fieldOf(history, 'next', $RaftRevisions_68_43),
             change_2(),
             old,
-            $RaftRevisions_61_42
+            $RaftRevisions_68_42
           ),
-          $RaftRevisions_61_14
+          $RaftRevisions_68_14
         ),
         'next',
-        (old) => add(old, 1, $RaftRevisions_61_82),
-        $RaftRevisions_61_14
+        (old) => add(old, 1, $RaftRevisions_68_82),
+        $RaftRevisions_68_14
       ),
       'size',
-      (old) => add(old, weight(), $RaftRevisions_61_98),
-      $RaftRevisions_61_14
+      (old) => add(old, weight(), $RaftRevisions_68_98),
+      $RaftRevisions_68_14
     )
   );
 }
 
-/** Search, RaftRevisions.tla:65 */
+/** Search, RaftRevisions.tla:72 */
 export function search(
   _iface: ArchetypeInterface,
   changes: Value,
@@ -5956,69 +6029,69 @@ export function search(
   for (;;) {
     const low = next_low;
     const high = next_high;
-    if (equals(low, high, $RaftRevisions_66_6)) {
+    if (equals(low, high, $RaftRevisions_73_6)) {
       return low;
     }
-    const middle = divide(add(low, high, $RaftRevisions_67_23), 2, $RaftRevisions_67_22);
+    const middle = divide(add(low, high, $RaftRevisions_74_23), 2, $RaftRevisions_74_22);
     if (greaterOrEqual(
-      applyFunction(applyFunction(changes, middle, $RaftRevisions_68_14), field, $RaftRevisions_68_14b),
+      applyFunction(applyFunction(changes, middle, $RaftRevisions_75_14), field, $RaftRevisions_75_14b),
       bound,
-      $RaftRevisions_68_14c
+      $RaftRevisions_75_14c
     )) {
       next_low = low;
       next_high = middle;
       continue;
     }
-    next_low = add(middle, 1, $RaftRevisions_69_46);
+    next_low = add(middle, 1, $RaftRevisions_76_46);
     next_high = high;
     continue;
   }
 }
 
 /**
- * PositionOf, RaftRevisions.tla:72
+ * PositionOf, RaftRevisions.tla:79
  * The position of the first change of this revision or a later one.
  */
 export function positionOf(iface: ArchetypeInterface, history: Value, revision: Value): Value {
   return search$lazy(
     iface,
-    lazy(() => fieldOf(history, 'changes', $RaftRevisions_72_41)),
+    lazy(() => fieldOf(history, 'changes', $RaftRevisions_79_41)),
     () => 'revision',
     () => revision,
-    fieldOf(history, 'first', $RaftRevisions_72_80),
-    fieldOf(history, 'next', $RaftRevisions_72_95)
+    fieldOf(history, 'first', $RaftRevisions_79_80),
+    fieldOf(history, 'next', $RaftRevisions_79_95)
   );
 }
 
 /**
- * Reattached, RaftRevisions.tla:77
+ * Reattached, RaftRevisions.tla:84
  * Moves a key from one lease to another.
  */
 export function reattached(iface: ArchetypeInterface, leases: Value, key: Value, from_: Value, to: Value): Value {
   const detached = lazy(
-    () => equals(from_, noLease(iface), $RaftRevisions_78_22)
+    () => equals(from_, noLease(iface), $RaftRevisions_85_22)
       ? leases
       : exceptPath(
         leases,
         ['granted', from_, 'keys'],
-        (old) => differenceWith(old, key, $RaftRevisions_78_92),
-        $RaftRevisions_78_54
+        (old) => differenceWith(old, key, $RaftRevisions_85_92),
+        $RaftRevisions_85_54
       )
   );
-  return equals(from_, to, $RaftRevisions_79_9)
+  return equals(from_, to, $RaftRevisions_86_9)
     ? leases
-    : equals(to, noLease(iface), $RaftRevisions_80_14)
+    : equals(to, noLease(iface), $RaftRevisions_87_14)
       ? detached()
       : exceptPath(
         detached(),
         ['granted', to, 'keys'],
-        (old) => unionWith(old, key, $RaftRevisions_80_84),
-        $RaftRevisions_80_46
+        (old) => unionWith(old, key, $RaftRevisions_87_84),
+        $RaftRevisions_87_46
       );
 }
 
 /**
- * Stored, RaftRevisions.tla:83
+ * Stored, RaftRevisions.tla:90
  * Stores a value under a key whose pair is `before`.
  */
 export function stored(
@@ -6031,9 +6104,9 @@ export function stored(
   revision: Value
 ): Value {
   const created = lazy(
-    () => equals(fieldOf(before, 'version', $RaftRevisions_84_21), 0, $RaftRevisions_84_21b)
+    () => equals(fieldOf(before, 'version', $RaftRevisions_91_21), 0, $RaftRevisions_91_21b)
       ? revision
-      : fieldOf(before, 'created', $RaftRevisions_84_59)
+      : fieldOf(before, 'created', $RaftRevisions_91_59)
   );
   const pair_2 = lazy(
     () => pair(
@@ -6042,89 +6115,89 @@ export function stored(
       value,
       created(),
       revision,
-      add(fieldOf(before, 'version', $RaftRevisions_85_54), 1, $RaftRevisions_85_54b),
+      add(fieldOf(before, 'version', $RaftRevisions_92_54), 1, $RaftRevisions_92_54b),
       lease
     )
   );
   const after = except(
     except(
-      except(xsm, 'revision', revision, $RaftRevisions_86_18),
+      except(xsm, 'revision', revision, $RaftRevisions_93_18),
       'data',
-      (old) => mergeWithPair(key, value, old, $RaftRevisions_86_62),
-      $RaftRevisions_86_18
+      (old) => mergeWithPair(key, value, old, $RaftRevisions_93_62),
+      $RaftRevisions_93_18
     ),
     'history',
     (old) => withChange$lazy(iface, old, () => before, pair_2),
-    $RaftRevisions_86_18
+    $RaftRevisions_93_18
   );
   const last = lazy(
     () => record$22(
       /* created: */ created(),
       /* modified: */ revision,
-      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_88_75),
+      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_95_75),
       /* lease: */ lease
     )
   );
-  return equals(fieldOf(before, 'version', $RaftRevisions_89_9), 0, $RaftRevisions_89_9b) &&
-    equals(lease, noLease(iface), $RaftRevisions_89_31)
+  return equals(fieldOf(before, 'version', $RaftRevisions_96_9), 0, $RaftRevisions_96_9b) &&
+    equals(lease, noLease(iface), $RaftRevisions_96_31)
     ? except(
       after,
       'created',
-      (old) => mergeWithPair(key, revision, old, $RaftRevisions_89_78),
-      $RaftRevisions_89_52
+      (old) => mergeWithPair(key, revision, old, $RaftRevisions_96_78),
+      $RaftRevisions_96_52
     )
     : except(
       except(
         after,
         'updated',
-        (old) => mergeWithPair(key, last(), old, $RaftRevisions_90_37),
-        $RaftRevisions_90_11
+        (old) => mergeWithPair(key, last(), old, $RaftRevisions_97_37),
+        $RaftRevisions_97_11
       ),
       'leases',
-      (old) => reattached(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_90_87), lease),
-      $RaftRevisions_90_11
+      (old) => reattached(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_97_87), lease),
+      $RaftRevisions_97_11
     );
 }
 
-/** DeletedFrom, RaftRevisions.tla:94 */
+/** DeletedFrom, RaftRevisions.tla:101 */
 export function deletedFrom(iface: ArchetypeInterface, xsm: Value, keys: Value, n: Value, revision: Value): Value {
   let next_xsm = xsm;
   let next_n = n;
   for (;;) {
     const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $RaftRevisions_95_10), $RaftRevisions_95_6)) {
+    if (greaterThan(n, len(keys, $RaftRevisions_102_10), $RaftRevisions_102_6)) {
       return xsm;
     }
-    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_96_22));
+    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_103_22));
     const before = lazy(() => pairAt(iface, xsm, key()));
     const after = except(
       except(
         except(
           except(
             except(
-              except(xsm, 'revision', revision, $RaftRevisions_98_22),
+              except(xsm, 'revision', revision, $RaftRevisions_105_22),
               'data',
               (old) => withoutKey(iface, old, key()),
-              $RaftRevisions_98_22
+              $RaftRevisions_105_22
             ),
             'created',
             (old) => withoutKey(iface, old, key()),
-            $RaftRevisions_98_22
+            $RaftRevisions_105_22
           ),
           'updated',
           (old) => withoutKey(iface, old, key()),
-          $RaftRevisions_98_22
+          $RaftRevisions_105_22
         ),
         'leases',
         (old) => reattached$lazy(
           iface,
           old,
           key,
-          fieldOf(before(), 'lease', $RaftRevisions_99_96),
+          fieldOf(before(), 'lease', $RaftRevisions_106_96),
           noLease(iface)
         ),
-        $RaftRevisions_98_22
+        $RaftRevisions_105_22
       ),
       'history',
       (old) => withChange$lazy(
@@ -6133,39 +6206,39 @@ export function deletedFrom(iface: ArchetypeInterface, xsm: Value, keys: Value, 
         before,
         lazy(() => pair(iface, key(), noValue(iface), 0, revision, 0, noLease(iface)))
       ),
-      $RaftRevisions_98_22
+      $RaftRevisions_105_22
     );
     next_xsm = after;
-    next_n = add(n, 1, $RaftRevisions_101_36);
+    next_n = add(n, 1, $RaftRevisions_108_36);
     continue;
   }
 }
 
 /**
- * Deleted, RaftRevisions.tla:104
+ * Deleted, RaftRevisions.tla:111
  * If the history cannot hold that many changes, the keys go all at once.
  */
 export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_105_41), $RaftRevisions_105_38),
-      (n) => applyFunction(keys, n, $RaftRevisions_105_22),
-      $RaftRevisions_105_21
+      interval(1, len(keys, $RaftRevisions_112_41), $RaftRevisions_112_38),
+      (n) => applyFunction(keys, n, $RaftRevisions_112_22),
+      $RaftRevisions_112_21
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_106_30), gone(), $RaftRevisions_106_30b),
+    difference(domain(f, $RaftRevisions_113_30), gone(), $RaftRevisions_113_30b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_106_50),
-    $RaftRevisions_106_21
+    (key) => applyFunction(f, key, $RaftRevisions_113_50),
+    $RaftRevisions_113_21
   );
   const granted_2 = lazy(
-    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_107_21), 'granted', $RaftRevisions_107_21b)
+    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_114_21), 'granted', $RaftRevisions_114_21b)
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_108_9), changeWeight(iface), $RaftRevisions_108_9b),
-    maxHistory(iface),
-    $RaftRevisions_108_9c
+    multiply(len(keys, $RaftRevisions_115_9), changeWeight(iface), $RaftRevisions_115_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_115_37), 'room', $RaftRevisions_115_37b),
+    $RaftRevisions_115_9c
   )
     ? deletedFrom(iface, xsm, keys, 1, revision)
     : except(
@@ -6173,45 +6246,45 @@ export function deleted(iface: ArchetypeInterface, xsm: Value, keys: Value, revi
         except(
           except(
             except(
-              except(xsm, 'revision', revision, $RaftRevisions_109_11),
+              except(xsm, 'revision', revision, $RaftRevisions_116_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_109_11
+              $RaftRevisions_116_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_109_11
+            $RaftRevisions_116_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_109_11
+          $RaftRevisions_116_11
         ),
         ['leases', 'granted'],
         () => makeFunction(
-          domain(granted_2(), $RaftRevisions_110_50),
+          domain(granted_2(), $RaftRevisions_117_50),
           (id) => except(
-            applyFunction(granted_2(), id, $RaftRevisions_110_70),
+            applyFunction(granted_2(), id, $RaftRevisions_117_70),
             'keys',
-            (old_2) => difference(old_2, gone(), $RaftRevisions_110_98),
-            $RaftRevisions_110_69
+            (old_2) => difference(old_2, gone(), $RaftRevisions_117_98),
+            $RaftRevisions_117_69
           ),
-          $RaftRevisions_110_42
+          $RaftRevisions_117_42
         ),
-        $RaftRevisions_109_11
+        $RaftRevisions_116_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_111_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_118_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_111_73), 'next', $RaftRevisions_111_73b),
-          $RaftRevisions_111_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_118_73), 'next', $RaftRevisions_118_73b),
+          $RaftRevisions_118_35
         ),
         'oldest',
-        () => add(revision, 1, $RaftRevisions_111_102),
-        $RaftRevisions_111_35
+        () => add(revision, 1, $RaftRevisions_118_102),
+        $RaftRevisions_118_35
       ),
-      $RaftRevisions_109_11
+      $RaftRevisions_116_11
     );
 }
 
@@ -7711,11 +7784,15 @@ export function maxAnswer(_iface: ArchetypeInterface): Value {
 }
 
 /**
- * MaxKeptResults, RaftBatches.tla:13
+ * KeptResults, RaftBatches.tla:13
  * Results outlast this weight of other clients' results.
  */
-export function maxKeptResults(_iface: ArchetypeInterface): Value {
-  return 8388608;
+export function keptResults(_iface: ArchetypeInterface, xsm: Value): Value {
+  return divide(
+    fieldOf(fieldOf(xsm, 'history', $RaftBatches_13_21), 'room', $RaftBatches_13_21b),
+    4,
+    $RaftBatches_13_21c
+  );
 }
 
 /** ExecutedFrom, RaftBatches.tla:17 */
@@ -7799,7 +7876,7 @@ export function withResults(
   return except(
     xsm,
     'results',
-    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_28_33)
+    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_28_33)
       ? except(
         except(had(), 'size', () => add(others(), weight, $RaftBatches_29_56), $RaftBatches_29_35),
         'recent',
@@ -8233,17 +8310,19 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
       ? withoutSessions$lazy(iface, lazy(() => fieldOf(cmd, 'unused', $RaftStateMachine_86_58)), xsm)
       : equals(fieldOf(cmd, 'type', $RaftStateMachine_87_16), expire(iface), $RaftStateMachine_87_16b)
         ? expired(iface, xsm, fieldOf(cmd, 'stamps', $RaftStateMachine_87_50))
-        : xsm
-    : equals(fieldOf(cmd, 'type', $RaftStateMachine_89_14), openSession(iface), $RaftStateMachine_89_14b)
-      ? withSession(iface, cmd, fieldOf(xentry, 'client', $RaftStateMachine_89_59), xsm)
+        : equals(fieldOf(cmd, 'type', $RaftStateMachine_88_16), resize(iface), $RaftStateMachine_88_16b)
+          ? withRoom$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'room', $RaftStateMachine_88_51)))
+          : xsm
+    : equals(fieldOf(cmd, 'type', $RaftStateMachine_90_14), openSession(iface), $RaftStateMachine_90_14b)
+      ? withSession(iface, cmd, fieldOf(xentry, 'client', $RaftStateMachine_90_59), xsm)
       : !isNewRequest(
         iface,
         cmd,
-        fieldOf(xentry, 'client', $RaftStateMachine_90_33),
-        fieldOf(xsm, 'sessions', $RaftStateMachine_90_48)
+        fieldOf(xentry, 'client', $RaftStateMachine_91_33),
+        fieldOf(xsm, 'sessions', $RaftStateMachine_91_48)
       )
         ? xsm
-        : equals(fieldOf(cmd, 'type', $RaftStateMachine_91_14), batch(iface), $RaftStateMachine_91_14b)
+        : equals(fieldOf(cmd, 'type', $RaftStateMachine_92_14), batch(iface), $RaftStateMachine_92_14b)
           ? afterBatch(iface, xentry, xsm)
           : isRepeated(iface, cmd, xsm)
             ? afterRequest$lazy(
@@ -8253,48 +8332,48 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
               lazy(
                 () => asBoolean(
                   fieldOf(
-                    applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftStateMachine_92_66),
+                    applyFunction(receiptFor(iface, cmd, xsm), 1, $RaftStateMachine_93_66),
                     'ok',
-                    $RaftStateMachine_92_66b
+                    $RaftStateMachine_93_66b
                   ),
-                  $RaftStateMachine_92_66b
+                  $RaftStateMachine_93_66b
                 ) &&
                   !isReused(iface, cmd, xsm)
               )
             )
-            : equals(fieldOf(cmd, 'type', $RaftStateMachine_93_14), put(iface), $RaftStateMachine_93_14b) ||
+            : equals(fieldOf(cmd, 'type', $RaftStateMachine_94_14), put(iface), $RaftStateMachine_94_14b) ||
               (equals(
-                fieldOf(cmd, 'type', $RaftStateMachine_93_33),
+                fieldOf(cmd, 'type', $RaftStateMachine_94_33),
                 compareAndSet(iface),
-                $RaftStateMachine_93_33b
+                $RaftStateMachine_94_33b
               ) &&
-                isAsExpected(iface, cmd, fieldOf(xsm, 'data', $RaftStateMachine_93_79)))
+                isAsExpected(iface, cmd, fieldOf(xsm, 'data', $RaftStateMachine_94_79)))
               ? afterRequest(
                 iface,
                 xentry,
                 withValue$lazy(
                   iface,
                   xsm,
-                  lazy(() => fieldOf(cmd, 'key', $RaftStateMachine_94_47)),
-                  lazy(() => fieldOf(cmd, 'value', $RaftStateMachine_94_56))
+                  lazy(() => fieldOf(cmd, 'key', $RaftStateMachine_95_47)),
+                  lazy(() => fieldOf(cmd, 'value', $RaftStateMachine_95_56))
                 ),
                 true
               )
               : equals(
-                fieldOf(cmd, 'type', $RaftStateMachine_95_14),
+                fieldOf(cmd, 'type', $RaftStateMachine_96_14),
                 delete_(iface),
-                $RaftStateMachine_95_14b
+                $RaftStateMachine_96_14b
               ) &&
                 inDomain(
-                  fieldOf(cmd, 'key', $RaftStateMachine_95_35),
-                  fieldOf(xsm, 'data', $RaftStateMachine_95_54),
-                  $RaftStateMachine_95_47,
-                  $RaftStateMachine_95_35b
+                  fieldOf(cmd, 'key', $RaftStateMachine_96_35),
+                  fieldOf(xsm, 'data', $RaftStateMachine_96_54),
+                  $RaftStateMachine_96_47,
+                  $RaftStateMachine_96_35b
                 )
                 ? afterRequest(
                   iface,
                   xentry,
-                  withoutValue$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'key', $RaftStateMachine_96_50))),
+                  withoutValue$lazy(iface, xsm, lazy(() => fieldOf(cmd, 'key', $RaftStateMachine_97_50))),
                   true
                 )
                 : afterRequest$lazy(
@@ -8303,21 +8382,21 @@ export function afterEntry(iface: ArchetypeInterface, xentry: Value, xsm: Value)
                   xsm,
                   lazy(
                     () => equals(
-                      fieldOf(cmd, 'type', $RaftStateMachine_97_37),
+                      fieldOf(cmd, 'type', $RaftStateMachine_98_37),
                       changeServer(iface),
-                      $RaftStateMachine_97_37b
+                      $RaftStateMachine_98_37b
                     ) &&
                       equals(
-                        fieldOf(cmd, 'refusal', $RaftStateMachine_97_64),
+                        fieldOf(cmd, 'refusal', $RaftStateMachine_98_64),
                         noValue(iface),
-                        $RaftStateMachine_97_64b
+                        $RaftStateMachine_98_64b
                       )
                   )
                 );
 }
 
 /**
- * ApplyLogEntry, RaftStateMachine.tla:101
+ * ApplyLogEntry, RaftStateMachine.tla:102
  * Applies one entry. Returns <<the state machine, its keys>>. The first command that needs revisions starts them,
  * because no server of an earlier version gets past that entry.
  */
@@ -8325,14 +8404,14 @@ export function applyLogEntry(iface: ArchetypeInterface, xentry: Value, xsm: Val
   const after = afterEntry(
     iface,
     xentry,
-    !hasRevisions(iface, xsm) && needsRevisions(iface, fieldOf(xentry, 'cmd', $RaftStateMachine_102_75))
+    !hasRevisions(iface, xsm) && needsRevisions(iface, fieldOf(xentry, 'cmd', $RaftStateMachine_103_75))
       ? withRevisions(iface, xsm)
       : xsm
   );
-  return makeTuple(after, domain(fieldOf(after, 'data', $RaftStateMachine_103_22), $RaftStateMachine_103_15));
+  return makeTuple(after, domain(fieldOf(after, 'data', $RaftStateMachine_104_22), $RaftStateMachine_104_15));
 }
 
-/** ApplyLog, RaftStateMachine.tla:107 */
+/** ApplyLog, RaftStateMachine.tla:108 */
 export function applyLog(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -8341,17 +8420,17 @@ export function applyLog(
   xsm: Value,
   xsmDomain: Value
 ): Value {
-  if (greaterThan(start, end, $RaftStateMachine_108_6)) {
+  if (greaterThan(start, end, $RaftStateMachine_109_6)) {
     return makeTuple(xsm, xsmDomain);
   }
   const applied = applyLogEntry(iface, entryAt(iface, xlog, start), xsm, xsmDomain);
   return applyLog$lazy(
     iface,
     () => xlog,
-    add(start, 1, $RaftStateMachine_110_26),
+    add(start, 1, $RaftStateMachine_111_26),
     end,
-    applyFunction(applied, 1, $RaftStateMachine_110_42),
-    lazy(() => applyFunction(applied, 2, $RaftStateMachine_110_54))
+    applyFunction(applied, 1, $RaftStateMachine_111_42),
+    lazy(() => applyFunction(applied, 2, $RaftStateMachine_111_54))
   );
 }
 
@@ -10064,25 +10143,40 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
     union(
       union(
         union(
-          simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $RaftTypes_126_17)),
-          makeRecordSet(
-            ['type', 'session', 'idx', 'key', 'value', 'stamps'],
-            [makeSet([expire(iface)], $RaftTypes_127_15), Int, Nat, Str, Str, seqSet(Nat, $RaftTypes_127_85)],
-            $RaftTypes_127_8
+          union(
+            simpleCommand(iface, makeSet([noOperation(iface), revisions(iface)], $RaftTypes_126_17)),
+            makeRecordSet(
+              ['type', 'session', 'idx', 'key', 'value', 'stamps'],
+              [
+                makeSet([expire(iface)], $RaftTypes_127_15),
+                Int,
+                Nat,
+                Str,
+                Str,
+                seqSet(Nat, $RaftTypes_127_85)
+              ],
+              $RaftTypes_127_8
+            ),
+            $RaftTypes_126_3
           ),
-          $RaftTypes_126_3
+          makeRecordSet(
+            ['type', 'session', 'idx', 'key', 'value', 'room'],
+            [makeSet([resize(iface)], $RaftTypes_128_15), Int, Nat, Str, Str, Nat],
+            $RaftTypes_128_8
+          ),
+          $RaftTypes_126_3b
         ),
         makeRecordSet(
           ['type', 'session', 'idx', 'key', 'value', 'members'],
-          [makeSet([members(iface)], $RaftTypes_128_15), Int, Nat, Str, Str, configuration(iface)],
-          $RaftTypes_128_8
+          [makeSet([members(iface)], $RaftTypes_129_15), Int, Nat, Str, Str, configuration(iface)],
+          $RaftTypes_129_8
         ),
-        $RaftTypes_126_3b
+        $RaftTypes_126_3c
       ),
       makeRecordSet(
         ['type', 'session', 'idx', 'key', 'value', 'server', 'refusal', 'members'],
         [
-          makeSet([changeServer(iface)], $RaftTypes_129_15),
+          makeSet([changeServer(iface)], $RaftTypes_130_15),
           Int,
           Nat,
           Str,
@@ -10091,76 +10185,76 @@ export function leaderCommand(iface: ArchetypeInterface): Value {
           Str,
           configuration(iface)
         ],
-        $RaftTypes_129_8
+        $RaftTypes_130_8
       ),
-      $RaftTypes_126_3c
+      $RaftTypes_126_3d
     ),
     makeRecordSet(
       ['type', 'session', 'idx', 'key', 'value', 'unused'],
       [
-        makeSet([endSessions(iface)], $RaftTypes_131_15),
+        makeSet([endSessions(iface)], $RaftTypes_132_15),
         Int,
         Nat,
         Str,
         Str,
         finiteMap(iface, clientId(iface), Nat)
       ],
-      $RaftTypes_131_8
+      $RaftTypes_132_8
     ),
-    $RaftTypes_126_3d
+    $RaftTypes_126_3e
   ));
 }
 
-/** LogEntry, RaftTypes.tla:133 */
+/** LogEntry, RaftTypes.tla:134 */
 export function logEntry(iface: ArchetypeInterface): Value {
   return (iface.memo[65] ??= makeRecordSet(
     ['term', 'client', 'cmd'],
     [
       Nat,
-      unionWith(clientId(iface), nil(iface), $RaftTypes_134_23),
+      unionWith(clientId(iface), nil(iface), $RaftTypes_135_23),
       union(
         union(
           union(
-            union(version1Command(iface), version2Command(iface), $RaftTypes_135_9),
+            union(version1Command(iface), version2Command(iface), $RaftTypes_136_9),
             keyedCommand(iface),
-            $RaftTypes_135_9b
+            $RaftTypes_136_9b
           ),
           revisionsCommand(iface),
-          $RaftTypes_135_9c
+          $RaftTypes_136_9c
         ),
         leaderCommand(iface),
-        $RaftTypes_135_9d
+        $RaftTypes_136_9d
       )
     ],
-    $RaftTypes_134_3
+    $RaftTypes_135_3
   ));
 }
 
-/** SessionTable, RaftTypes.tla:137 */
+/** SessionTable, RaftTypes.tla:138 */
 export function sessionTable(iface: ArchetypeInterface): Value {
   return (iface.memo[66] ??= finiteMap$lazy(
     iface,
     clientId(iface),
-    lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $RaftTypes_137_37))
+    lazy(() => makeRecordSet(['session', 'idx', 'ok', 'nonce'], [Int, Nat, Bool, Nat], $RaftTypes_138_37))
   ));
 }
 
-/** ReceiptTable, RaftTypes.tla:138 */
+/** ReceiptTable, RaftTypes.tla:139 */
 export function receiptTable(iface: ArchetypeInterface): Value {
   return (iface.memo[67] ??= finiteMap$lazy(
     iface,
     Str,
     lazy(
       () => union(
-        makeRecordSet(['digest', 'ok'], [Str, Bool], $RaftTypes_138_35),
-        makeRecordSet(['digest', 'ok', 'revision'], [Str, Bool, Nat], $RaftTypes_138_70),
-        $RaftTypes_138_35b
+        makeRecordSet(['digest', 'ok'], [Str, Bool], $RaftTypes_139_35),
+        makeRecordSet(['digest', 'ok', 'revision'], [Str, Bool, Nat], $RaftTypes_139_70),
+        $RaftTypes_139_35b
       )
     )
   ));
 }
 
-/** ResultTable, RaftTypes.tla:139 */
+/** ResultTable, RaftTypes.tla:140 */
 export function resultTable(iface: ArchetypeInterface): Value {
   return (iface.memo[68] ??= finiteMap$lazy(
     iface,
@@ -10168,23 +10262,23 @@ export function resultTable(iface: ArchetypeInterface): Value {
     lazy(
       () => makeRecordSet(
         ['size', 'results'],
-        [Nat, seqSet(anyResult(iface), $RaftTypes_139_58)],
-        $RaftTypes_139_37
+        [Nat, seqSet(anyResult(iface), $RaftTypes_140_58)],
+        $RaftTypes_140_37
       )
     )
   ));
 }
 
-/** ReceiptsPart, RaftTypes.tla:141 */
+/** ReceiptsPart, RaftTypes.tla:142 */
 export function receiptsPart(iface: ArchetypeInterface): Value {
   return (iface.memo[69] ??= makeRecordSet(
     ['count', 'recent', 'earlier'],
     [Nat, receiptTable(iface), receiptTable(iface)],
-    $RaftTypes_141_17
+    $RaftTypes_142_17
   ));
 }
 
-/** StorePart, RaftTypes.tla:143 */
+/** StorePart, RaftTypes.tla:144 */
 export function storePart(iface: ArchetypeInterface): Value {
   return (iface.memo[70] ??= makeRecordSet(
     ['revision', 'created', 'updated', 'history', 'leases', 'results'],
@@ -10198,14 +10292,14 @@ export function storePart(iface: ArchetypeInterface): Value {
           () => makeRecordSet(
             ['created', 'modified', 'version', 'lease'],
             [Nat, Nat, Nat, Str],
-            $RaftTypes_145_31
+            $RaftTypes_146_31
           )
         )
       ),
       makeRecordSet(
-        ['changes', 'first', 'next', 'size', 'oldest', 'compacted'],
-        [finiteMap$lazy(iface, Nat, lazy(() => change(iface))), Nat, Nat, Nat, Nat, Int],
-        $RaftTypes_146_13
+        ['changes', 'first', 'next', 'size', 'room', 'oldest', 'compacted'],
+        [finiteMap$lazy(iface, Nat, lazy(() => change(iface))), Nat, Nat, Nat, Nat, Nat, Int],
+        $RaftTypes_147_13
       ),
       makeRecordSet(
         ['stamp', 'granted', 'renewals'],
@@ -10217,78 +10311,78 @@ export function storePart(iface: ArchetypeInterface): Value {
             lazy(
               () => makeRecordSet(
                 ['ttl', 'at', 'stamp', 'keys'],
-                [Nat, Nat, Nat, powerSet(Str, $RaftTypes_147_91)],
-                $RaftTypes_147_53
+                [Nat, Nat, Nat, powerSet(Str, $RaftTypes_148_91)],
+                $RaftTypes_148_53
               )
             )
           ),
           finiteMap$lazy(iface, Nat, lazy(() => leaseId(iface)))
         ],
-        $RaftTypes_147_12
+        $RaftTypes_148_12
       ),
       makeRecordSet(
         ['size', 'recent', 'earlier'],
         [Nat, resultTable(iface), resultTable(iface)],
-        $RaftTypes_149_13
+        $RaftTypes_150_13
       )
     ],
-    $RaftTypes_144_3
+    $RaftTypes_145_3
   ));
 }
 
-/** SnapshotContent, RaftTypes.tla:151 */
+/** SnapshotContent, RaftTypes.tla:152 */
 export function snapshotContent(iface: ArchetypeInterface): Value {
   return (iface.memo[71] ??= union(
     union(
       union(
         makeRecordSet(
           ['data', 'sessions', 'last', 'isLast'],
-          [finiteMap(iface, Str, Str), sessionTable(iface), seqSet(Any, $RaftTypes_152_67), Bool],
-          $RaftTypes_152_3
+          [finiteMap(iface, Str, Str), sessionTable(iface), seqSet(Any, $RaftTypes_153_67), Bool],
+          $RaftTypes_153_3
         ),
         makeRecordSet(
           ['data', 'sessions', 'last', 'isLast', 'receipts'],
           [
             finiteMap(iface, Str, Str),
             sessionTable(iface),
-            seqSet(Any, $RaftTypes_153_72),
+            seqSet(Any, $RaftTypes_154_72),
             Bool,
             receiptsPart(iface)
           ],
-          $RaftTypes_153_8
+          $RaftTypes_154_8
         ),
-        $RaftTypes_152_3b
+        $RaftTypes_153_3b
       ),
       makeRecordSet(
         ['data', 'sessions', 'last', 'isLast', 'store'],
         [
           finiteMap(iface, Str, Str),
           sessionTable(iface),
-          seqSet(Any, $RaftTypes_155_72),
+          seqSet(Any, $RaftTypes_156_72),
           Bool,
           storePart(iface)
         ],
-        $RaftTypes_155_8
+        $RaftTypes_156_8
       ),
-      $RaftTypes_152_3c
+      $RaftTypes_153_3c
     ),
     makeRecordSet(
       ['data', 'sessions', 'last', 'isLast', 'store', 'receipts'],
       [
         finiteMap(iface, Str, Str),
         sessionTable(iface),
-        seqSet(Any, $RaftTypes_156_72),
+        seqSet(Any, $RaftTypes_157_72),
         Bool,
         storePart(iface),
         receiptsPart(iface)
       ],
-      $RaftTypes_156_8
+      $RaftTypes_157_8
     ),
-    $RaftTypes_152_3d
+    $RaftTypes_153_3d
   ));
 }
 
-/** ElectionMessage, RaftTypes.tla:161 */
+/** ElectionMessage, RaftTypes.tla:162 */
 export function electionMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[72] ??= union(
     union(
@@ -10300,14 +10394,14 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                 makeRecordSet(
                   ['mtype', 'mterm', 'msource', 'mdest', 'mlastLogTerm', 'mlastLogIndex'],
                   [
-                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_162_11),
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_163_11),
                     Nat,
                     serverId(iface),
                     serverId(iface),
                     Nat,
                     Nat
                   ],
-                  $RaftTypes_162_3
+                  $RaftTypes_163_3
                 ),
                 makeRecordSet(
                   [
@@ -10321,7 +10415,7 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                     'mlearner'
                   ],
                   [
-                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_164_16),
+                    makeSet([requestVoteRequest(iface), preVoteRequest(iface)], $RaftTypes_165_16),
                     Nat,
                     serverId(iface),
                     serverId(iface),
@@ -10330,27 +10424,27 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                     Str,
                     Str
                   ],
-                  $RaftTypes_164_8
+                  $RaftTypes_165_8
                 ),
-                $RaftTypes_162_3b
+                $RaftTypes_163_3b
               ),
               makeRecordSet(
                 ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted'],
                 [
-                  makeSet([requestVoteResponse(iface)], $RaftTypes_166_16),
+                  makeSet([requestVoteResponse(iface)], $RaftTypes_167_16),
                   Nat,
                   serverId(iface),
                   serverId(iface),
                   Bool
                 ],
-                $RaftTypes_166_8
+                $RaftTypes_167_8
               ),
-              $RaftTypes_162_3c
+              $RaftTypes_163_3c
             ),
             makeRecordSet(
               ['mtype', 'mterm', 'msource', 'mdest', 'mvoteGranted', 'mcluster', 'mlearner'],
               [
-                makeSet([requestVoteResponse(iface)], $RaftTypes_167_16),
+                makeSet([requestVoteResponse(iface)], $RaftTypes_168_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
@@ -10358,28 +10452,28 @@ export function electionMessage(iface: ArchetypeInterface): Value {
                 Str,
                 Str
               ],
-              $RaftTypes_167_8
+              $RaftTypes_168_8
             ),
-            $RaftTypes_162_3d
+            $RaftTypes_163_3d
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted'],
             [
-              makeSet([preVoteResponse(iface)], $RaftTypes_169_16),
+              makeSet([preVoteResponse(iface)], $RaftTypes_170_16),
               Nat,
               serverId(iface),
               serverId(iface),
               Nat,
               Bool
             ],
-            $RaftTypes_169_8
+            $RaftTypes_170_8
           ),
-          $RaftTypes_162_3e
+          $RaftTypes_163_3e
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'masked', 'mvoteGranted', 'mcluster', 'mlearner'],
           [
-            makeSet([preVoteResponse(iface)], $RaftTypes_170_16),
+            makeSet([preVoteResponse(iface)], $RaftTypes_171_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10388,34 +10482,34 @@ export function electionMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_170_8
+          $RaftTypes_171_8
         ),
-        $RaftTypes_162_3f
+        $RaftTypes_163_3f
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest'],
-        [makeSet([timeoutNowRequest(iface)], $RaftTypes_172_16), Nat, serverId(iface), serverId(iface)],
-        $RaftTypes_172_8
+        [makeSet([timeoutNowRequest(iface)], $RaftTypes_173_16), Nat, serverId(iface), serverId(iface)],
+        $RaftTypes_173_8
       ),
-      $RaftTypes_162_3g
+      $RaftTypes_163_3g
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
       [
-        makeSet([timeoutNowRequest(iface)], $RaftTypes_173_16),
+        makeSet([timeoutNowRequest(iface)], $RaftTypes_174_16),
         Nat,
         serverId(iface),
         serverId(iface),
         Str,
         Str
       ],
-      $RaftTypes_173_8
+      $RaftTypes_174_8
     ),
-    $RaftTypes_162_3h
+    $RaftTypes_163_3h
   ));
 }
 
-/** ReplicationMessage, RaftTypes.tla:175 */
+/** ReplicationMessage, RaftTypes.tla:176 */
 export function replicationMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[73] ??= union(
     union(
@@ -10434,16 +10528,16 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mcommitIndex'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_176_11),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_177_11),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_177_53),
+                seqSet(logEntry(iface), $RaftTypes_178_53),
                 Nat
               ],
-              $RaftTypes_176_3
+              $RaftTypes_177_3
             ),
             makeRecordSet(
               [
@@ -10459,25 +10553,25 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
                 'mlearner'
               ],
               [
-                makeSet([appendEntriesRequest(iface)], $RaftTypes_178_16),
+                makeSet([appendEntriesRequest(iface)], $RaftTypes_179_16),
                 Nat,
                 serverId(iface),
                 serverId(iface),
                 Nat,
                 Nat,
-                seqSet(logEntry(iface), $RaftTypes_179_58),
+                seqSet(logEntry(iface), $RaftTypes_180_58),
                 Nat,
                 Str,
                 Str
               ],
-              $RaftTypes_178_8
+              $RaftTypes_179_8
             ),
-            $RaftTypes_176_3b
+            $RaftTypes_177_3b
           ),
           makeRecordSet(
             ['mtype', 'mterm', 'msource', 'mdest', 'msuccess', 'mmatchIndex', 'mprevLogIndex'],
             [
-              makeSet([appendEntriesResponse(iface)], $RaftTypes_181_16),
+              makeSet([appendEntriesResponse(iface)], $RaftTypes_182_16),
               Nat,
               serverId(iface),
               serverId(iface),
@@ -10485,9 +10579,9 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
               Nat,
               Nat
             ],
-            $RaftTypes_181_8
+            $RaftTypes_182_8
           ),
-          $RaftTypes_176_3c
+          $RaftTypes_177_3c
         ),
         makeRecordSet(
           [
@@ -10502,7 +10596,7 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([appendEntriesResponse(iface)], $RaftTypes_183_16),
+            makeSet([appendEntriesResponse(iface)], $RaftTypes_184_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10512,27 +10606,27 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_183_8
+          $RaftTypes_184_8
         ),
-        $RaftTypes_176_3d
+        $RaftTypes_177_3d
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mround'],
         [
-          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_185_16),
+          makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_186_16),
           Nat,
           serverId(iface),
           serverId(iface),
           Nat
         ],
-        $RaftTypes_185_8
+        $RaftTypes_186_8
       ),
-      $RaftTypes_176_3e
+      $RaftTypes_177_3e
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mround', 'mcluster', 'mlearner'],
       [
-        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_186_16),
+        makeSet([readIndexRequest(iface), readIndexResponse(iface)], $RaftTypes_187_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10540,13 +10634,13 @@ export function replicationMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_186_8
+      $RaftTypes_187_8
     ),
-    $RaftTypes_176_3f
+    $RaftTypes_177_3f
   ));
 }
 
-/** SnapshotMessage, RaftTypes.tla:189 */
+/** SnapshotMessage, RaftTypes.tla:190 */
 export function snapshotMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[74] ??= union(
     union(
@@ -10565,7 +10659,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mcontent'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_190_11),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_191_11),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10576,7 +10670,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Nat,
             atMostOne(iface, snapshotContent(iface))
           ],
-          $RaftTypes_190_3
+          $RaftTypes_191_3
         ),
         makeRecordSet(
           [
@@ -10594,7 +10688,7 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             'mlearner'
           ],
           [
-            makeSet([installSnapshotRequest(iface)], $RaftTypes_192_16),
+            makeSet([installSnapshotRequest(iface)], $RaftTypes_193_16),
             Nat,
             serverId(iface),
             serverId(iface),
@@ -10607,14 +10701,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
             Str,
             Str
           ],
-          $RaftTypes_192_8
+          $RaftTypes_193_8
         ),
-        $RaftTypes_190_3b
+        $RaftTypes_191_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked'],
         [
-          makeSet([installSnapshotResponse(iface)], $RaftTypes_195_16),
+          makeSet([installSnapshotResponse(iface)], $RaftTypes_196_16),
           Nat,
           serverId(iface),
           serverId(iface),
@@ -10622,14 +10716,14 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
           Nat,
           Nat
         ],
-        $RaftTypes_195_8
+        $RaftTypes_196_8
       ),
-      $RaftTypes_190_3c
+      $RaftTypes_191_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mindex', 'mpart', 'masked', 'mcluster', 'mlearner'],
       [
-        makeSet([installSnapshotResponse(iface)], $RaftTypes_197_16),
+        makeSet([installSnapshotResponse(iface)], $RaftTypes_198_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10639,40 +10733,40 @@ export function snapshotMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_197_8
+      $RaftTypes_198_8
     ),
-    $RaftTypes_190_3d
+    $RaftTypes_191_3d
   ));
 }
 
-/** JoinMessage, RaftTypes.tla:200 */
+/** JoinMessage, RaftTypes.tla:201 */
 export function joinMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[75] ??= union(
     union(
       union(
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest'],
-          [makeSet([joinRequest(iface)], $RaftTypes_201_11), Nat, serverId(iface), serverId(iface)],
-          $RaftTypes_201_3
+          [makeSet([joinRequest(iface)], $RaftTypes_202_11), Nat, serverId(iface), serverId(iface)],
+          $RaftTypes_202_3
         ),
         makeRecordSet(
           ['mtype', 'mterm', 'msource', 'mdest', 'mcluster', 'mlearner'],
-          [makeSet([joinRequest(iface)], $RaftTypes_202_16), Nat, serverId(iface), serverId(iface), Str, Str],
-          $RaftTypes_202_8
+          [makeSet([joinRequest(iface)], $RaftTypes_203_16), Nat, serverId(iface), serverId(iface), Str, Str],
+          $RaftTypes_203_8
         ),
-        $RaftTypes_201_3b
+        $RaftTypes_202_3b
       ),
       makeRecordSet(
         ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty'],
-        [makeSet([joinResponse(iface)], $RaftTypes_203_16), Nat, serverId(iface), serverId(iface), Str, Bool],
-        $RaftTypes_203_8
+        [makeSet([joinResponse(iface)], $RaftTypes_204_16), Nat, serverId(iface), serverId(iface), Str, Bool],
+        $RaftTypes_204_8
       ),
-      $RaftTypes_201_3c
+      $RaftTypes_202_3c
     ),
     makeRecordSet(
       ['mtype', 'mterm', 'msource', 'mdest', 'mincarnation', 'misEmpty', 'mcluster', 'mlearner'],
       [
-        makeSet([joinResponse(iface)], $RaftTypes_204_16),
+        makeSet([joinResponse(iface)], $RaftTypes_205_16),
         Nat,
         serverId(iface),
         serverId(iface),
@@ -10681,68 +10775,68 @@ export function joinMessage(iface: ArchetypeInterface): Value {
         Str,
         Str
       ],
-      $RaftTypes_204_8
+      $RaftTypes_205_8
     ),
-    $RaftTypes_201_3d
+    $RaftTypes_202_3d
   ));
 }
 
-/** RequestOf, RaftTypes.tla:209 */
+/** RequestOf, RaftTypes.tla:210 */
 export function requestOf(iface: ArchetypeInterface, Types: Value, Commands: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest'],
       [Types, Commands, clientId(iface), serverId(iface)],
-      $RaftTypes_210_3
+      $RaftTypes_211_3
     ),
     makeRecordSet(
       ['mtype', 'mcmd', 'msource', 'mdest', 'mcluster'],
       [Types, Commands, clientId(iface), serverId(iface), Str],
-      $RaftTypes_211_8
+      $RaftTypes_212_8
     ),
-    $RaftTypes_210_3b
+    $RaftTypes_211_3b
   );
 }
 
-/** RequestMessage, RaftTypes.tla:213 */
+/** RequestMessage, RaftTypes.tla:214 */
 export function requestMessage(iface: ArchetypeInterface): Value {
   return (iface.memo[76] ??= union(
     union(
       requestOf(
         iface,
-        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_214_13),
+        makeSet([clientPutRequest(iface), clientGetRequest(iface)], $RaftTypes_215_13),
         version1Command(iface)
       ),
       requestOf(
         iface,
-        makeSet([clientCommandRequest(iface)], $RaftTypes_215_18),
+        makeSet([clientCommandRequest(iface)], $RaftTypes_216_18),
         union(
-          union(version2Command(iface), revisionsCommand(iface), $RaftTypes_215_42),
+          union(version2Command(iface), revisionsCommand(iface), $RaftTypes_216_42),
           changeRequest(iface),
-          $RaftTypes_215_42b
+          $RaftTypes_216_42b
         )
       ),
-      $RaftTypes_214_3
+      $RaftTypes_215_3
     ),
     requestOf(
       iface,
-      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_216_18),
+      makeSet([clientPutRequest(iface), clientCommandRequest(iface)], $RaftTypes_217_18),
       keyedCommand(iface)
     ),
-    $RaftTypes_214_3b
+    $RaftTypes_215_3b
   ));
 }
 
-/** SimpleResult, RaftTypes.tla:218 */
+/** SimpleResult, RaftTypes.tla:219 */
 export function simpleResult(iface: ArchetypeInterface): Value {
   return (iface.memo[77] ??= makeRecordSet(
     ['session', 'idx', 'key', 'value', 'ok'],
     [Int, Nat, Str, Str, Bool],
-    $RaftTypes_218_17
+    $RaftTypes_219_17
   ));
 }
 
-/** CommandResult, RaftTypes.tla:220 */
+/** CommandResult, RaftTypes.tla:221 */
 export function commandResult(iface: ArchetypeInterface): Value {
   return (iface.memo[78] ??= union(
     union(
@@ -10751,33 +10845,33 @@ export function commandResult(iface: ArchetypeInterface): Value {
         makeRecordSet(
           ['session', 'idx', 'key', 'value', 'ok', 'opened'],
           [Int, Nat, Str, Str, Bool, Int],
-          $RaftTypes_222_8
+          $RaftTypes_223_8
         ),
-        $RaftTypes_221_3
+        $RaftTypes_222_3
       ),
       makeRecordSet(
         ['session', 'idx', 'key', 'value', 'ok', 'found'],
-        [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_223_85), $RaftTypes_223_81)],
-        $RaftTypes_223_8
+        [Int, Nat, Str, Str, Bool, seqSet(cartesianProduct([Str, Str], $RaftTypes_224_85), $RaftTypes_224_81)],
+        $RaftTypes_224_8
       ),
-      $RaftTypes_221_3b
+      $RaftTypes_222_3b
     ),
     makeRecordSet(
       ['session', 'idx', 'key', 'value', 'ok', 'results'],
-      [Int, Nat, Str, Str, Bool, seqSet(anyResult(iface), $RaftTypes_224_83)],
-      $RaftTypes_224_8
+      [Int, Nat, Str, Str, Bool, seqSet(anyResult(iface), $RaftTypes_225_83)],
+      $RaftTypes_225_8
     ),
-    $RaftTypes_221_3c
+    $RaftTypes_222_3c
   ));
 }
 
-/** ResponseOf, RaftTypes.tla:226 */
+/** ResponseOf, RaftTypes.tla:227 */
 export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Value): Value {
   return union(
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest'],
-      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_227_70), serverId(iface), Nat],
-      $RaftTypes_227_3
+      [Types, Bool, Results, unionWith(serverId(iface), nil(iface), $RaftTypes_228_70), serverId(iface), Nat],
+      $RaftTypes_228_3
     ),
     makeRecordSet(
       ['mtype', 'msuccess', 'mresponse', 'mleaderHint', 'msource', 'mdest', 'mservers'],
@@ -10785,19 +10879,19 @@ export function responseOf(iface: ArchetypeInterface, Types: Value, Results: Val
         Types,
         Bool,
         Results,
-        unionWith(serverId(iface), nil(iface), $RaftTypes_228_75),
+        unionWith(serverId(iface), nil(iface), $RaftTypes_229_75),
         serverId(iface),
         Nat,
-        seqSet(Str, $RaftTypes_229_31)
+        seqSet(Str, $RaftTypes_230_31)
       ],
-      $RaftTypes_228_8
+      $RaftTypes_229_8
     ),
-    $RaftTypes_227_3b
+    $RaftTypes_228_3b
   );
 }
 
 /**
- * MessageToServer, RaftTypes.tla:232
+ * MessageToServer, RaftTypes.tla:233
  * A server sends itself a message only to step down. Nobody may write to the cluster's own session.
  */
 export function messageToServer(iface: ArchetypeInterface): Value {
@@ -10805,37 +10899,37 @@ export function messageToServer(iface: ArchetypeInterface): Value {
     union(
       union(
         union(
-          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_233_16),
+          union(electionMessage(iface), replicationMessage(iface), $RaftTypes_234_16),
           snapshotMessage(iface),
-          $RaftTypes_233_16b
+          $RaftTypes_234_16b
         ),
         joinMessage(iface),
-        $RaftTypes_233_16c
+        $RaftTypes_234_16c
       ),
       requestMessage(iface),
-      $RaftTypes_233_16d
+      $RaftTypes_234_16d
     ),
     (message) => (notEquals(
-      fieldOf(message, 'msource', $RaftTypes_234_9),
-      fieldOf(message, 'mdest', $RaftTypes_234_27),
-      $RaftTypes_234_9b
+      fieldOf(message, 'msource', $RaftTypes_235_9),
+      fieldOf(message, 'mdest', $RaftTypes_235_27),
+      $RaftTypes_235_9b
     ) ||
-      equals(fieldOf(message, 'mtype', $RaftTypes_234_44), requestVoteResponse(iface), $RaftTypes_234_44b)) &&
-      notEquals(fieldOf(message, 'msource', $RaftTypes_235_9), clusterClient(iface), $RaftTypes_235_9b),
-    $RaftTypes_233_3
+      equals(fieldOf(message, 'mtype', $RaftTypes_235_44), requestVoteResponse(iface), $RaftTypes_235_44b)) &&
+      notEquals(fieldOf(message, 'msource', $RaftTypes_236_9), clusterClient(iface), $RaftTypes_236_9b),
+    $RaftTypes_234_3
   ));
 }
 
-/** MessageToClient, RaftTypes.tla:237 */
+/** MessageToClient, RaftTypes.tla:238 */
 export function messageToClient(iface: ArchetypeInterface): Value {
   return (iface.memo[80] ??= union(
     responseOf(
       iface,
-      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_238_14),
+      makeSet([clientPutResponse(iface), clientGetResponse(iface)], $RaftTypes_239_14),
       simpleResult(iface)
     ),
-    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_239_19), commandResult(iface)),
-    $RaftTypes_238_3
+    responseOf(iface, makeSet([clientCommandResponse(iface)], $RaftTypes_240_19), commandResult(iface)),
+    $RaftTypes_239_3
   ));
 }
 
@@ -11606,20 +11700,20 @@ function search$lazy(
   for (;;) {
     const low = next_low;
     const high = next_high;
-    if (equals(low, high, $RaftRevisions_66_6)) {
+    if (equals(low, high, $RaftRevisions_73_6)) {
       return low;
     }
-    const middle = divide(add(low, high, $RaftRevisions_67_23), 2, $RaftRevisions_67_22);
+    const middle = divide(add(low, high, $RaftRevisions_74_23), 2, $RaftRevisions_74_22);
     if (greaterOrEqual(
-      applyFunction(applyFunction(changes(), middle, $RaftRevisions_68_14), field(), $RaftRevisions_68_14b),
+      applyFunction(applyFunction(changes(), middle, $RaftRevisions_75_14), field(), $RaftRevisions_75_14b),
       bound(),
-      $RaftRevisions_68_14c
+      $RaftRevisions_75_14c
     )) {
       next_low = low;
       next_high = middle;
       continue;
     }
-    next_low = add(middle, 1, $RaftRevisions_69_46);
+    next_low = add(middle, 1, $RaftRevisions_76_46);
     next_high = high;
     continue;
   }
@@ -11629,8 +11723,8 @@ function search$lazy(
 function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () => Value, pair_2: () => Value): Value {
   const change_2 = lazy(
     () => record$21(
-      /* offset: */ fieldOf(history, 'size', $RaftRevisions_59_29),
-      /* revision: */ fieldOf(pair_2(), 'modified', $RaftRevisions_59_56),
+      /* offset: */ fieldOf(history, 'size', $RaftRevisions_66_29),
+      /* revision: */ fieldOf(pair_2(), 'modified', $RaftRevisions_66_56),
       /* before: */ before(),
       /* pair: */ pair_2()
     )
@@ -11640,14 +11734,14 @@ function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () =
       add(
         add(
           changeWeight(iface),
-          len(fieldOf(pair_2(), 'key', $RaftRevisions_60_36), $RaftRevisions_60_32),
-          $RaftRevisions_60_17
+          len(fieldOf(pair_2(), 'key', $RaftRevisions_67_36), $RaftRevisions_67_32),
+          $RaftRevisions_67_17
         ),
-        len(fieldOf(pair_2(), 'value', $RaftRevisions_60_52), $RaftRevisions_60_48),
-        $RaftRevisions_60_17b
+        len(fieldOf(pair_2(), 'value', $RaftRevisions_67_52), $RaftRevisions_67_48),
+        $RaftRevisions_67_17b
       ),
-      len(fieldOf(before(), 'value', $RaftRevisions_60_70), $RaftRevisions_60_66),
-      $RaftRevisions_60_17c
+      len(fieldOf(before(), 'value', $RaftRevisions_67_70), $RaftRevisions_67_66),
+      $RaftRevisions_67_17c
     )
   );
   return trimmed(
@@ -11658,20 +11752,20 @@ function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () =
           history,
           'changes',
           (old) => mergeWithPair(
-            fieldOf(history, 'next', $RaftRevisions_61_43),
+            fieldOf(history, 'next', $RaftRevisions_68_43),
             change_2(),
             old,
-            $RaftRevisions_61_42
+            $RaftRevisions_68_42
           ),
-          $RaftRevisions_61_14
+          $RaftRevisions_68_14
         ),
         'next',
-        (old) => add(old, 1, $RaftRevisions_61_82),
-        $RaftRevisions_61_14
+        (old) => add(old, 1, $RaftRevisions_68_82),
+        $RaftRevisions_68_14
       ),
       'size',
-      (old) => add(old, weight(), $RaftRevisions_61_98),
-      $RaftRevisions_61_14
+      (old) => add(old, weight(), $RaftRevisions_68_98),
+      $RaftRevisions_68_14
     )
   );
 }
@@ -11679,24 +11773,24 @@ function withChange$lazy(iface: ArchetypeInterface, history: Value, before: () =
 /** Reattached, with arguments that are evaluated only when needed. */
 function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Value, from_: Value, to: Value): Value {
   const detached = lazy(
-    () => equals(from_, noLease(iface), $RaftRevisions_78_22)
+    () => equals(from_, noLease(iface), $RaftRevisions_85_22)
       ? leases
       : exceptPath(
         leases,
         ['granted', from_, 'keys'],
-        (old) => differenceWith(old, key(), $RaftRevisions_78_92),
-        $RaftRevisions_78_54
+        (old) => differenceWith(old, key(), $RaftRevisions_85_92),
+        $RaftRevisions_85_54
       )
   );
-  return equals(from_, to, $RaftRevisions_79_9)
+  return equals(from_, to, $RaftRevisions_86_9)
     ? leases
-    : equals(to, noLease(iface), $RaftRevisions_80_14)
+    : equals(to, noLease(iface), $RaftRevisions_87_14)
       ? detached()
       : exceptPath(
         detached(),
         ['granted', to, 'keys'],
-        (old) => unionWith(old, key(), $RaftRevisions_80_84),
-        $RaftRevisions_80_46
+        (old) => unionWith(old, key(), $RaftRevisions_87_84),
+        $RaftRevisions_87_46
       );
 }
 
@@ -11704,11 +11798,11 @@ function reattached$lazy(iface: ArchetypeInterface, leases: Value, key: () => Va
 function positionOf$lazy(iface: ArchetypeInterface, history: Value, revision: () => Value): Value {
   return search$lazy(
     iface,
-    lazy(() => fieldOf(history, 'changes', $RaftRevisions_72_41)),
+    lazy(() => fieldOf(history, 'changes', $RaftRevisions_79_41)),
     () => 'revision',
     revision,
-    fieldOf(history, 'first', $RaftRevisions_72_80),
-    fieldOf(history, 'next', $RaftRevisions_72_95)
+    fieldOf(history, 'first', $RaftRevisions_79_80),
+    fieldOf(history, 'next', $RaftRevisions_79_95)
   );
 }
 
@@ -11867,24 +11961,24 @@ function stamped$lazy(iface: ArchetypeInterface, xsm: Value, id: () => Value, le
 function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revision: () => Value): Value {
   const gone = lazy(
     () => setMap(
-      interval(1, len(keys, $RaftRevisions_105_41), $RaftRevisions_105_38),
-      (n) => applyFunction(keys, n, $RaftRevisions_105_22),
-      $RaftRevisions_105_21
+      interval(1, len(keys, $RaftRevisions_112_41), $RaftRevisions_112_38),
+      (n) => applyFunction(keys, n, $RaftRevisions_112_22),
+      $RaftRevisions_112_21
     )
   );
   const Rest = (f: Value): Value => makeRestriction(
-    difference(domain(f, $RaftRevisions_106_30), gone(), $RaftRevisions_106_30b),
+    difference(domain(f, $RaftRevisions_113_30), gone(), $RaftRevisions_113_30b),
     () => f,
-    (key) => applyFunction(f, key, $RaftRevisions_106_50),
-    $RaftRevisions_106_21
+    (key) => applyFunction(f, key, $RaftRevisions_113_50),
+    $RaftRevisions_113_21
   );
   const granted_2 = lazy(
-    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_107_21), 'granted', $RaftRevisions_107_21b)
+    () => fieldOf(fieldOf(xsm, 'leases', $RaftRevisions_114_21), 'granted', $RaftRevisions_114_21b)
   );
   return lessOrEqual(
-    multiply(len(keys, $RaftRevisions_108_9), changeWeight(iface), $RaftRevisions_108_9b),
-    maxHistory(iface),
-    $RaftRevisions_108_9c
+    multiply(len(keys, $RaftRevisions_115_9), changeWeight(iface), $RaftRevisions_115_9b),
+    fieldOf(fieldOf(xsm, 'history', $RaftRevisions_115_37), 'room', $RaftRevisions_115_37b),
+    $RaftRevisions_115_9c
   )
     ? deletedFrom$lazy(iface, xsm, keys, 1, revision)
     : except(
@@ -11892,45 +11986,45 @@ function deleted$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, revisi
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $RaftRevisions_109_11),
+              except(xsm, 'revision', () => revision(), $RaftRevisions_116_11),
               'data',
               (old) => Rest(old),
-              $RaftRevisions_109_11
+              $RaftRevisions_116_11
             ),
             'created',
             (old) => Rest(old),
-            $RaftRevisions_109_11
+            $RaftRevisions_116_11
           ),
           'updated',
           (old) => Rest(old),
-          $RaftRevisions_109_11
+          $RaftRevisions_116_11
         ),
         ['leases', 'granted'],
         () => makeFunction(
-          domain(granted_2(), $RaftRevisions_110_50),
+          domain(granted_2(), $RaftRevisions_117_50),
           (id) => except(
-            applyFunction(granted_2(), id, $RaftRevisions_110_70),
+            applyFunction(granted_2(), id, $RaftRevisions_117_70),
             'keys',
-            (old_2) => difference(old_2, gone(), $RaftRevisions_110_98),
-            $RaftRevisions_110_69
+            (old_2) => difference(old_2, gone(), $RaftRevisions_117_98),
+            $RaftRevisions_117_69
           ),
-          $RaftRevisions_110_42
+          $RaftRevisions_117_42
         ),
-        $RaftRevisions_109_11
+        $RaftRevisions_116_11
       ),
       'history',
       (old) => except(
         except(
-          except(old, 'changes', emptyTuple, $RaftRevisions_111_35),
+          except(old, 'changes', emptyTuple, $RaftRevisions_118_35),
           'first',
-          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_111_73), 'next', $RaftRevisions_111_73b),
-          $RaftRevisions_111_35
+          () => fieldOf(fieldOf(xsm, 'history', $RaftRevisions_118_73), 'next', $RaftRevisions_118_73b),
+          $RaftRevisions_118_35
         ),
         'oldest',
-        () => add(revision(), 1, $RaftRevisions_111_102),
-        $RaftRevisions_111_35
+        () => add(revision(), 1, $RaftRevisions_118_102),
+        $RaftRevisions_118_35
       ),
-      $RaftRevisions_109_11
+      $RaftRevisions_116_11
     );
 }
 
@@ -11976,9 +12070,9 @@ function stored$lazy(
   revision: () => Value
 ): Value {
   const created = lazy(
-    () => equals(fieldOf(before, 'version', $RaftRevisions_84_21), 0, $RaftRevisions_84_21b)
+    () => equals(fieldOf(before, 'version', $RaftRevisions_91_21), 0, $RaftRevisions_91_21b)
       ? revision()
-      : fieldOf(before, 'created', $RaftRevisions_84_59)
+      : fieldOf(before, 'created', $RaftRevisions_91_59)
   );
   const pair_2 = lazy(
     () => pair(
@@ -11987,47 +12081,47 @@ function stored$lazy(
       value(),
       created(),
       revision(),
-      add(fieldOf(before, 'version', $RaftRevisions_85_54), 1, $RaftRevisions_85_54b),
+      add(fieldOf(before, 'version', $RaftRevisions_92_54), 1, $RaftRevisions_92_54b),
       lease()
     )
   );
   const after = except(
     except(
-      except(xsm, 'revision', () => revision(), $RaftRevisions_86_18),
+      except(xsm, 'revision', () => revision(), $RaftRevisions_93_18),
       'data',
-      (old) => mergeWithPair(key(), value(), old, $RaftRevisions_86_62),
-      $RaftRevisions_86_18
+      (old) => mergeWithPair(key(), value(), old, $RaftRevisions_93_62),
+      $RaftRevisions_93_18
     ),
     'history',
     (old) => withChange$lazy(iface, old, () => before, pair_2),
-    $RaftRevisions_86_18
+    $RaftRevisions_93_18
   );
   const last = lazy(
     () => record$22(
       /* created: */ created(),
       /* modified: */ revision(),
-      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_88_75),
+      /* version: */ fieldOf(pair_2(), 'version', $RaftRevisions_95_75),
       /* lease: */ lease()
     )
   );
-  return equals(fieldOf(before, 'version', $RaftRevisions_89_9), 0, $RaftRevisions_89_9b) &&
-    equals(lease(), noLease(iface), $RaftRevisions_89_31)
+  return equals(fieldOf(before, 'version', $RaftRevisions_96_9), 0, $RaftRevisions_96_9b) &&
+    equals(lease(), noLease(iface), $RaftRevisions_96_31)
     ? except(
       after,
       'created',
-      (old) => mergeWithPair(key(), revision(), old, $RaftRevisions_89_78),
-      $RaftRevisions_89_52
+      (old) => mergeWithPair(key(), revision(), old, $RaftRevisions_96_78),
+      $RaftRevisions_96_52
     )
     : except(
       except(
         after,
         'updated',
-        (old) => mergeWithPair(key(), last(), old, $RaftRevisions_90_37),
-        $RaftRevisions_90_11
+        (old) => mergeWithPair(key(), last(), old, $RaftRevisions_97_37),
+        $RaftRevisions_97_11
       ),
       'leases',
-      (old) => reattached$lazy(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_90_87), lease()),
-      $RaftRevisions_90_11
+      (old) => reattached$lazy(iface, old, key, fieldOf(before, 'lease', $RaftRevisions_97_87), lease()),
+      $RaftRevisions_97_11
     );
 }
 
@@ -12183,7 +12277,7 @@ function withResults$lazy(
   return except(
     xsm,
     'results',
-    () => lessThan(others(), maxKeptResults(iface), $RaftBatches_28_33)
+    () => lessThan(others(), keptResults(iface, xsm), $RaftBatches_28_33)
       ? except(
         except(had(), 'size', () => add(others(), weight(), $RaftBatches_29_56), $RaftBatches_29_35),
         'recent',
@@ -12230,6 +12324,16 @@ function mayGrow$lazy(iface: ArchetypeInterface, op: Value, data: () => Value): 
     );
   }
   return equals(fieldOf(op, 'op', $RaftOperations_161_17), 'grant', $RaftOperations_161_17b);
+}
+
+/** WithRoom, with arguments that are evaluated only when needed. */
+function withRoom$lazy(iface: ArchetypeInterface, xsm: Value, room: () => Value): Value {
+  return except(
+    xsm,
+    'history',
+    (old) => trimmed(iface, except(old, 'room', () => room(), $RaftRevisions_63_56)),
+    $RaftRevisions_63_24
+  );
 }
 
 /** WithoutSessions, with arguments that are evaluated only when needed. */
@@ -12304,17 +12408,17 @@ function applyLog$lazy(
   xsm: Value,
   xsmDomain: () => Value
 ): Value {
-  if (greaterThan(start, end, $RaftStateMachine_108_6)) {
+  if (greaterThan(start, end, $RaftStateMachine_109_6)) {
     return makeTuple(xsm, xsmDomain());
   }
   const applied = applyLogEntry$lazy(iface, entryAt(iface, xlog(), start), xsm, xsmDomain);
   return applyLog$lazy(
     iface,
     xlog,
-    add(start, 1, $RaftStateMachine_110_26),
+    add(start, 1, $RaftStateMachine_111_26),
     end,
-    applyFunction(applied, 1, $RaftStateMachine_110_42),
-    lazy(() => applyFunction(applied, 2, $RaftStateMachine_110_54))
+    applyFunction(applied, 1, $RaftStateMachine_111_42),
+    lazy(() => applyFunction(applied, 2, $RaftStateMachine_111_54))
   );
 }
 
@@ -12455,7 +12559,7 @@ function perServer$lazy(iface: ArchetypeInterface, value: () => Value): Value {
 
 /** AppendToLog, with arguments that are evaluated only when needed. */
 function appendToLog$lazy(_iface: ArchetypeInterface, xlog: Value, entry: () => Value): Value {
-  return except(xlog, 'entries', (old) => append(old, entry(), $RaftLog_54_54), $RaftLog_54_29);
+  return except(xlog, 'entries', (old) => append(old, entry(), $RaftLog_55_54), $RaftLog_55_29);
 }
 
 /** WinsElection, with arguments that are evaluated only when needed. */
@@ -12815,9 +12919,9 @@ function afterSending$lazy(_iface: ArchetypeInterface, transfer: Value, content:
 
 /** HasEntry, with arguments that are evaluated only when needed. */
 function hasEntry$lazy(iface: ArchetypeInterface, xlog: Value, index: Value, term: () => Value): boolean {
-  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_70_32) &&
-    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_70_69), $RaftLog_70_61) ||
-      equals(termAt(iface, xlog, index), term(), $RaftLog_70_83));
+  return lessOrEqual(index, lastIndex(iface, xlog), $RaftLog_71_32) &&
+    (lessThan(index, fieldOf(xlog, 'index', $RaftLog_71_69), $RaftLog_71_61) ||
+      equals(termAt(iface, xlog, index), term(), $RaftLog_71_83));
 }
 
 /** TruncateAndAppend, with arguments that are evaluated only when needed. */
@@ -12831,11 +12935,11 @@ function truncateAndAppend$lazy(
     xlog,
     'entries',
     (old) => concat(
-      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $RaftLog_57_88), $RaftLog_57_81), $RaftLog_57_68),
+      subSeq(old, 1, subtract(last(), fieldOf(xlog, 'index', $RaftLog_58_88), $RaftLog_58_81), $RaftLog_58_68),
       entries(),
-      $RaftLog_57_68b
+      $RaftLog_58_68b
     ),
-    $RaftLog_57_43
+    $RaftLog_58_43
   );
 }
 
@@ -12846,38 +12950,38 @@ function deletedFrom$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, n:
   for (;;) {
     const xsm = next_xsm;
     const n = next_n;
-    if (greaterThan(n, len(keys, $RaftRevisions_95_10), $RaftRevisions_95_6)) {
+    if (greaterThan(n, len(keys, $RaftRevisions_102_10), $RaftRevisions_102_6)) {
       return xsm;
     }
-    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_96_22));
+    const key = lazy(() => applyFunction(keys, n, $RaftRevisions_103_22));
     const before = lazy(() => pairAt(iface, xsm, key()));
     const after = except(
       except(
         except(
           except(
             except(
-              except(xsm, 'revision', () => revision(), $RaftRevisions_98_22),
+              except(xsm, 'revision', () => revision(), $RaftRevisions_105_22),
               'data',
               (old) => withoutKey(iface, old, key()),
-              $RaftRevisions_98_22
+              $RaftRevisions_105_22
             ),
             'created',
             (old) => withoutKey(iface, old, key()),
-            $RaftRevisions_98_22
+            $RaftRevisions_105_22
           ),
           'updated',
           (old) => withoutKey(iface, old, key()),
-          $RaftRevisions_98_22
+          $RaftRevisions_105_22
         ),
         'leases',
         (old) => reattached$lazy(
           iface,
           old,
           key,
-          fieldOf(before(), 'lease', $RaftRevisions_99_96),
+          fieldOf(before(), 'lease', $RaftRevisions_106_96),
           noLease(iface)
         ),
-        $RaftRevisions_98_22
+        $RaftRevisions_105_22
       ),
       'history',
       (old) => withChange$lazy(
@@ -12886,10 +12990,10 @@ function deletedFrom$lazy(iface: ArchetypeInterface, xsm: Value, keys: Value, n:
         before,
         lazy(() => pair(iface, key(), noValue(iface), 0, revision(), 0, noLease(iface)))
       ),
-      $RaftRevisions_98_22
+      $RaftRevisions_105_22
     );
     next_xsm = after;
-    next_n = add(n, 1, $RaftRevisions_101_36);
+    next_n = add(n, 1, $RaftRevisions_108_36);
     continue;
   }
 }
@@ -12933,11 +13037,11 @@ function applyLogEntry$lazy(iface: ArchetypeInterface, xentry: Value, xsm: Value
   const after = afterEntry(
     iface,
     xentry,
-    !hasRevisions(iface, xsm) && needsRevisions(iface, fieldOf(xentry, 'cmd', $RaftStateMachine_102_75))
+    !hasRevisions(iface, xsm) && needsRevisions(iface, fieldOf(xentry, 'cmd', $RaftStateMachine_103_75))
       ? withRevisions(iface, xsm)
       : xsm
   );
-  return makeTuple(after, domain(fieldOf(after, 'data', $RaftStateMachine_103_22), $RaftStateMachine_103_15));
+  return makeTuple(after, domain(fieldOf(after, 'data', $RaftStateMachine_104_22), $RaftStateMachine_104_15));
 }
 
 /** ReadResponse, with arguments that are evaluated only when needed. */
@@ -14656,18 +14760,22 @@ class AServerExpireLeasesFrame extends Frame {
   appendEntriesCh!: Resource;
   isHandingOver!: Resource;
   clock!: Resource;
+  quota!: Resource;
   term: Value = defaultInitValue;
   timed: Value = defaultInitValue;
   deadlines: Value = defaultInitValue;
+  resized: Value = defaultInitValue;
 }
 
 function AServerExpireLeases_preAmble(_iface: ArchetypeInterface, frame: AServerExpireLeasesFrame): void {
-  // raftkvs.tla:754
+  // raftkvs.tla:755
   frame.term = 0;
-  // raftkvs.tla:754
+  // raftkvs.tla:755
   frame.timed = 0;
-  // raftkvs.tla:754
+  // raftkvs.tla:755
   frame.deadlines = emptySet;
+  // raftkvs.tla:756
+  frame.resized = 0;
 }
 
 function AServerExpireLeases_serverExpireLeasesLoop(
@@ -14678,6 +14786,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
   let term = frame.term;
   let timed = frame.timed;
   let deadlines = frame.deadlines;
+  let resized = frame.resized;
   // raftkvs.tla:95, macro StopIfCrashed
   if (asBoolean(exploreFail(iface), $95_29)) {
     // raftkvs.tla:95
@@ -14685,11 +14794,11 @@ function AServerExpireLeases_serverExpireLeasesLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
   }
-  // raftkvs.tla:759
+  // raftkvs.tla:761
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
-  if (!equals(state, leader(iface), $759_11)) return BLOCKED;
-  // raftkvs.tla:760
+  if (!equals(state, leader(iface), $761_11)) return BLOCKED;
+  // raftkvs.tla:762
   const sm = iface.readAt(frame.sm, srvId);
   if (sm === undefined) return BLOCKED;
   {
@@ -14698,49 +14807,49 @@ function AServerExpireLeases_serverExpireLeasesLoop(
     if (ownTerm === undefined) return BLOCKED;
     const term_2 = term;
     const timed_2 = timed;
-    const known = lazy(() => equals(term_2, ownTerm, $760_82) ? timed_2 : 0);
-    // raftkvs.tla:761
-    switch (iface.choose(0, 2)) {
+    const known = lazy(() => equals(term_2, ownTerm, $762_82) ? timed_2 : 0);
+    // raftkvs.tla:763
+    switch (iface.choose(0, 3)) {
       case 0: {
-        // raftkvs.tla:762
-        if (!greaterThan(fieldOf(leases(), 'stamp', $762_15), known(), $762_15b)) return BLOCKED;
-        // raftkvs.tla:763
+        // raftkvs.tla:764
+        if (!greaterThan(fieldOf(leases(), 'stamp', $764_15), known(), $764_15b)) return BLOCKED;
+        // raftkvs.tla:765
         const clock = iface.read(frame.clock);
         if (clock === undefined) return BLOCKED;
         deadlines = withDeadlines(
           iface,
-          equals(term, ownTerm, $763_39) ? deadlines : emptySet,
+          equals(term, ownTerm, $765_39) ? deadlines : emptySet,
           leases(),
           known(),
           clock
         );
-        // raftkvs.tla:764
+        // raftkvs.tla:766
         term = ownTerm;
-        // raftkvs.tla:764
-        timed = fieldOf(leases(), 'stamp', $764_36);
+        // raftkvs.tla:766
+        timed = fieldOf(leases(), 'stamp', $766_36);
         break;
       }
-      default: {
-        // raftkvs.tla:766
-        if (!(equals(term, ownTerm, $766_15) && notEquals(deadlines, emptySet, $766_33))) return BLOCKED;
-        // raftkvs.tla:767
+      case 1: {
+        // raftkvs.tla:768
+        if (!(equals(term, ownTerm, $768_15) && notEquals(deadlines, emptySet, $768_33))) return BLOCKED;
+        // raftkvs.tla:769
         const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
         if (isHandingOver === undefined) return BLOCKED;
-        if (!!asBoolean(isHandingOver, $767_16)) return BLOCKED;
-        // raftkvs.tla:768
+        if (!!asBoolean(isHandingOver, $769_16)) return BLOCKED;
+        // raftkvs.tla:770
         const now = iface.read(frame.clock);
         if (now === undefined) return BLOCKED;
-        // raftkvs.tla:769
+        // raftkvs.tla:771
         if (!timedComparison(
           iface,
           rates$1,
           greaterThan,
           now,
-          applyFunction(keyAt(iface, deadlines, 1), 1, $769_23),
-          $769_17
+          applyFunction(keyAt(iface, deadlines, 1), 1, $771_23),
+          $771_17
         ))
           return BLOCKED;
-        // raftkvs.tla:770
+        // raftkvs.tla:772
         const found_2 = emptyTuple;
         const OverdueAfter = (found_3: Value): Value => {
           if (equals(
@@ -14764,18 +14873,18 @@ function AServerExpireLeases_serverExpireLeasesLoop(
         };
         const overdue_2 = OverdueAfter(found_2);
         const stamps = currentStamps$lazy(iface, overdue_2, leases);
-        // raftkvs.tla:771
+        // raftkvs.tla:773
         deadlines = difference(
           deadlines,
           setMap(
-            interval(1, len(overdue_2, $771_61), $771_58),
-            (n) => applyFunction(overdue_2, n, $771_39),
-            $771_38
+            interval(1, len(overdue_2, $773_61), $773_58),
+            (n) => applyFunction(overdue_2, n, $773_39),
+            $773_38
           ),
-          $771_26
+          $773_26
         );
-        // raftkvs.tla:772
-        if (notEquals(stamps, emptyTuple, $772_17)) {
+        // raftkvs.tla:774
+        if (notEquals(stamps, emptyTuple, $774_17)) {
           // raftkvs.tla:365, macro AppendInternal
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
@@ -14791,7 +14900,7 @@ function AServerExpireLeases_serverExpireLeasesLoop(
                 () => internalEntry(
                   iface,
                   currentTerm,
-                  mergeFunctions(command(iface, expire(iface)), record$72(/* stamps: */ stamps), $772_49)
+                  mergeFunctions(command(iface, expire(iface)), record$72(/* stamps: */ stamps), $774_49)
                 )
               )
             )
@@ -14800,12 +14909,70 @@ function AServerExpireLeases_serverExpireLeasesLoop(
           // raftkvs.tla:366
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
         }
+        break;
+      }
+      default: {
+        // raftkvs.tla:777
+        const xsm = iface.readAt(frame.sm, srvId);
+        if (xsm === undefined) return BLOCKED;
+        const quota = iface.read(frame.quota);
+        if (quota === undefined) return BLOCKED;
+        const room = lazy(
+          () => {
+            const a = maxHistory(iface);
+            const a_2 = minHistory(iface);
+            const b_2 = timedDivision(iface, rates$4, divide, quota, 3, $RaftRevisions_24_58);
+            const b = timedComparison(iface, rates$3, greaterThan, a_2, b_2, $RaftBase_19_21) ? a_2 : b_2;
+            return timedComparison(iface, rates$2, lessThan, a, b, $RaftBase_18_21) ? a : b;
+          }
+        );
+        // raftkvs.tla:778
+        if (!(notEquals(resized, ownTerm, $778_15) && hasRevisions(iface, xsm) &&
+          timedComparison(
+            iface,
+            rates$2,
+            notEquals,
+            fieldOf(fieldOf(xsm, 'history', $778_57), 'room', $778_57b),
+            room(),
+            $778_57c
+          )))
+          return BLOCKED;
+        // raftkvs.tla:779
+        const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
+        if (isHandingOver === undefined) return BLOCKED;
+        if (!!asBoolean(isHandingOver, $779_16)) return BLOCKED;
+        // raftkvs.tla:365, macro AppendInternal
+        const log = iface.readAt(frame.log, srvId);
+        if (log === undefined) return BLOCKED;
+        const currentTerm = iface.readAt(frame.currentTerm, srvId);
+        if (currentTerm === undefined) return BLOCKED;
+        if (!iface.writeAt(
+          frame.log,
+          srvId,
+          appendToLog$lazy(
+            iface,
+            log,
+            lazy(
+              () => internalEntry(
+                iface,
+                currentTerm,
+                mergeFunctions(command(iface, resize(iface)), record$73(/* room: */ room()), $780_24)
+              )
+            )
+          )
+        ))
+          return BLOCKED;
+        // raftkvs.tla:366
+        if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
+        // raftkvs.tla:781
+        resized = ownTerm;
       }
     }
   }
   frame.term = term;
   frame.timed = timed;
   frame.deadlines = deadlines;
+  frame.resized = resized;
   return label$AServerExpireLeases_serverExpireLeasesLoop;
 }
 
@@ -14840,15 +15007,15 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
   }
-  // raftkvs.tla:791
+  // raftkvs.tla:798
   const upTo = iface.readAt(frame.compaction, srvId);
   if (upTo === undefined) return BLOCKED;
   {
     const config = iface.readAt(frame.members, srvId);
     if (config === undefined) return BLOCKED;
-    // raftkvs.tla:792
-    if (!greaterThan(fieldOf(config, 'index', $792_13), 0, $792_13b)) return BLOCKED;
-    // raftkvs.tla:793
+    // raftkvs.tla:799
+    if (!greaterThan(fieldOf(config, 'index', $799_13), 0, $799_13b)) return BLOCKED;
+    // raftkvs.tla:800
     const committed = iface.readAt(frame.commitIndex, srvId);
     if (committed === undefined) return BLOCKED;
     const state = iface.readAt(frame.state, srvId);
@@ -14856,7 +15023,7 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     const matchIndex = iface.readAt(frame.matchIndex, srvId);
     if (matchIndex === undefined) return BLOCKED;
     const written = lazy(
-      () => equals(state, leader(iface), $794_26) ? applyFunction(matchIndex, srvId, $794_53) : committed
+      () => equals(state, leader(iface), $801_26) ? applyFunction(matchIndex, srvId, $801_53) : committed
     );
     const start = lazy(() => lesser(iface, upTo, committed));
     const xlog = iface.readAt(frame.log, srvId);
@@ -14865,37 +15032,37 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
     if (before === undefined) return BLOCKED;
     const now = iface.readAt(frame.sm, srvId);
     if (now === undefined) return BLOCKED;
-    // raftkvs.tla:797
-    if (!(greaterThan(start(), fieldOf(xlog, 'index', $797_23), $797_15) &&
-      greaterOrEqual(written(), committed, $797_37) &&
-      lessOrEqual(fieldOf(config, 'index', $797_61), committed, $797_61b)))
+    // raftkvs.tla:804
+    if (!(greaterThan(start(), fieldOf(xlog, 'index', $804_23), $804_15) &&
+      greaterOrEqual(written(), committed, $804_37) &&
+      lessOrEqual(fieldOf(config, 'index', $804_61), committed, $804_61b)))
       return BLOCKED;
-    // raftkvs.tla:798
+    // raftkvs.tla:805
     if (!iface.writeAt(frame.snapshot, srvId, newSnapshot(iface, xlog, committed, start(), config, now)))
       return BLOCKED;
-    // raftkvs.tla:799
+    // raftkvs.tla:806
     if (!iface.writeAt(
       frame.plog,
       srvId,
-      record$73(
+      record$74(
         /* cmd: */ logDrop(iface),
-        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $799_58), $799_50)
+        /* cnt: */ subtract(start(), fieldOf(xlog, 'index', $806_58), $806_50)
       )
     ))
       return BLOCKED;
-    // raftkvs.tla:800
+    // raftkvs.tla:807
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
     const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
     if (isHandingOver === undefined) return BLOCKED;
-    if (equals(state_2, leader(iface), $800_13) &&
+    if (equals(state_2, leader(iface), $807_13) &&
       greaterThan(
-        cardinality(domain(fieldOf(now, 'sessions', $800_57), $800_50), $800_38),
+        cardinality(domain(fieldOf(now, 'sessions', $807_57), $807_50), $807_38),
         maxSessions(iface),
-        $800_38b
+        $807_38b
       ) &&
-      !asBoolean(isHandingOver, $800_89)) {
-      // raftkvs.tla:802
+      !asBoolean(isHandingOver, $807_89)) {
+      // raftkvs.tla:809
       const currentTerm = iface.readAt(frame.currentTerm, srvId);
       if (currentTerm === undefined) return BLOCKED;
       if (!iface.writeAt(
@@ -14908,16 +15075,16 @@ function AServerTakeSnapshot_serverTakeSnapshotLoop(
             () => internalEntry(
               iface,
               currentTerm,
-              endSessionsCommand(iface, fieldOf(before, 'sm', $803_90), now)
+              endSessionsCommand(iface, fieldOf(before, 'sm', $810_90), now)
             )
           )
         )
       ))
         return BLOCKED;
-      // raftkvs.tla:804
+      // raftkvs.tla:811
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:805
+      // raftkvs.tla:812
       if (!iface.writeAt(frame.log, srvId, compact(iface, xlog, start()))) return BLOCKED;
     }
   }
@@ -14949,7 +15116,7 @@ class AServerReconfigureFrame extends Frame {
 }
 
 function AServerReconfigure_preAmble(_iface: ArchetypeInterface, frame: AServerReconfigureFrame): void {
-  // raftkvs.tla:902
+  // raftkvs.tla:909
   frame.reviewed = emptyTuple;
 }
 
@@ -14963,40 +15130,40 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
   }
-  // raftkvs.tla:907
+  // raftkvs.tla:914
   const state = iface.readAt(frame.state, srvId);
   if (state === undefined) return BLOCKED;
   const isHandingOver = iface.readAt(frame.isHandingOver, srvId);
   if (isHandingOver === undefined) return BLOCKED;
-  if (!(!equals(state, leader(iface), $907_11) || !asBoolean(isHandingOver, $907_37))) return BLOCKED;
-  // raftkvs.tla:908
+  if (!(!equals(state, leader(iface), $914_11) || !asBoolean(isHandingOver, $914_37))) return BLOCKED;
+  // raftkvs.tla:915
   const members_2 = iface.readAt(frame.members, srvId);
   if (members_2 === undefined) return BLOCKED;
   {
-    const config = lazy(() => except(members_2, 'leaving', emptySet, $908_20));
-    // raftkvs.tla:909
+    const config = lazy(() => except(members_2, 'leaving', emptySet, $915_20));
+    // raftkvs.tla:916
     const state_2 = iface.readAt(frame.state, srvId);
     if (state_2 === undefined) return BLOCKED;
-    if (notEquals(state_2, leader(iface), $909_11)) {
-      // raftkvs.tla:910
+    if (notEquals(state_2, leader(iface), $916_11)) {
+      // raftkvs.tla:917
       const changesCh = iface.readAt(frame.changesCh, srvId);
       if (changesCh === undefined) return BLOCKED;
-      if (!notEquals(fieldOf(changesCh, 'msource', $910_15), nil(iface), $910_15b)) return BLOCKED;
-    } else if (equals(fieldOf(config(), 'index', $911_18), 0, $911_18b)) {
-      // raftkvs.tla:911
-      // raftkvs.tla:914
+      if (!notEquals(fieldOf(changesCh, 'msource', $917_15), nil(iface), $917_15b)) return BLOCKED;
+    } else if (equals(fieldOf(config(), 'index', $918_18), 0, $918_18b)) {
+      // raftkvs.tla:918
+      // raftkvs.tla:921
       const known = iface.read(frame.versions);
       if (known === undefined) return BLOCKED;
-      // raftkvs.tla:915
-      if (!equals(fieldOf(known, 'old', $915_17), emptySet, $915_17b)) return BLOCKED;
-      // raftkvs.tla:916
-      if (notEquals(fieldOf(known, 'new', $916_15), founders(iface), $916_15b)) {
-        // raftkvs.tla:916
+      // raftkvs.tla:922
+      if (!equals(fieldOf(known, 'old', $922_17), emptySet, $922_17b)) return BLOCKED;
+      // raftkvs.tla:923
+      if (notEquals(fieldOf(known, 'new', $923_15), founders(iface), $923_15b)) {
+        // raftkvs.tla:923
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $916_45)) return BLOCKED;
+        if (!equals(lastIndex(iface, log), 0, $923_45)) return BLOCKED;
       }
-      // raftkvs.tla:877, macro AppendLevel
+      // raftkvs.tla:884, macro AppendLevel
       const log = iface.readAt(frame.log, srvId);
       if (log === undefined) return BLOCKED;
       const command_2 = lazy(
@@ -15010,24 +15177,24 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               lazy(() => announcedLevel(iface, known, srvId, firstLevel(iface)))
             )
           ),
-          lazy(() => add(lastIndex(iface, log), 1, $877_39))
+          lazy(() => add(lastIndex(iface, log), 1, $884_39))
         )
       );
-      // raftkvs.tla:866, macro AppendMembers
+      // raftkvs.tla:873, macro AppendMembers
       const xlog = iface.readAt(frame.log, srvId);
       if (xlog === undefined) return BLOCKED;
       {
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         const indexed = except(
-          except(config(), 'cluster', incarnation, $917_23),
+          except(config(), 'cluster', incarnation, $924_23),
           'index',
-          () => add(lastIndex(iface, xlog), 1, $866_63),
-          $866_38
+          () => add(lastIndex(iface, xlog), 1, $873_63),
+          $873_38
         );
-        // raftkvs.tla:867
+        // raftkvs.tla:874
         if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-        // raftkvs.tla:868
+        // raftkvs.tla:875
         const currentTerm = iface.readAt(frame.currentTerm, srvId);
         if (currentTerm === undefined) return BLOCKED;
         if (!iface.writeAt(
@@ -15040,56 +15207,56 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               () => record$2(
                 /* term: */ currentTerm,
                 /* client: */ clusterClient(iface),
-                /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $869_46)
+                /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $876_46)
               )
             )
           )
         ))
           return BLOCKED;
-        // raftkvs.tla:870
+        // raftkvs.tla:877
         const matchIndex = iface.readAt(frame.matchIndex, srvId);
         if (matchIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.matchIndex,
           srvId,
-          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $870_56), $870_52), 0)
+          padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $877_56), $877_52), 0)
         ))
           return BLOCKED;
-        // raftkvs.tla:871
+        // raftkvs.tla:878
         const nextIndex = iface.readAt(frame.nextIndex, srvId);
         if (nextIndex === undefined) return BLOCKED;
         if (!iface.writeAt(
           frame.nextIndex,
           srvId,
-          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $871_54), $871_50), 1)
+          padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $878_54), $878_50), 1)
         ))
           return BLOCKED;
       }
-      // raftkvs.tla:873
+      // raftkvs.tla:880
       if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
     } else {
-      // raftkvs.tla:920
+      // raftkvs.tla:927
       switch (iface.choose(0, 4)) {
         case 0: {
-          // raftkvs.tla:922
+          // raftkvs.tla:929
           const request = iface.readAt(frame.changesCh, srvId);
           if (request === undefined) return BLOCKED;
-          const cmd = lazy(() => fieldOf(request, 'mcmd', $922_49));
-          // raftkvs.tla:860, macro AwaitNoPendingChange
+          const cmd = lazy(() => fieldOf(request, 'mcmd', $929_49));
+          // raftkvs.tla:867, macro AwaitNoPendingChange
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $860_9), 0, $860_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $860_29), commitIndex, $860_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $867_9), 0, $867_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $867_29), commitIndex, $867_29b)))
             return BLOCKED;
-          // raftkvs.tla:861
+          // raftkvs.tla:868
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $861_9)) return BLOCKED;
-          // raftkvs.tla:924
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $868_9)) return BLOCKED;
+          // raftkvs.tla:931
           const learners = iface.readAt(frame.joining, srvId);
           if (learners === undefined) return BLOCKED;
           const reachable = iface.readAt(frame.reachable, srvId);
@@ -15101,30 +15268,30 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
               iface,
               config,
               () => learners,
-              unionWith(union(reachable, heard, $925_53), srvId, $925_53b)
+              unionWith(union(reachable, heard, $932_53), srvId, $932_53b)
             )
           );
           const refusal_2 = lazy(
             () => refusal$lazy(
               iface,
               config,
-              fieldOf(cmd(), 'server', $926_43),
-              lazy(() => fieldOf(cmd(), 'value', $926_55)),
+              fieldOf(cmd(), 'server', $933_43),
+              lazy(() => fieldOf(cmd(), 'value', $933_55)),
               working_2
             )
           );
           const sm = iface.readAt(frame.sm, srvId);
           if (sm === undefined) return BLOCKED;
           const isDue = lazy(
-            () => equals(refusal_2(), noValue(iface), $927_25) &&
+            () => equals(refusal_2(), noValue(iface), $934_25) &&
               isNewRequest(
                 iface,
                 cmd(),
-                fieldOf(request, 'msource', $927_64),
-                fieldOf(sm, 'sessions', $927_81)
+                fieldOf(request, 'msource', $934_64),
+                fieldOf(sm, 'sessions', $934_81)
               )
           );
-          // raftkvs.tla:866, macro AppendMembers
+          // raftkvs.tla:873, macro AppendMembers
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
@@ -15133,17 +15300,17 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 ? withServer$lazy(
                   iface,
                   config(),
-                  lazy(() => fieldOf(cmd(), 'server', $928_60)),
-                  fieldOf(cmd(), 'value', $928_72)
+                  lazy(() => fieldOf(cmd(), 'server', $935_60)),
+                  fieldOf(cmd(), 'value', $935_72)
                 )
                 : config(),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $866_63),
-              $866_38
+              () => add(lastIndex(iface, xlog), 1, $873_63),
+              $873_38
             );
-            // raftkvs.tla:867
+            // raftkvs.tla:874
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:868
+            // raftkvs.tla:875
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -15155,105 +15322,105 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                 lazy(
                   () => record$2(
                     /* term: */ currentTerm_2,
-                    /* client: */ fieldOf(request, 'msource', $929_27),
+                    /* client: */ fieldOf(request, 'msource', $936_27),
                     /* cmd: */ mergeFunctions(
-                      mergeFunctions(cmd(), record$74(/* refusal: */ refusal_2()), $929_44),
+                      mergeFunctions(cmd(), record$75(/* refusal: */ refusal_2()), $936_44),
                       record$70(/* members: */ indexed),
-                      $869_46
+                      $876_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:870
+            // raftkvs.tla:877
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $870_56), $870_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $877_56), $877_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:871
+            // raftkvs.tla:878
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $871_54), $871_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $878_54), $878_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:873
+          // raftkvs.tla:880
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 1: {
-          // raftkvs.tla:934
+          // raftkvs.tla:941
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $934_21));
-          const j_count = elementCount(j_set, $934_21);
+          const j_set = iface.choices.recall() ?? iface.choices.keep(domain(joining, $941_21));
+          const j_count = elementCount(j_set, $941_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(1, j_count), $934_21);
+          const j = elementAt(j_set, iface.choose(1, j_count), $941_21);
           const joining_2 = iface.readAt(frame.joining, srvId);
           if (joining_2 === undefined) return BLOCKED;
-          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $934_51), 'name', $934_51b));
-          // raftkvs.tla:935
+          const name = lazy(() => fieldOf(applyFunction(joining_2, j, $941_51), 'name', $941_51b));
+          // raftkvs.tla:942
           if (!isMember(iface, config(), j)) return BLOCKED;
-          // raftkvs.tla:937
+          // raftkvs.tla:944
           if (equals(
-            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $937_15), j, $937_15b), 'name', $937_15c),
+            fieldOf(applyFunction(fieldOf(config(), 'incarnations', $944_15), j, $944_15b), 'name', $944_15c),
             name(),
-            $937_15d
+            $944_15d
           )) {
-            // raftkvs.tla:938
+            // raftkvs.tla:945
             const joining_3 = iface.readAt(frame.joining, srvId);
             if (joining_3 === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
             if (log === undefined) return BLOCKED;
-            if (!(notMemberOf(j, fieldOf(config(), 'voters', $938_28), $938_19) &&
+            if (!(notMemberOf(j, fieldOf(config(), 'voters', $945_28), $945_19) &&
               equals(
-                fieldOf(applyFunction(joining_3, j, $938_45), 'since', $938_45b),
+                fieldOf(applyFunction(joining_3, j, $945_45), 'since', $945_45b),
                 lastIndex(iface, log),
-                $938_45c
+                $945_45c
               )))
               return BLOCKED;
           }
-          // raftkvs.tla:860, macro AwaitNoPendingChange
+          // raftkvs.tla:867, macro AwaitNoPendingChange
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $860_9), 0, $860_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $860_29), commitIndex, $860_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $867_9), 0, $867_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $867_29), commitIndex, $867_29b)))
             return BLOCKED;
-          // raftkvs.tla:861
+          // raftkvs.tla:868
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $861_9)) return BLOCKED;
-          // raftkvs.tla:941
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $868_9)) return BLOCKED;
+          // raftkvs.tla:948
           const log_2 = iface.readAt(frame.log, srvId);
           if (log_2 === undefined) return BLOCKED;
           const accepted = lazy(
-            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $941_54))
+            () => record$16(/* name: */ name(), /* index: */ add(lastIndex(iface, log_2), 1, $948_54))
           );
-          // raftkvs.tla:866, macro AppendMembers
+          // raftkvs.tla:873, macro AppendMembers
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              exceptPath(config(), ['incarnations', j], () => accepted(), $942_27),
+              exceptPath(config(), ['incarnations', j], () => accepted(), $949_27),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $866_63),
-              $866_38
+              () => add(lastIndex(iface, xlog), 1, $873_63),
+              $873_38
             );
-            // raftkvs.tla:867
+            // raftkvs.tla:874
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:868
+            // raftkvs.tla:875
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -15269,102 +15436,102 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$70(/* members: */ indexed),
-                      $869_46
+                      $876_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:870
+            // raftkvs.tla:877
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $870_56), $870_52), 0)
+              padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $877_56), $877_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:871
+            // raftkvs.tla:878
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $871_54), $871_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $878_54), $878_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:873
+          // raftkvs.tla:880
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         case 2: {
-          // raftkvs.tla:947
+          // raftkvs.tla:954
           const j_set = iface.choices.recall() ?? iface.choices.keep(
             setFilter(
               difference(
-                domain(fieldOf(config(), 'servers', $947_35), $947_28),
-                fieldOf(config(), 'voters', $947_52),
-                $947_28b
+                domain(fieldOf(config(), 'servers', $954_35), $954_28),
+                fieldOf(config(), 'voters', $954_52),
+                $954_28b
               ),
               (k) => isMember(iface, config(), k),
-              $947_21
+              $954_21
             )
           );
-          const j_count = elementCount(j_set, $947_21);
+          const j_count = elementCount(j_set, $954_21);
           if (j_count === 0) return BLOCKED;
-          const j = elementAt(j_set, iface.choose(2, j_count), $947_21);
-          // raftkvs.tla:860, macro AwaitNoPendingChange
+          const j = elementAt(j_set, iface.choose(2, j_count), $954_21);
+          // raftkvs.tla:867, macro AwaitNoPendingChange
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $860_9), 0, $860_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $860_29), commitIndex, $860_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $867_9), 0, $867_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $867_29), commitIndex, $867_29b)))
             return BLOCKED;
-          // raftkvs.tla:861
+          // raftkvs.tla:868
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $861_9)) return BLOCKED;
-          // raftkvs.tla:949
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm, $868_9)) return BLOCKED;
+          // raftkvs.tla:956
           const joining = iface.readAt(frame.joining, srvId);
           if (joining === undefined) return BLOCKED;
-          if (!!inDomain(j, joining, $949_26, $949_17)) return BLOCKED;
-          // raftkvs.tla:950
+          if (!!inDomain(j, joining, $956_26, $956_17)) return BLOCKED;
+          // raftkvs.tla:957
           const matchIndex = iface.readAt(frame.matchIndex, srvId);
           if (matchIndex === undefined) return BLOCKED;
           const commitIndex_3 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_3 === undefined) return BLOCKED;
           if (!greaterOrEqual(
-            applyFunction(matchIndex, j, $950_17),
+            applyFunction(matchIndex, j, $957_17),
             greater(
               iface,
-              fieldOf(config(), 'index', $950_49),
-              subtract(commitIndex_3, maxAppendEntries(iface), $950_63)
+              fieldOf(config(), 'index', $957_49),
+              subtract(commitIndex_3, maxAppendEntries(iface), $957_63)
             ),
-            $950_17b
+            $957_17b
           ))
             return BLOCKED;
-          // raftkvs.tla:951
+          // raftkvs.tla:958
           const heard = iface.readAt(frame.heard, srvId);
           if (heard === undefined) return BLOCKED;
-          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $951_27))) return BLOCKED;
-          // raftkvs.tla:866, macro AppendMembers
+          if (!iface.writeAt(frame.heard, srvId, unionWith(heard, j, $958_27))) return BLOCKED;
+          // raftkvs.tla:873, macro AppendMembers
           const xlog = iface.readAt(frame.log, srvId);
           if (xlog === undefined) return BLOCKED;
           {
             const indexed = except(
-              except(config(), 'voters', (old) => unionWith(old, j, $952_51), $952_25),
+              except(config(), 'voters', (old) => unionWith(old, j, $959_51), $959_25),
               'index',
-              () => add(lastIndex(iface, xlog), 1, $866_63),
-              $866_38
+              () => add(lastIndex(iface, xlog), 1, $873_63),
+              $873_38
             );
-            // raftkvs.tla:867
+            // raftkvs.tla:874
             if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-            // raftkvs.tla:868
+            // raftkvs.tla:875
             const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
@@ -15380,93 +15547,93 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     /* cmd: */ mergeFunctions(
                       command(iface, members(iface)),
                       record$70(/* members: */ indexed),
-                      $869_46
+                      $876_46
                     )
                   )
                 )
               )
             ))
               return BLOCKED;
-            // raftkvs.tla:870
+            // raftkvs.tla:877
             const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex_2 === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.matchIndex,
               srvId,
-              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $870_56), $870_52), 0)
+              padded(iface, matchIndex_2, len(fieldOf(indexed, 'servers', $877_56), $877_52), 0)
             ))
               return BLOCKED;
-            // raftkvs.tla:871
+            // raftkvs.tla:878
             const nextIndex = iface.readAt(frame.nextIndex, srvId);
             if (nextIndex === undefined) return BLOCKED;
             if (!iface.writeAt(
               frame.nextIndex,
               srvId,
-              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $871_54), $871_50), 1)
+              padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $878_54), $878_50), 1)
             ))
               return BLOCKED;
           }
-          // raftkvs.tla:873
+          // raftkvs.tla:880
           if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           break;
         }
         default: {
-          // raftkvs.tla:884, macro ReviewLevel
+          // raftkvs.tla:891, macro ReviewLevel
           const known = iface.read(frame.versions);
           if (known === undefined) return BLOCKED;
           const currentTerm = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm === undefined) return BLOCKED;
           const situation = lazy(
-            () => makeTuple(currentTerm, fieldOf(config(), 'index', $884_61), levelsIn(iface, known))
+            () => makeTuple(currentTerm, fieldOf(config(), 'index', $891_61), levelsIn(iface, known))
           );
-          // raftkvs.tla:885
-          if (!(levelMayChange(iface) && notEquals(reviewed, situation(), $885_29))) return BLOCKED;
-          // raftkvs.tla:860, macro AwaitNoPendingChange
+          // raftkvs.tla:892
+          if (!(levelMayChange(iface) && notEquals(reviewed, situation(), $892_29))) return BLOCKED;
+          // raftkvs.tla:867, macro AwaitNoPendingChange
           const commitIndex = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex === undefined) return BLOCKED;
-          if (!(greaterThan(fieldOf(config(), 'index', $860_9), 0, $860_9b) &&
-            lessOrEqual(fieldOf(config(), 'index', $860_29), commitIndex, $860_29b)))
+          if (!(greaterThan(fieldOf(config(), 'index', $867_9), 0, $867_9b) &&
+            lessOrEqual(fieldOf(config(), 'index', $867_29), commitIndex, $867_29b)))
             return BLOCKED;
-          // raftkvs.tla:861
+          // raftkvs.tla:868
           const log = iface.readAt(frame.log, srvId);
           if (log === undefined) return BLOCKED;
           const commitIndex_2 = iface.readAt(frame.commitIndex, srvId);
           if (commitIndex_2 === undefined) return BLOCKED;
           const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
           if (currentTerm_2 === undefined) return BLOCKED;
-          if (!equals(termAt(iface, log, commitIndex_2), currentTerm_2, $861_9)) return BLOCKED;
-          // raftkvs.tla:887, macro ReviewLevel
+          if (!equals(termAt(iface, log, commitIndex_2), currentTerm_2, $868_9)) return BLOCKED;
+          // raftkvs.tla:894, macro ReviewLevel
           reviewed = situation();
-          // raftkvs.tla:888
+          // raftkvs.tla:895
           const xsm = iface.readAt(frame.sm, srvId);
           if (xsm === undefined) return BLOCKED;
           const logged = levelOf(iface, xsm);
           const level = commonLevel(iface, known, config(), logged);
-          // raftkvs.tla:889
-          if (notEquals(level, logged, $889_11)) {
-            // raftkvs.tla:877, macro AppendLevel
+          // raftkvs.tla:896
+          if (notEquals(level, logged, $896_11)) {
+            // raftkvs.tla:884, macro AppendLevel
             const log_2 = iface.readAt(frame.log, srvId);
             if (log_2 === undefined) return BLOCKED;
             const command_2 = lazy(
               () => levelCommand$lazy(
                 iface,
                 () => level,
-                lazy(() => add(lastIndex(iface, log_2), 1, $877_39))
+                lazy(() => add(lastIndex(iface, log_2), 1, $884_39))
               )
             );
-            // raftkvs.tla:866, macro AppendMembers
+            // raftkvs.tla:873, macro AppendMembers
             const xlog = iface.readAt(frame.log, srvId);
             if (xlog === undefined) return BLOCKED;
             {
               const indexed = except(
                 config(),
                 'index',
-                () => add(lastIndex(iface, xlog), 1, $866_63),
-                $866_38
+                () => add(lastIndex(iface, xlog), 1, $873_63),
+                $873_38
               );
-              // raftkvs.tla:867
+              // raftkvs.tla:874
               if (!iface.writeAt(frame.members, srvId, indexed)) return BLOCKED;
-              // raftkvs.tla:868
+              // raftkvs.tla:875
               const currentTerm_3 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
@@ -15479,40 +15646,40 @@ function AServerReconfigure_serverReconfigureLoop(iface: ArchetypeInterface, fra
                     () => record$2(
                       /* term: */ currentTerm_3,
                       /* client: */ clusterClient(iface),
-                      /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $869_46)
+                      /* cmd: */ mergeFunctions(command_2(), record$70(/* members: */ indexed), $876_46)
                     )
                   )
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:870
+              // raftkvs.tla:877
               const matchIndex = iface.readAt(frame.matchIndex, srvId);
               if (matchIndex === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.matchIndex,
                 srvId,
-                padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $870_56), $870_52), 0)
+                padded(iface, matchIndex, len(fieldOf(indexed, 'servers', $877_56), $877_52), 0)
               ))
                 return BLOCKED;
-              // raftkvs.tla:871
+              // raftkvs.tla:878
               const nextIndex = iface.readAt(frame.nextIndex, srvId);
               if (nextIndex === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.nextIndex,
                 srvId,
-                padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $871_54), $871_50), 1)
+                padded(iface, nextIndex, len(fieldOf(indexed, 'servers', $878_54), $878_50), 1)
               ))
                 return BLOCKED;
             }
-            // raftkvs.tla:873
+            // raftkvs.tla:880
             if (!iface.writeAt(frame.appendEntriesCh, srvId, false)) return BLOCKED;
           } else if (hasFoundingLevel(iface, xsm) && !hasRevisions(iface, xsm) &&
             greaterOrEqual(
               commonLevel(iface, known, config(), firstLevel(iface)),
               revisionsLevel(iface),
-              $891_19
+              $898_19
             )) {
-            // raftkvs.tla:890, macro ReviewLevel
+            // raftkvs.tla:897, macro ReviewLevel
             // raftkvs.tla:365, macro AppendInternal
             const log_2 = iface.readAt(frame.log, srvId);
             if (log_2 === undefined) return BLOCKED;
@@ -15553,13 +15720,13 @@ class ARestoreFrame extends Frame {
 function ARestore_restore(iface: ArchetypeInterface, frame: ARestoreFrame): number {
   const name = frame.name;
   const saved = frame.saved;
-  // raftkvs.tla:1034
+  // raftkvs.tla:1041
   if (!iface.write(frame.currentTerm, 1)) return BLOCKED;
-  // raftkvs.tla:1034
+  // raftkvs.tla:1041
   if (!iface.write(frame.cluster, name)) return BLOCKED;
-  // raftkvs.tla:1035
-  if (!iface.write(frame.plog, record$75(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
-  // raftkvs.tla:1036
+  // raftkvs.tla:1042
+  if (!iface.write(frame.plog, record$76(/* cmd: */ logReset(iface), /* dropped: */ 1))) return BLOCKED;
+  // raftkvs.tla:1043
   if (!iface.write(frame.snapshot, restoredSnapshot(iface, name, saved))) return BLOCKED;
   return DONE;
 }
@@ -15592,7 +15759,7 @@ class AServerJoinFrame extends Frame {
 }
 
 function AServerJoin_preAmble(_iface: ArchetypeInterface, frame: AServerJoinFrame): void {
-  // raftkvs.tla:1044
+  // raftkvs.tla:1051
   frame.greeted = emptySet;
 }
 
@@ -15606,58 +15773,58 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
   }
-  // raftkvs.tla:1049
+  // raftkvs.tla:1056
   const config = iface.readAt(frame.members, srvId);
   if (config === undefined) return BLOCKED;
   {
-    // raftkvs.tla:1050
+    // raftkvs.tla:1057
     switch (iface.choose(0, 4)) {
       case 0: {
-        // raftkvs.tla:1051
+        // raftkvs.tla:1058
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
-        if (!(equals(cluster, unknown_(iface), $1051_15) &&
-          notEquals(fieldOf(config, 'cluster', $1051_43), unknown_(iface), $1051_43b)))
+        if (!(equals(cluster, unknown_(iface), $1058_15) &&
+          notEquals(fieldOf(config, 'cluster', $1058_43), unknown_(iface), $1058_43b)))
           return BLOCKED;
-        // raftkvs.tla:1052
+        // raftkvs.tla:1059
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
-        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1052_37), $1052_15)) return BLOCKED;
-        // raftkvs.tla:1053
-        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1053_27))) return BLOCKED;
+        if (!greaterOrEqual(commitIndex, fieldOf(config, 'index', $1059_37), $1059_15)) return BLOCKED;
+        // raftkvs.tla:1060
+        if (!iface.writeAt(frame.cluster, srvId, fieldOf(config, 'cluster', $1060_27))) return BLOCKED;
         break;
       }
       case 1: {
-        // raftkvs.tla:1055
+        // raftkvs.tla:1062
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1055_15) &&
-          inDomain(srvId, fieldOf(config, 'incarnations', $1055_52), $1055_45, $1055_35)))
+        if (!(asBoolean(isLearner, $1062_15) &&
+          inDomain(srvId, fieldOf(config, 'incarnations', $1062_52), $1062_45, $1062_35)))
           return BLOCKED;
-        // raftkvs.tla:1056
+        // raftkvs.tla:1063
         const incarnation = iface.readAt(frame.incarnation, srvId);
         if (incarnation === undefined) return BLOCKED;
         if (!equals(
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1056_15), srvId, $1056_15b),
+            applyFunction(fieldOf(config, 'incarnations', $1063_15), srvId, $1063_15b),
             'name',
-            $1056_15c
+            $1063_15c
           ),
           incarnation,
-          $1056_15d
+          $1063_15d
         ))
           return BLOCKED;
-        // raftkvs.tla:1057
+        // raftkvs.tla:1064
         const commitIndex = iface.readAt(frame.commitIndex, srvId);
         if (commitIndex === undefined) return BLOCKED;
         if (!greaterOrEqual(
           commitIndex,
           fieldOf(
-            applyFunction(fieldOf(config, 'incarnations', $1057_37), srvId, $1057_37b),
+            applyFunction(fieldOf(config, 'incarnations', $1064_37), srvId, $1064_37b),
             'index',
-            $1057_37c
+            $1064_37c
           ),
-          $1057_15
+          $1064_15
         ))
           return BLOCKED;
         // raftkvs.tla:153, macro EndLearning
@@ -15667,29 +15834,29 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       case 2: {
-        // raftkvs.tla:1060
+        // raftkvs.tla:1067
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
         const isVouchedFor = iface.readAt(frame.isVouchedFor, srvId);
         if (isVouchedFor === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1060_15) && asBoolean(isVouchedFor, $1060_35))) return BLOCKED;
-        // raftkvs.tla:1061
+        if (!(asBoolean(isLearner, $1067_15) && asBoolean(isVouchedFor, $1067_35))) return BLOCKED;
+        // raftkvs.tla:1068
         const known = iface.readAt(frame.origins, srvId);
         if (known === undefined) return BLOCKED;
-        // raftkvs.tla:1062
-        if (equals(fieldOf(config, 'index', $1062_15), 0, $1062_15b) ||
+        // raftkvs.tla:1069
+        if (equals(fieldOf(config, 'index', $1069_15), 0, $1069_15b) ||
           hasQuorum$lazy(
             iface,
             config,
             lazy(
               () => unionWith(
                 setFilter(
-                  domain(known, $1062_60),
-                  (j) => notEquals(applyFunction(known, j, $1062_75), 'new', $1062_75b),
-                  $1062_53
+                  domain(known, $1069_60),
+                  (j) => notEquals(applyFunction(known, j, $1069_75), 'new', $1069_75b),
+                  $1069_53
                 ),
                 srvId,
-                $1062_53b
+                $1069_53b
               )
             )
           )) {
@@ -15698,22 +15865,22 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
           // raftkvs.tla:153
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
         } else {
-          // raftkvs.tla:1064
+          // raftkvs.tla:1071
           switch (iface.choose(1, 2)) {
             case 0: {
-              // raftkvs.tla:1065
+              // raftkvs.tla:1072
               if (!(isMember(iface, config, srvId) &&
                 forAll(
-                  domain(known, $1065_55),
-                  (j) => notEquals(applyFunction(known, j, $1065_70), 'data', $1065_70b),
-                  $1065_46
+                  domain(known, $1072_55),
+                  (j) => notEquals(applyFunction(known, j, $1072_70), 'data', $1072_70b),
+                  $1072_46
                 )))
                 return BLOCKED;
-              // raftkvs.tla:1066
+              // raftkvs.tla:1073
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1066_19)) return BLOCKED;
-              // raftkvs.tla:1021, macro ContinueAlone
+              if (!asBoolean(foundingTimeout, $1073_19)) return BLOCKED;
+              // raftkvs.tla:1028, macro ContinueAlone
               const xlog = iface.readAt(frame.log, srvId);
               if (xlog === undefined) return BLOCKED;
               const last = lazy(
@@ -15729,8 +15896,8 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                 () => applyLog(
                   iface,
                   xlog,
-                  add(commitIndex, 1, $1022_34),
-                  fieldOf(last(), 'index', $1022_58),
+                  add(commitIndex, 1, $1029_34),
+                  fieldOf(last(), 'index', $1029_58),
                   sm,
                   smDomain
                 )
@@ -15740,56 +15907,56 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               const alone = lazy(
                 () => except(
                   except(
-                    except(config, 'cluster', incarnation, $1023_17),
+                    except(config, 'cluster', incarnation, $1030_17),
                     'voters',
-                    () => makeSet([srvId], $1023_75),
-                    $1023_17
+                    () => makeSet([srvId], $1030_75),
+                    $1030_17
                   ),
                   'leaving',
                   emptySet,
-                  $1023_17
+                  $1030_17
                 )
               );
-              // raftkvs.tla:813, macro Restore
+              // raftkvs.tla:820, macro Restore
               if (!iface.writeAt(
                 frame.plog,
                 srvId,
-                record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $813_49))
+                record$76(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
               ))
                 return BLOCKED;
-              // raftkvs.tla:814
-              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $814_17)))
+              // raftkvs.tla:821
+              if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $821_17)))
                 return BLOCKED;
-              // raftkvs.tla:815
+              // raftkvs.tla:822
               if (!iface.writeAt(
                 frame.snapshot,
                 srvId,
                 mergeFunctions(
                   last(),
-                  record$76(
+                  record$77(
                     /* start: */ last(),
                     /* members: */ alone(),
-                    /* sm: */ applyFunction(applied(), 1, $1024_26)
+                    /* sm: */ applyFunction(applied(), 1, $1031_26)
                   ),
-                  $815_22
+                  $822_22
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:816
+              // raftkvs.tla:823
               if (!iface.writeAt(frame.members, srvId, alone())) return BLOCKED;
-              // raftkvs.tla:817
-              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1024_26))) return BLOCKED;
-              // raftkvs.tla:817
+              // raftkvs.tla:824
+              if (!iface.writeAt(frame.sm, srvId, applyFunction(applied(), 1, $1031_26))) return BLOCKED;
+              // raftkvs.tla:824
               if (!iface.writeAt(
                 frame.smDomain,
                 srvId,
-                domain(fieldOf(applyFunction(applied(), 1, $1024_26), 'data', $817_48), $817_41)
+                domain(fieldOf(applyFunction(applied(), 1, $1031_26), 'data', $824_48), $824_41)
               ))
                 return BLOCKED;
-              // raftkvs.tla:817
-              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $817_81))) return BLOCKED;
-              // raftkvs.tla:1025, macro ContinueAlone
-              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1025_23))) return BLOCKED;
+              // raftkvs.tla:824
+              if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $824_81))) return BLOCKED;
+              // raftkvs.tla:1032, macro ContinueAlone
+              if (!iface.writeAt(frame.cluster, srvId, fieldOf(alone(), 'cluster', $1032_23))) return BLOCKED;
               // raftkvs.tla:153, macro EndLearning
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:153
@@ -15797,25 +15964,25 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
               break;
             }
             default: {
-              // raftkvs.tla:1007, macro SendJoin
+              // raftkvs.tla:1014, macro SendJoin
               switch (iface.choose(2, 2)) {
                 case 0: {
-                  // raftkvs.tla:1007
+                  // raftkvs.tla:1014
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
                       difference(
                         electorate(iface, config),
-                        unionWith(domain(known, $1068_49), srvId, $1068_49b),
-                        $1068_27
+                        unionWith(domain(known, $1075_49), srvId, $1075_49b),
+                        $1075_27
                       ),
                       greeted,
-                      $1007_22
+                      $1014_22
                     )
                   );
-                  const j_count = elementCount(j_set, $1007_22);
+                  const j_count = elementCount(j_set, $1014_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(3, j_count), $1007_22);
-                  // raftkvs.tla:1008
+                  const j = elementAt(j_set, iface.choose(3, j_count), $1014_22);
+                  // raftkvs.tla:1015
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -15936,19 +16103,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:1010, macro SendJoin
-                  greeted = unionWith(greeted, j, $1010_16);
-                  // raftkvs.tla:1011
+                  // raftkvs.tla:1017, macro SendJoin
+                  greeted = unionWith(greeted, j, $1017_16);
+                  // raftkvs.tla:1018
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:1013
+                  // raftkvs.tla:1020
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1013_11) && asBoolean(joinTimeout, $1013_27)))
+                  if (!(notEquals(greeted, emptySet, $1020_11) && asBoolean(joinTimeout, $1020_27)))
                     return BLOCKED;
-                  // raftkvs.tla:1014
+                  // raftkvs.tla:1021
                   greeted = emptySet;
                 }
               }
@@ -15958,85 +16125,85 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
         break;
       }
       default: {
-        // raftkvs.tla:1071
+        // raftkvs.tla:1078
         const isLearner = iface.readAt(frame.isLearner, srvId);
         if (isLearner === undefined) return BLOCKED;
-        if (!(asBoolean(isLearner, $1071_15) && memberOf(srvId, founders(iface), $1071_35))) return BLOCKED;
-        // raftkvs.tla:1072
+        if (!(asBoolean(isLearner, $1078_15) && memberOf(srvId, founders(iface), $1078_35))) return BLOCKED;
+        // raftkvs.tla:1079
         const log = iface.readAt(frame.log, srvId);
         if (log === undefined) return BLOCKED;
-        if (!equals(lastIndex(iface, log), 0, $1072_15)) return BLOCKED;
-        // raftkvs.tla:1073
+        if (!equals(lastIndex(iface, log), 0, $1079_15)) return BLOCKED;
+        // raftkvs.tla:1080
         const origins = iface.readAt(frame.origins, srvId);
         if (origins === undefined) return BLOCKED;
-        const known = mergeWithPair(srvId, 'new', origins, $1073_23);
-        // raftkvs.tla:1074
+        const known = mergeWithPair(srvId, 'new', origins, $1080_23);
+        // raftkvs.tla:1081
         if (!forAll(
-          domain(known, $1074_26),
-          (j) => notEquals(applyFunction(known, j, $1074_41), 'data', $1074_41b),
-          $1074_17
+          domain(known, $1081_26),
+          (j) => notEquals(applyFunction(known, j, $1081_41), 'data', $1081_41b),
+          $1081_17
         ))
           return BLOCKED;
-        // raftkvs.tla:1075
-        if (equals(contacts(iface), makeSet([srvId], $1075_26), $1075_15)) {
-          // raftkvs.tla:1076
+        // raftkvs.tla:1082
+        if (equals(contacts(iface), makeSet([srvId], $1082_26), $1082_15)) {
+          // raftkvs.tla:1083
           const foundingTimeout = iface.read(frame.foundingTimeout);
           if (foundingTimeout === undefined) return BLOCKED;
-          if (!asBoolean(foundingTimeout, $1076_19)) return BLOCKED;
+          if (!asBoolean(foundingTimeout, $1083_19)) return BLOCKED;
           // raftkvs.tla:153, macro EndLearning
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:153
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-        } else if (subsetOf(contacts(iface), domain(known, $1078_41), $1078_22)) {
-          // raftkvs.tla:1078
+        } else if (subsetOf(contacts(iface), domain(known, $1085_41), $1085_22)) {
+          // raftkvs.tla:1085
           // raftkvs.tla:153, macro EndLearning
           if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
           // raftkvs.tla:153
           if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-          // raftkvs.tla:1079
+          // raftkvs.tla:1086
           if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         } else {
-          // raftkvs.tla:1080
+          // raftkvs.tla:1087
           switch (iface.choose(7, 2)) {
             case 0: {
-              // raftkvs.tla:1081
+              // raftkvs.tla:1088
               if (!mayFound(
                 iface,
                 setFilter(
-                  domain(known, $1081_35),
-                  (j) => equals(applyFunction(known, j, $1081_50), 'new', $1081_50b),
-                  $1081_28
+                  domain(known, $1088_35),
+                  (j) => equals(applyFunction(known, j, $1088_50), 'new', $1088_50b),
+                  $1088_28
                 )
               ))
                 return BLOCKED;
-              // raftkvs.tla:1082
+              // raftkvs.tla:1089
               const foundingTimeout = iface.read(frame.foundingTimeout);
               if (foundingTimeout === undefined) return BLOCKED;
-              if (!asBoolean(foundingTimeout, $1082_19)) return BLOCKED;
+              if (!asBoolean(foundingTimeout, $1089_19)) return BLOCKED;
               // raftkvs.tla:153, macro EndLearning
               if (!iface.writeAt(frame.isLearner, srvId, false)) return BLOCKED;
               // raftkvs.tla:153
               if (!iface.writeAt(frame.votedFor, srvId, srvId)) return BLOCKED;
-              // raftkvs.tla:1083
+              // raftkvs.tla:1090
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               break;
             }
             default: {
-              // raftkvs.tla:1007, macro SendJoin
+              // raftkvs.tla:1014, macro SendJoin
               switch (iface.choose(8, 2)) {
                 case 0: {
-                  // raftkvs.tla:1007
+                  // raftkvs.tla:1014
                   const j_set = iface.choices.recall() ?? iface.choices.keep(
                     difference(
-                      difference(contacts(iface), domain(known, $1084_38), $1084_27),
+                      difference(contacts(iface), domain(known, $1091_38), $1091_27),
                       greeted,
-                      $1007_22
+                      $1014_22
                     )
                   );
-                  const j_count = elementCount(j_set, $1007_22);
+                  const j_count = elementCount(j_set, $1014_22);
                   if (j_count === 0) return BLOCKED;
-                  const j = elementAt(j_set, iface.choose(9, j_count), $1007_22);
-                  // raftkvs.tla:1008
+                  const j = elementAt(j_set, iface.choose(9, j_count), $1014_22);
+                  // raftkvs.tla:1015
                   const versions = iface.read(frame.versions);
                   if (versions === undefined) return BLOCKED;
                   if (!isUpgraded(iface, versions, j)) return BLOCKED;
@@ -16157,19 +16324,19 @@ function AServerJoin_serverJoinLoop(iface: ArchetypeInterface, frame: AServerJoi
                       }
                     }
                   }
-                  // raftkvs.tla:1010, macro SendJoin
-                  greeted = unionWith(greeted, j, $1010_16);
-                  // raftkvs.tla:1011
+                  // raftkvs.tla:1017, macro SendJoin
+                  greeted = unionWith(greeted, j, $1017_16);
+                  // raftkvs.tla:1018
                   if (!iface.write(frame.joinTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                   break;
                 }
                 default: {
-                  // raftkvs.tla:1013
+                  // raftkvs.tla:1020
                   const joinTimeout = iface.read(frame.joinTimeout);
                   if (joinTimeout === undefined) return BLOCKED;
-                  if (!(notEquals(greeted, emptySet, $1013_11) && asBoolean(joinTimeout, $1013_27)))
+                  if (!(notEquals(greeted, emptySet, $1020_11) && asBoolean(joinTimeout, $1020_27)))
                     return BLOCKED;
-                  // raftkvs.tla:1014
+                  // raftkvs.tla:1021
                   greeted = emptySet;
                 }
               }
@@ -16244,31 +16411,31 @@ class AServerFrame extends Frame {
 }
 
 function AServer_preAmble(iface: ArchetypeInterface, frame: AServerFrame): void {
-  // raftkvs.tla:1146
-  frame.idx = 1;
-  // raftkvs.tla:1147
-  frame.reply = emptyTuple;
-  // raftkvs.tla:1148
-  frame.waiting = emptySet;
-  // raftkvs.tla:1149
-  frame.reads = emptyTuple;
-  // raftkvs.tla:1150
-  frame.asked = emptyTuple;
-  // raftkvs.tla:1150
-  frame.round = 0;
-  // raftkvs.tla:1151
-  frame.confirmed = emptySet;
-  // raftkvs.tla:1152
-  frame.unasked = emptySet;
   // raftkvs.tla:1153
-  frame.watchers = emptyTuple;
+  frame.idx = 1;
   // raftkvs.tla:1154
-  frame.watched = 0;
-  // raftkvs.tla:1154
-  frame.due = emptySet;
+  frame.reply = emptyTuple;
   // raftkvs.tla:1155
-  frame.successor = nil(iface);
+  frame.waiting = emptySet;
   // raftkvs.tla:1156
+  frame.reads = emptyTuple;
+  // raftkvs.tla:1157
+  frame.asked = emptyTuple;
+  // raftkvs.tla:1157
+  frame.round = 0;
+  // raftkvs.tla:1158
+  frame.confirmed = emptySet;
+  // raftkvs.tla:1159
+  frame.unasked = emptySet;
+  // raftkvs.tla:1160
+  frame.watchers = emptyTuple;
+  // raftkvs.tla:1161
+  frame.watched = 0;
+  // raftkvs.tla:1161
+  frame.due = emptySet;
+  // raftkvs.tla:1162
+  frame.successor = nil(iface);
+  // raftkvs.tla:1163
   frame.incoming = noParts(iface, 0, 0);
 }
 
@@ -16296,16 +16463,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
     if (netEnabled === undefined) return BLOCKED;
     if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
   }
-  // raftkvs.tla:1161
+  // raftkvs.tla:1168
   switch (iface.choose(0, 6)) {
     case 0: {
-      // raftkvs.tla:1162
+      // raftkvs.tla:1169
       const net = iface.readAt(frame.net, srvId);
       if (net === undefined) return BLOCKED;
       m = net;
-      // raftkvs.tla:1163
-      if (memberOf(fieldOf(m, 'mtype', $1163_11), clientRequests(iface), $1163_11b)) {
-        // raftkvs.tla:1163
+      // raftkvs.tla:1170
+      if (memberOf(fieldOf(m, 'mtype', $1170_11), clientRequests(iface), $1170_11b)) {
+        // raftkvs.tla:1170
         const config = iface.readAt(frame.members, srvId);
         if (config === undefined) return BLOCKED;
         // raftkvs.tla:632, macro OnClientRequest
@@ -16603,67 +16770,67 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
           }
         }
       } else {
-        // raftkvs.tla:1164
+        // raftkvs.tla:1171
         const cluster = iface.readAt(frame.cluster, srvId);
         if (cluster === undefined) return BLOCKED;
         if (isForeign(iface, m, cluster)) {
-          // raftkvs.tla:990, macro RecordCluster
+          // raftkvs.tla:997, macro RecordCluster
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $990_29) && notEquals(clusterOf(iface, m), unknown_(iface), $990_49)) {
-            // raftkvs.tla:983, macro RecordOrigin
+          if (asBoolean(isLearner, $997_29) && notEquals(clusterOf(iface, m), unknown_(iface), $997_49)) {
+            // raftkvs.tla:990, macro RecordOrigin
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $983_7), origins, $983_24, $983_7b) ||
-              (equals('data', 'data', $983_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $983_84), $983_69), 'data', $983_69b))) {
-              // raftkvs.tla:984
+            if (!inDomain(fieldOf(m, 'msource', $990_7), origins, $990_24, $990_7b) ||
+              (equals('data', 'data', $990_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $990_84), $990_69), 'data', $990_69b))) {
+              // raftkvs.tla:991
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $984_24), 'data', origins_3, $984_23)
+                mergeWithPair(fieldOf(m, 'msource', $991_24), 'data', origins_3, $991_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:985
+              // raftkvs.tla:992
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
         } else {
-          // raftkvs.tla:990, macro RecordCluster
+          // raftkvs.tla:997, macro RecordCluster
           const isLearner = iface.readAt(frame.isLearner, srvId);
           if (isLearner === undefined) return BLOCKED;
-          if (asBoolean(isLearner, $990_29) && notEquals(clusterOf(iface, m), unknown_(iface), $990_49)) {
-            // raftkvs.tla:983, macro RecordOrigin
+          if (asBoolean(isLearner, $997_29) && notEquals(clusterOf(iface, m), unknown_(iface), $997_49)) {
+            // raftkvs.tla:990, macro RecordOrigin
             const origins = iface.readAt(frame.origins, srvId);
             if (origins === undefined) return BLOCKED;
             const origins_2 = iface.readAt(frame.origins, srvId);
             if (origins_2 === undefined) return BLOCKED;
-            if (!inDomain(fieldOf(m, 'msource', $983_7), origins, $983_24, $983_7b) ||
-              (equals('data', 'data', $983_50) &&
-                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $983_84), $983_69), 'data', $983_69b))) {
-              // raftkvs.tla:984
+            if (!inDomain(fieldOf(m, 'msource', $990_7), origins, $990_24, $990_7b) ||
+              (equals('data', 'data', $990_50) &&
+                notEquals(applyFunction(origins_2, fieldOf(m, 'msource', $990_84), $990_69), 'data', $990_69b))) {
+              // raftkvs.tla:991
               const origins_3 = iface.readAt(frame.origins, srvId);
               if (origins_3 === undefined) return BLOCKED;
               if (!iface.writeAt(
                 frame.origins,
                 srvId,
-                mergeWithPair(fieldOf(m, 'msource', $984_24), 'data', origins_3, $984_23)
+                mergeWithPair(fieldOf(m, 'msource', $991_24), 'data', origins_3, $991_23)
               ))
                 return BLOCKED;
-              // raftkvs.tla:985
+              // raftkvs.tla:992
               if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1121, macro OnPeerMessage
-          if (notEquals(fieldOf(m, 'mtype', $1121_7), preVoteRequest(iface), $1121_7b)) {
+          // raftkvs.tla:1128, macro OnPeerMessage
+          if (notEquals(fieldOf(m, 'mtype', $1128_7), preVoteRequest(iface), $1128_7b)) {
             // raftkvs.tla:120, macro UpdateTerm
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (greaterThan(fieldOf(m, 'mterm', $1121_46), currentTerm, $120_7)) {
+            if (greaterThan(fieldOf(m, 'mterm', $1128_46), currentTerm, $120_7)) {
               // raftkvs.tla:121
               const state = iface.readAt(frame.state, srvId);
               if (state === undefined) return BLOCKED;
@@ -16719,11 +16886,11 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 // raftkvs.tla:93, macro debug
                 if (asBoolean(debug(iface), $93_22)) {
                   // raftkvs.tla:93
-                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1121_46)));
+                  iface.print(makeTuple('stepping down', srvId, fieldOf(m, 'mterm', $1128_46)));
                 }
               }
               // raftkvs.tla:133, macro UpdateTerm
-              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1121_46))) return BLOCKED;
+              if (!iface.writeAt(frame.currentTerm, srvId, fieldOf(m, 'mterm', $1128_46))) return BLOCKED;
               // raftkvs.tla:134
               if (!iface.writeAt(frame.votedFor, srvId, nil(iface))) return BLOCKED;
               // raftkvs.tla:135
@@ -16732,83 +16899,83 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               if (!iface.writeAt(frame.leader, srvId, nil(iface))) return BLOCKED;
             }
           }
-          // raftkvs.tla:1122, macro OnPeerMessage
-          if (memberOf(fieldOf(m, 'mtype', $1122_7), followerResponses(iface), $1122_7b)) {
-            // raftkvs.tla:1108, macro OnFollowerResponse
+          // raftkvs.tla:1129, macro OnPeerMessage
+          if (memberOf(fieldOf(m, 'mtype', $1129_7), followerResponses(iface), $1129_7b)) {
+            // raftkvs.tla:1115, macro OnFollowerResponse
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
             const matchIndex = iface.readAt(frame.matchIndex, srvId);
             if (matchIndex === undefined) return BLOCKED;
-            if (equals(fieldOf(m, 'mterm', $1108_7), currentTerm, $1108_7b) &&
-              equals(state, leader(iface), $1108_39) &&
-              inDomain(fieldOf(m, 'msource', $1108_64), matchIndex, $1108_78, $1108_64b)) {
-              // raftkvs.tla:1109
-              if (equals(fieldOf(m, 'mtype', $1109_9), appendEntriesResponse(iface), $1109_9b)) {
-                // raftkvs.tla:1110
+            if (equals(fieldOf(m, 'mterm', $1115_7), currentTerm, $1115_7b) &&
+              equals(state, leader(iface), $1115_39) &&
+              inDomain(fieldOf(m, 'msource', $1115_64), matchIndex, $1115_78, $1115_64b)) {
+              // raftkvs.tla:1116
+              if (equals(fieldOf(m, 'mtype', $1116_9), appendEntriesResponse(iface), $1116_9b)) {
+                // raftkvs.tla:1117
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
-                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1110_11), lastIndex(iface, log), $1110_11b)) {
-                  // raftkvs.tla:969, macro TrackLearner
+                if (lessOrEqual(fieldOf(m, 'mmatchIndex', $1117_11), lastIndex(iface, log), $1117_11b)) {
+                  // raftkvs.tla:976, macro TrackLearner
                   {
                     const name = lazy(() => learnerOf(iface, m));
                     const learners = iface.readAt(frame.joining, srvId);
                     if (learners === undefined) return BLOCKED;
-                    // raftkvs.tla:970
-                    if (notEquals(name(), unknown_(iface), $970_9)) {
-                      // raftkvs.tla:971
-                      if (!inDomain(fieldOf(m, 'msource', $1111_22), learners, $971_17, $971_11) ||
+                    // raftkvs.tla:977
+                    if (notEquals(name(), unknown_(iface), $977_9)) {
+                      // raftkvs.tla:978
+                      if (!inDomain(fieldOf(m, 'msource', $1118_22), learners, $978_17, $978_11) ||
                         notEquals(
                           fieldOf(
-                            applyFunction(learners, fieldOf(m, 'msource', $1111_22), $971_36),
+                            applyFunction(learners, fieldOf(m, 'msource', $1118_22), $978_36),
                             'name',
-                            $971_36b
+                            $978_36b
                           ),
                           name(),
-                          $971_36c
+                          $978_36c
                         )) {
-                        // raftkvs.tla:972
+                        // raftkvs.tla:979
                         const log_2 = iface.readAt(frame.log, srvId);
                         if (log_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.joining,
                           srvId,
                           mergeWithPair(
-                            fieldOf(m, 'msource', $1111_22),
-                            record$77(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
+                            fieldOf(m, 'msource', $1118_22),
+                            record$78(/* name: */ name(), /* since: */ lastIndex(iface, log_2)),
                             learners,
-                            $972_27
+                            $979_27
                           )
                         ))
                           return BLOCKED;
-                        // raftkvs.tla:973
+                        // raftkvs.tla:980
                         const matchIndex_2 = iface.readAt(frame.matchIndex, srvId);
                         if (matchIndex_2 === undefined) return BLOCKED;
                         if (!iface.writeAt(
                           frame.matchIndex,
                           srvId,
-                          except(matchIndex_2, fieldOf(m, 'msource', $1111_22), 0, $973_30)
+                          except(matchIndex_2, fieldOf(m, 'msource', $1118_22), 0, $980_30)
                         ))
                           return BLOCKED;
                       }
-                    } else if (inDomain(fieldOf(m, 'msource', $1111_22), learners, $975_22, $975_16) &&
-                      asBoolean(fieldOf(m, 'msuccess', $975_41), $975_41) &&
+                    } else if (inDomain(fieldOf(m, 'msource', $1118_22), learners, $982_22, $982_16) &&
+                      asBoolean(fieldOf(m, 'msuccess', $982_41), $982_41) &&
                       greaterThan(
-                        fieldOf(m, 'mmatchIndex', $975_55),
+                        fieldOf(m, 'mmatchIndex', $982_55),
                         fieldOf(
-                          applyFunction(learners, fieldOf(m, 'msource', $1111_22), $975_71),
+                          applyFunction(learners, fieldOf(m, 'msource', $1118_22), $982_71),
                           'since',
-                          $975_71b
+                          $982_71b
                         ),
-                        $975_55b
+                        $982_55b
                       )) {
-                      // raftkvs.tla:975
-                      // raftkvs.tla:976
+                      // raftkvs.tla:982
+                      // raftkvs.tla:983
                       if (!iface.writeAt(
                         frame.joining,
                         srvId,
-                        without(iface, learners, fieldOf(m, 'msource', $1111_22))
+                        without(iface, learners, fieldOf(m, 'msource', $1118_22))
                       ))
                         return BLOCKED;
                     }
@@ -16994,116 +17161,116 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       equals(commitIndex, last(), $182_50) &&
                       memberOf(
                         successor,
-                        makeSet([nil(iface), fieldOf(m, 'msource', $1111_72)], $182_93),
+                        makeSet([nil(iface), fieldOf(m, 'msource', $1118_72)], $182_93),
                         $182_79
                       ) &&
                       (greaterThan(fieldOf(config, 'index', $183_12), 0, $183_12b) &&
-                        memberOf(fieldOf(m, 'msource', $1111_72), fieldOf(config, 'voters', $183_38), $183_32) &&
+                        memberOf(fieldOf(m, 'msource', $1118_72), fieldOf(config, 'voters', $183_38), $183_32) &&
                         equals(learnerOf(iface, m), unknown_(iface), $183_55)) &&
                       greaterOrEqual(
-                        announcedLevel(iface, versions, fieldOf(m, 'msource', $1111_72), firstLevel(iface)),
+                        announcedLevel(iface, versions, fieldOf(m, 'msource', $1118_72), firstLevel(iface)),
                         handOverLevel(iface),
                         $184_12
                       )) {
                       // raftkvs.tla:185
-                      successor = fieldOf(m, 'msource', $1111_72);
+                      successor = fieldOf(m, 'msource', $1118_72);
                       // raftkvs.tla:186
                       reply = makeTuple(
                         timeoutNow(
                           iface,
                           fieldOf(m, 'mterm', $186_29),
                           srvId,
-                          fieldOf(m, 'msource', $1111_72)
+                          fieldOf(m, 'msource', $1118_72)
                         )
                       );
                     }
                   }
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1114_14), installSnapshotResponse(iface), $1114_14b)) {
-                // raftkvs.tla:1114, macro OnFollowerResponse
-                // raftkvs.tla:843, macro OnInstallSnapshotResponse
-                const j = lazy(() => fieldOf(m, 'msource', $843_13));
+              } else if (equals(fieldOf(m, 'mtype', $1121_14), installSnapshotResponse(iface), $1121_14b)) {
+                // raftkvs.tla:1121, macro OnFollowerResponse
+                // raftkvs.tla:850, macro OnInstallSnapshotResponse
+                const j = lazy(() => fieldOf(m, 'msource', $850_13));
                 const active = iface.readAt(frame.transfers, srvId);
                 if (active === undefined) return BLOCKED;
                 const snapshot = iface.readAt(frame.snapshot, srvId);
                 if (snapshot === undefined) return BLOCKED;
                 const fresh = lazy(() => newTransfer(iface, snapshot));
                 const was = lazy(
-                  () => inDomain(j(), active, $844_24, $844_18)
-                    ? applyFunction(active, j(), $844_43)
+                  () => inDomain(j(), active, $851_24, $851_18)
+                    ? applyFunction(active, j(), $851_43)
                     : fresh()
                 );
-                // raftkvs.tla:845
+                // raftkvs.tla:852
                 const nextIndex = iface.readAt(frame.nextIndex, srvId);
                 if (nextIndex === undefined) return BLOCKED;
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (lessOrEqual(
-                  applyFunction(nextIndex, j(), $845_9),
-                  fieldOf(log, 'index', $845_32),
-                  $845_9b
+                  applyFunction(nextIndex, j(), $852_9),
+                  fieldOf(log, 'index', $852_32),
+                  $852_9b
                 ) &&
                   equals(
-                    fieldOf(m, 'mindex', $845_52),
-                    fieldOf(fieldOf(was(), 'snapshot', $845_63), 'index', $845_63b),
-                    $845_52b
+                    fieldOf(m, 'mindex', $852_52),
+                    fieldOf(fieldOf(was(), 'snapshot', $852_63), 'index', $852_63b),
+                    $852_52b
                   ) &&
-                  equals(fieldOf(m, 'masked', $845_85), fieldOf(was(), 'part', $845_96), $845_85b)) {
-                  // raftkvs.tla:846
-                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $846_39), fresh);
+                  equals(fieldOf(m, 'masked', $852_85), fieldOf(was(), 'part', $852_96), $852_85b)) {
+                  // raftkvs.tla:853
+                  const acked = acknowledged$lazy(iface, was(), fieldOf(m, 'mpart', $853_39), fresh);
                   const content = lazy(
                     () => snapshotPart(
                       iface,
-                      fieldOf(fieldOf(acked, 'snapshot', $846_79), 'sm', $846_79b),
-                      fieldOf(acked, 'to', $846_98)
+                      fieldOf(fieldOf(acked, 'snapshot', $853_79), 'sm', $853_79b),
+                      fieldOf(acked, 'to', $853_98)
                     )
                   );
                   const sent_2 = afterSending$lazy(iface, acked, content);
-                  // raftkvs.tla:848
-                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $848_29)))
+                  // raftkvs.tla:855
+                  if (!iface.writeAt(frame.transfers, srvId, mergeWithPair(j(), sent_2, active, $855_29)))
                     return BLOCKED;
-                  // raftkvs.tla:849
+                  // raftkvs.tla:856
                   reply = makeTuple(
                     installSnapshot(
                       iface,
-                      fieldOf(m, 'mterm', $849_36),
-                      fieldOf(sent_2, 'snapshot', $849_45),
-                      fieldOf(sent_2, 'part', $849_60),
+                      fieldOf(m, 'mterm', $856_36),
+                      fieldOf(sent_2, 'snapshot', $856_45),
+                      fieldOf(sent_2, 'part', $856_60),
                       makeTuple(content()),
                       srvId,
                       j()
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mround', $1115_14), 0, $1115_14b)) {
-                // raftkvs.tla:1115, macro OnFollowerResponse
-                // raftkvs.tla:1115
+              } else if (equals(fieldOf(m, 'mround', $1122_14), 0, $1122_14b)) {
+                // raftkvs.tla:1122, macro OnFollowerResponse
+                // raftkvs.tla:1122
                 const heard = iface.readAt(frame.heard, srvId);
                 if (heard === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.heard,
                   srvId,
-                  unionWith(heard, fieldOf(m, 'msource', $1115_65), $1115_46)
+                  unionWith(heard, fieldOf(m, 'msource', $1122_65), $1122_46)
                 ))
                   return BLOCKED;
-              } else if (equals(fieldOf(m, 'mround', $1116_14), round, $1116_14b) &&
-                equals(learnerOf(iface, m), unknown_(iface), $1116_34)) {
-                // raftkvs.tla:1116
-                // raftkvs.tla:1116
-                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1116_89), $1116_73);
+              } else if (equals(fieldOf(m, 'mround', $1123_14), round, $1123_14b) &&
+                equals(learnerOf(iface, m), unknown_(iface), $1123_34)) {
+                // raftkvs.tla:1123
+                // raftkvs.tla:1123
+                confirmed = unionWith(confirmed, fieldOf(m, 'msource', $1123_89), $1123_73);
               }
             }
-          } else if (memberOf(fieldOf(m, 'mtype', $1123_12), leaderRequests(iface), $1123_12b)) {
-            // raftkvs.tla:1123, macro OnPeerMessage
-            // raftkvs.tla:1094, macro OnLeaderRequest
+          } else if (memberOf(fieldOf(m, 'mtype', $1130_12), leaderRequests(iface), $1130_12b)) {
+            // raftkvs.tla:1130, macro OnPeerMessage
+            // raftkvs.tla:1101, macro OnLeaderRequest
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
-            if (lessThan(fieldOf(m, 'mterm', $1094_7), currentTerm, $1094_7b)) {
-              // raftkvs.tla:1096
+            if (lessThan(fieldOf(m, 'mterm', $1101_7), currentTerm, $1101_7b)) {
+              // raftkvs.tla:1103
               const currentTerm_2 = iface.readAt(frame.currentTerm, srvId);
               if (currentTerm_2 === undefined) return BLOCKED;
               reply = makeTuple(
-                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $1096_75))
+                appendEntriesReply(iface, currentTerm_2, false, 0, 0, srvId, fieldOf(m, 'msource', $1103_75))
               );
             } else {
               // raftkvs.tla:142, macro AcceptLeader
@@ -17121,16 +17288,16 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               // raftkvs.tla:144
               const leader_2 = iface.readAt(frame.leader, srvId);
               if (leader_2 === undefined) return BLOCKED;
-              if (notEquals(leader_2, fieldOf(m, 'msource', $1098_18), $144_7)) {
+              if (notEquals(leader_2, fieldOf(m, 'msource', $1105_18), $144_7)) {
                 // raftkvs.tla:144
-                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1098_18))) return BLOCKED;
+                if (!iface.writeAt(frame.leader, srvId, fieldOf(m, 'msource', $1105_18))) return BLOCKED;
               }
               // raftkvs.tla:145
               if (!iface.write(frame.leaderTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               // raftkvs.tla:146
               if (!iface.write(frame.leaseTimeout, leaderTimeoutReset(iface))) return BLOCKED;
-              // raftkvs.tla:1099, macro OnLeaderRequest
-              if (equals(fieldOf(m, 'mtype', $1099_9), appendEntriesRequest(iface), $1099_9b)) {
+              // raftkvs.tla:1106, macro OnLeaderRequest
+              if (equals(fieldOf(m, 'mtype', $1106_9), appendEntriesRequest(iface), $1106_9b)) {
                 // raftkvs.tla:448, macro OnAppendEntriesRequest
                 const xlog = iface.readAt(frame.log, srvId);
                 if (xlog === undefined) return BLOCKED;
@@ -17175,7 +17342,7 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                       if (!iface.writeAt(
                         frame.plog,
                         srvId,
-                        record$73(
+                        record$74(
                           /* cmd: */ logPop(iface),
                           /* cnt: */ subtract(lastIndex(iface, xlog), agreed, $458_81)
                         )
@@ -17261,141 +17428,141 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                     )
                   );
                 }
-              } else if (equals(fieldOf(m, 'mtype', $1100_14), readIndexRequest(iface), $1100_14b)) {
-                // raftkvs.tla:1100, macro OnLeaderRequest
-                // raftkvs.tla:1100
+              } else if (equals(fieldOf(m, 'mtype', $1107_14), readIndexRequest(iface), $1107_14b)) {
+                // raftkvs.tla:1107, macro OnLeaderRequest
+                // raftkvs.tla:1107
                 reply = makeTuple(
                   readIndexReply(
                     iface,
-                    fieldOf(m, 'mterm', $1100_70),
-                    fieldOf(m, 'mround', $1100_79),
+                    fieldOf(m, 'mterm', $1107_70),
+                    fieldOf(m, 'mround', $1107_79),
                     srvId,
-                    fieldOf(m, 'msource', $1100_96)
+                    fieldOf(m, 'msource', $1107_96)
                   )
                 );
-              } else if (equals(fieldOf(m, 'mtype', $1101_14), timeoutNowRequest(iface), $1101_14b)) {
-                // raftkvs.tla:1101
+              } else if (equals(fieldOf(m, 'mtype', $1108_14), timeoutNowRequest(iface), $1108_14b)) {
+                // raftkvs.tla:1108
                 // raftkvs.tla:191, macro OnTimeoutNow
                 if (!iface.writeAt(frame.nomination, srvId, add(fieldOf(m, 'mterm', $191_45), 1, $191_45b)))
                   return BLOCKED;
               } else {
-                // raftkvs.tla:822, macro OnInstallSnapshotRequest
+                // raftkvs.tla:829, macro OnInstallSnapshotRequest
                 const incoming_2 = incoming;
                 const had = lazy(() => partsSoFar(iface, incoming_2, m));
                 const done = lazy(
                   () => appendEntriesReply(
                     iface,
-                    fieldOf(m, 'mterm', $822_66),
+                    fieldOf(m, 'mterm', $829_66),
                     true,
-                    fieldOf(m, 'mindex', $822_81),
-                    fieldOf(m, 'mindex', $822_91),
+                    fieldOf(m, 'mindex', $829_81),
+                    fieldOf(m, 'mindex', $829_91),
                     srvId,
-                    fieldOf(m, 'msource', $822_108)
+                    fieldOf(m, 'msource', $829_108)
                   )
                 );
-                // raftkvs.tla:823
+                // raftkvs.tla:830
                 const log = iface.readAt(frame.log, srvId);
                 if (log === undefined) return BLOCKED;
                 if (hasEntry$lazy(
                   iface,
                   log,
-                  fieldOf(m, 'mindex', $823_30),
-                  lazy(() => fieldOf(m, 'mindexTerm', $823_40))
+                  fieldOf(m, 'mindex', $830_30),
+                  lazy(() => fieldOf(m, 'mindexTerm', $830_40))
                 )) {
-                  // raftkvs.tla:824
+                  // raftkvs.tla:831
                   reply = makeTuple(done());
-                } else if (equals(fieldOf(m, 'mcontent', $825_16), emptyTuple, $825_16b) ||
+                } else if (equals(fieldOf(m, 'mcontent', $832_16), emptyTuple, $832_16b) ||
                   notEquals(
-                    fieldOf(m, 'mpart', $825_37),
-                    add(fieldOf(had(), 'part', $825_47), 1, $825_47b),
-                    $825_37b
+                    fieldOf(m, 'mpart', $832_37),
+                    add(fieldOf(had(), 'part', $832_47), 1, $832_47b),
+                    $832_37b
                   )) {
-                  // raftkvs.tla:825
-                  // raftkvs.tla:826
+                  // raftkvs.tla:832
+                  // raftkvs.tla:833
                   reply = makeTuple(
                     installSnapshotReply(
                       iface,
-                      fieldOf(m, 'mterm', $826_39),
+                      fieldOf(m, 'mterm', $833_39),
                       m,
-                      fieldOf(had(), 'part', $826_51)
+                      fieldOf(had(), 'part', $833_51)
                     )
                   );
                 } else {
-                  // raftkvs.tla:827
-                  const content = applyFunction(fieldOf(m, 'mcontent', $827_28), 1, $827_28b);
-                  const new_ = withPart(iface, had(), content, fieldOf(m, 'mopened', $827_72));
+                  // raftkvs.tla:834
+                  const content = applyFunction(fieldOf(m, 'mcontent', $834_28), 1, $834_28b);
+                  const new_ = withPart(iface, had(), content, fieldOf(m, 'mopened', $834_72));
                   const last = lazy(
                     () => record$45(
-                      /* index: */ fieldOf(m, 'mindex', $828_36),
-                      /* term: */ fieldOf(m, 'mindexTerm', $828_55)
+                      /* index: */ fieldOf(m, 'mindex', $835_36),
+                      /* term: */ fieldOf(m, 'mindexTerm', $835_55)
                     )
                   );
-                  // raftkvs.tla:829
-                  if (!asBoolean(fieldOf(content, 'isLast', $829_12), $829_12)) {
-                    // raftkvs.tla:830
+                  // raftkvs.tla:836
+                  if (!asBoolean(fieldOf(content, 'isLast', $836_12), $836_12)) {
+                    // raftkvs.tla:837
                     incoming = mergeFunctions(
                       new_,
-                      except(had(), 'part', () => fieldOf(m, 'mpart', $830_49), $830_28),
-                      $830_21
+                      except(had(), 'part', () => fieldOf(m, 'mpart', $837_49), $837_28),
+                      $837_21
                     );
-                    // raftkvs.tla:831
+                    // raftkvs.tla:838
                     reply = makeTuple(
                       installSnapshotReply(
                         iface,
-                        fieldOf(m, 'mterm', $831_41),
+                        fieldOf(m, 'mterm', $838_41),
                         m,
-                        fieldOf(m, 'mpart', $831_53)
+                        fieldOf(m, 'mpart', $838_53)
                       )
                     );
                   } else if (isCoherent(iface, new_)) {
-                    // raftkvs.tla:832
-                    // raftkvs.tla:813, macro Restore
+                    // raftkvs.tla:839
+                    // raftkvs.tla:820, macro Restore
                     if (!iface.writeAt(
                       frame.plog,
                       srvId,
-                      record$75(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $813_49))
+                      record$76(/* cmd: */ logReset(iface), /* dropped: */ fieldOf(last(), 'index', $820_49))
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:814
-                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $814_17)))
+                    // raftkvs.tla:821
+                    if (!iface.writeAt(frame.log, srvId, mergeFunctions(last(), literal$41, $821_17)))
                       return BLOCKED;
-                    // raftkvs.tla:815
+                    // raftkvs.tla:822
                     if (!iface.writeAt(
                       frame.snapshot,
                       srvId,
                       mergeFunctions(
                         last(),
-                        record$76(
+                        record$77(
                           /* start: */ last(),
-                          /* members: */ fieldOf(m, 'mmembers', $833_23),
+                          /* members: */ fieldOf(m, 'mmembers', $840_23),
                           /* sm: */ new_
                         ),
-                        $815_22
+                        $822_22
                       )
                     ))
                       return BLOCKED;
-                    // raftkvs.tla:816
-                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $833_23))) return BLOCKED;
-                    // raftkvs.tla:817
+                    // raftkvs.tla:823
+                    if (!iface.writeAt(frame.members, srvId, fieldOf(m, 'mmembers', $840_23))) return BLOCKED;
+                    // raftkvs.tla:824
                     if (!iface.writeAt(frame.sm, srvId, new_)) return BLOCKED;
-                    // raftkvs.tla:817
-                    if (!iface.writeAt(frame.smDomain, srvId, domain(fieldOf(new_, 'data', $817_48), $817_41)))
+                    // raftkvs.tla:824
+                    if (!iface.writeAt(frame.smDomain, srvId, domain(fieldOf(new_, 'data', $824_48), $824_41)))
                       return BLOCKED;
-                    // raftkvs.tla:817
-                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $817_81)))
+                    // raftkvs.tla:824
+                    if (!iface.writeAt(frame.commitIndex, srvId, fieldOf(last(), 'index', $824_81)))
                       return BLOCKED;
-                    // raftkvs.tla:834, macro OnInstallSnapshotRequest
+                    // raftkvs.tla:841, macro OnInstallSnapshotRequest
                     idx = 1;
-                    // raftkvs.tla:834
+                    // raftkvs.tla:841
                     incoming = noParts(iface, 0, 0);
-                    // raftkvs.tla:835
+                    // raftkvs.tla:842
                     reply = makeTuple(done());
                   }
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1124_12), requestVoteRequest(iface), $1124_12b)) {
-            // raftkvs.tla:1124, macro OnPeerMessage
+          } else if (equals(fieldOf(m, 'mtype', $1131_12), requestVoteRequest(iface), $1131_12b)) {
+            // raftkvs.tla:1131, macro OnPeerMessage
             // raftkvs.tla:273, macro OnRequestVoteRequest
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -17421,51 +17588,51 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 requestVoteReply(iface, currentTerm_2, grant, srvId, fieldOf(m, 'msource', $280_67))
               );
             }
-            // raftkvs.tla:994, macro RecordOldCandidate
+            // raftkvs.tla:1001, macro RecordOldCandidate
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $994_7)) {
-              // raftkvs.tla:995
+            if (asBoolean(isLearner_2, $1001_7)) {
+              // raftkvs.tla:1002
               const versions = iface.read(frame.versions);
               if (versions === undefined) return BLOCKED;
-              if (memberOf(fieldOf(m, 'msource', $995_9), fieldOf(versions, 'old', $995_23), $995_9b)) {
-                // raftkvs.tla:983, macro RecordOrigin
+              if (memberOf(fieldOf(m, 'msource', $1002_9), fieldOf(versions, 'old', $1002_23), $1002_9b)) {
+                // raftkvs.tla:990, macro RecordOrigin
                 const origins = iface.readAt(frame.origins, srvId);
                 if (origins === undefined) return BLOCKED;
                 const origins_2 = iface.readAt(frame.origins, srvId);
                 if (origins_2 === undefined) return BLOCKED;
-                if (!inDomain(fieldOf(m, 'msource', $983_7), origins, $983_24, $983_7b) ||
+                if (!inDomain(fieldOf(m, 'msource', $990_7), origins, $990_24, $990_7b) ||
                   (equals(
-                    equals(fieldOf(m, 'mlastLogIndex', $995_55), 0, $995_55b) ? 'new' : 'data',
+                    equals(fieldOf(m, 'mlastLogIndex', $1002_55), 0, $1002_55b) ? 'new' : 'data',
                     'data',
-                    $983_50
+                    $990_50
                   ) &&
                     notEquals(
-                      applyFunction(origins_2, fieldOf(m, 'msource', $983_84), $983_69),
+                      applyFunction(origins_2, fieldOf(m, 'msource', $990_84), $990_69),
                       'data',
-                      $983_69b
+                      $990_69b
                     ))) {
-                  // raftkvs.tla:984
+                  // raftkvs.tla:991
                   const origins_3 = iface.readAt(frame.origins, srvId);
                   if (origins_3 === undefined) return BLOCKED;
                   if (!iface.writeAt(
                     frame.origins,
                     srvId,
                     mergeWithPair(
-                      fieldOf(m, 'msource', $984_24),
-                      equals(fieldOf(m, 'mlastLogIndex', $995_55), 0, $995_55b) ? 'new' : 'data',
+                      fieldOf(m, 'msource', $991_24),
+                      equals(fieldOf(m, 'mlastLogIndex', $1002_55), 0, $1002_55b) ? 'new' : 'data',
                       origins_3,
-                      $984_23
+                      $991_23
                     )
                   ))
                     return BLOCKED;
-                  // raftkvs.tla:985
+                  // raftkvs.tla:992
                   if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1125_12), requestVoteResponse(iface), $1125_12b)) {
-            // raftkvs.tla:1125, macro OnPeerMessage
+          } else if (equals(fieldOf(m, 'mtype', $1132_12), requestVoteResponse(iface), $1132_12b)) {
+            // raftkvs.tla:1132, macro OnPeerMessage
             // raftkvs.tla:290, macro OnRequestVoteResponse
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -17513,8 +17680,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-          } else if (equals(fieldOf(m, 'mtype', $1126_12), preVoteRequest(iface), $1126_12b)) {
-            // raftkvs.tla:1126, macro OnPeerMessage
+          } else if (equals(fieldOf(m, 'mtype', $1133_12), preVoteRequest(iface), $1133_12b)) {
+            // raftkvs.tla:1133, macro OnPeerMessage
             // raftkvs.tla:304, macro OnPreVoteRequest
             const state = iface.readAt(frame.state, srvId);
             if (state === undefined) return BLOCKED;
@@ -17550,8 +17717,8 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 fieldOf(m, 'msource', $308_72)
               )
             );
-          } else if (equals(fieldOf(m, 'mtype', $1127_12), preVoteResponse(iface), $1127_12b)) {
-            // raftkvs.tla:1127, macro OnPeerMessage
+          } else if (equals(fieldOf(m, 'mtype', $1134_12), preVoteResponse(iface), $1134_12b)) {
+            // raftkvs.tla:1134, macro OnPeerMessage
             // raftkvs.tla:313, macro OnPreVoteResponse
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
@@ -17582,9 +17749,9 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
               ))
                 return BLOCKED;
             }
-          } else if (equals(fieldOf(m, 'mtype', $1128_12), joinRequest(iface), $1128_12b)) {
-            // raftkvs.tla:1128, macro OnPeerMessage
-            // raftkvs.tla:1129
+          } else if (equals(fieldOf(m, 'mtype', $1135_12), joinRequest(iface), $1135_12b)) {
+            // raftkvs.tla:1135, macro OnPeerMessage
+            // raftkvs.tla:1136
             const currentTerm = iface.readAt(frame.currentTerm, srvId);
             if (currentTerm === undefined) return BLOCKED;
             const log = iface.readAt(frame.log, srvId);
@@ -17594,63 +17761,63 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 iface,
                 currentTerm,
                 learnerOf(iface, m),
-                equals(lastIndex(iface, log), 0, $1129_60),
+                equals(lastIndex(iface, log), 0, $1136_60),
                 srvId,
-                fieldOf(m, 'msource', $1129_94)
+                fieldOf(m, 'msource', $1136_94)
               )
             );
           } else {
-            // raftkvs.tla:1000, macro OnJoinResponse
+            // raftkvs.tla:1007, macro OnJoinResponse
             const isLearner_2 = iface.readAt(frame.isLearner, srvId);
             if (isLearner_2 === undefined) return BLOCKED;
             const incarnation = iface.readAt(frame.incarnation, srvId);
             if (incarnation === undefined) return BLOCKED;
-            if (asBoolean(isLearner_2, $1000_7) &&
-              equals(fieldOf(m, 'mincarnation', $1000_27), incarnation, $1000_27b)) {
-              // raftkvs.tla:983, macro RecordOrigin
+            if (asBoolean(isLearner_2, $1007_7) &&
+              equals(fieldOf(m, 'mincarnation', $1007_27), incarnation, $1007_27b)) {
+              // raftkvs.tla:990, macro RecordOrigin
               const origins = iface.readAt(frame.origins, srvId);
               if (origins === undefined) return BLOCKED;
               const origins_2 = iface.readAt(frame.origins, srvId);
               if (origins_2 === undefined) return BLOCKED;
-              if (!inDomain(fieldOf(m, 'msource', $983_7), origins, $983_24, $983_7b) ||
+              if (!inDomain(fieldOf(m, 'msource', $990_7), origins, $990_24, $990_7b) ||
                 (equals(
-                  !asBoolean(fieldOf(m, 'misEmpty', $1001_22), $1001_22)
+                  !asBoolean(fieldOf(m, 'misEmpty', $1008_22), $1008_22)
                     ? 'data'
-                    : equals(learnerOf(iface, m), unknown_(iface), $1001_53) ? 'empty' : 'new',
+                    : equals(learnerOf(iface, m), unknown_(iface), $1008_53) ? 'empty' : 'new',
                   'data',
-                  $983_50
+                  $990_50
                 ) &&
                   notEquals(
-                    applyFunction(origins_2, fieldOf(m, 'msource', $983_84), $983_69),
+                    applyFunction(origins_2, fieldOf(m, 'msource', $990_84), $990_69),
                     'data',
-                    $983_69b
+                    $990_69b
                   ))) {
-                // raftkvs.tla:984
+                // raftkvs.tla:991
                 const origins_3 = iface.readAt(frame.origins, srvId);
                 if (origins_3 === undefined) return BLOCKED;
                 if (!iface.writeAt(
                   frame.origins,
                   srvId,
                   mergeWithPair(
-                    fieldOf(m, 'msource', $984_24),
-                    !asBoolean(fieldOf(m, 'misEmpty', $1001_22), $1001_22)
+                    fieldOf(m, 'msource', $991_24),
+                    !asBoolean(fieldOf(m, 'misEmpty', $1008_22), $1008_22)
                       ? 'data'
-                      : equals(learnerOf(iface, m), unknown_(iface), $1001_53) ? 'empty' : 'new',
+                      : equals(learnerOf(iface, m), unknown_(iface), $1008_53) ? 'empty' : 'new',
                     origins_3,
-                    $984_23
+                    $991_23
                   )
                 ))
                   return BLOCKED;
-                // raftkvs.tla:985
+                // raftkvs.tla:992
                 if (!iface.write(frame.foundingTimeout, leaderTimeoutReset(iface))) return BLOCKED;
               }
             }
           }
-          // raftkvs.tla:1133, macro OnPeerMessage
-          if (greaterThan(len(reply, $1133_7), 0, $1133_7b)) {
+          // raftkvs.tla:1140, macro OnPeerMessage
+          if (greaterThan(len(reply, $1140_7), 0, $1140_7b)) {
             // raftkvs.tla:105, macro SendToPeer
             {
-              const plain = lazy(() => applyFunction(reply, 1, $1133_36));
+              const plain = lazy(() => applyFunction(reply, 1, $1140_36));
               const to = lazy(() => fieldOf(plain(), 'mdest', $105_31));
               // raftkvs.tla:106
               const isLearner_2 = iface.readAt(frame.isLearner, srvId);
@@ -17761,12 +17928,12 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
                 }
               }
             }
-            // raftkvs.tla:1133, macro OnPeerMessage
+            // raftkvs.tla:1140, macro OnPeerMessage
             reply = emptyTuple;
           }
         }
       }
-      // raftkvs.tla:1166
+      // raftkvs.tla:1173
       m = nil(iface);
       frame.idx = idx;
       frame.m = m;
@@ -17825,43 +17992,43 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_serverLoop;
     }
     case 2: {
-      // raftkvs.tla:1171
-      if (equals(asked, emptyTuple, $1171_11)) {
-        // raftkvs.tla:1172
-        if (!notEquals(reads, emptyTuple, $1172_15)) return BLOCKED;
-        // raftkvs.tla:1173
+      // raftkvs.tla:1178
+      if (equals(asked, emptyTuple, $1178_11)) {
+        // raftkvs.tla:1179
+        if (!notEquals(reads, emptyTuple, $1179_15)) return BLOCKED;
+        // raftkvs.tla:1180
         const arrived = iface.readAt(frame.netLen, srvId);
         if (arrived === undefined) return BLOCKED;
         {
-          // raftkvs.tla:1173
-          if (!(equals(arrived, 0, $1173_48) ||
-            greaterOrEqual(len(reads, $1173_63), maxAppendEntries(iface), $1173_63b)))
+          // raftkvs.tla:1180
+          if (!(equals(arrived, 0, $1180_48) ||
+            greaterOrEqual(len(reads, $1180_63), maxAppendEntries(iface), $1180_63b)))
             return BLOCKED;
         }
-        // raftkvs.tla:1174
+        // raftkvs.tla:1181
         asked = reads;
-        // raftkvs.tla:1174
+        // raftkvs.tla:1181
         reads = emptyTuple;
-        // raftkvs.tla:1174
-        round = add(round, 1, $1174_51);
-        // raftkvs.tla:1175
-        confirmed = makeSet([srvId], $1175_22);
-        // raftkvs.tla:1176
-        if (notEquals(unasked, emptySet, $1176_13)) {
-          // raftkvs.tla:1176
+        // raftkvs.tla:1181
+        round = add(round, 1, $1181_51);
+        // raftkvs.tla:1182
+        confirmed = makeSet([srvId], $1182_22);
+        // raftkvs.tla:1183
+        if (notEquals(unasked, emptySet, $1183_13)) {
+          // raftkvs.tla:1183
           if (!iface.write(frame.askTimeout, leaderTimeoutReset(iface))) return BLOCKED;
         }
       } else {
-        // raftkvs.tla:1178
-        if (!notEquals(unasked, emptySet, $1178_15)) return BLOCKED;
-        // raftkvs.tla:1179
+        // raftkvs.tla:1185
+        if (!notEquals(unasked, emptySet, $1185_15)) return BLOCKED;
+        // raftkvs.tla:1186
         const askTimeout = iface.read(frame.askTimeout);
         if (askTimeout === undefined) return BLOCKED;
-        if (!asBoolean(askTimeout, $1179_15)) return BLOCKED;
-        // raftkvs.tla:1180
+        if (!asBoolean(askTimeout, $1186_15)) return BLOCKED;
+        // raftkvs.tla:1187
         unasked = emptySet;
       }
-      // raftkvs.tla:1182
+      // raftkvs.tla:1189
       next = 1;
       frame.reads = reads;
       frame.asked = asked;
@@ -17872,18 +18039,18 @@ function AServer_serverLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       return label$AServer_askLoop;
     }
     case 3: {
-      // raftkvs.tla:1193
-      if (!notEquals(asked, emptyTuple, $1193_13)) return BLOCKED;
-      // raftkvs.tla:1194
+      // raftkvs.tla:1200
+      if (!notEquals(asked, emptyTuple, $1200_13)) return BLOCKED;
+      // raftkvs.tla:1201
       const members_2 = iface.readAt(frame.members, srvId);
       if (members_2 === undefined) return BLOCKED;
       if (!hasQuorum(iface, members_2, confirmed)) return BLOCKED;
-      // raftkvs.tla:1195
-      if (asBoolean(thrifty(iface), $1195_11)) {
-        // raftkvs.tla:1195
+      // raftkvs.tla:1202
+      if (asBoolean(thrifty(iface), $1202_11)) {
+        // raftkvs.tla:1202
         const members_3 = iface.readAt(frame.members, srvId);
         if (members_3 === undefined) return BLOCKED;
-        unasked = difference(fieldOf(members_3, 'voters', $1195_33), confirmed, $1195_33b);
+        unasked = difference(fieldOf(members_3, 'voters', $1202_33), confirmed, $1202_33b);
       }
       frame.unasked = unasked;
       return label$AServer_answerLoop;
@@ -18002,10 +18169,10 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
   const round = frame.round;
   let next = frame.next;
   const unasked = frame.unasked;
-  // raftkvs.tla:1184
+  // raftkvs.tla:1191
   const matchIndex = iface.readAt(frame.matchIndex, srvId);
   if (matchIndex === undefined) return BLOCKED;
-  if (lessOrEqual(next, len(matchIndex, $1184_22), $1184_14)) {
+  if (lessOrEqual(next, len(matchIndex, $1191_22), $1191_14)) {
     // raftkvs.tla:95, macro StopIfCrashed
     if (asBoolean(exploreFail(iface), $95_29)) {
       // raftkvs.tla:95
@@ -18013,11 +18180,11 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
     }
-    // raftkvs.tla:1186
+    // raftkvs.tla:1193
     const members_2 = iface.readAt(frame.members, srvId);
     if (members_2 === undefined) return BLOCKED;
-    if (notEquals(next, srvId, $1186_13) && memberOf(next, fieldOf(members_2, 'voters', $1186_38), $1186_29) &&
-      notMemberOf(next, unasked, $1186_63)) {
+    if (notEquals(next, srvId, $1193_13) && memberOf(next, fieldOf(members_2, 'voters', $1193_38), $1193_29) &&
+      notMemberOf(next, unasked, $1193_63)) {
       // raftkvs.tla:99, macro Send
       if (asBoolean(exploreFail(iface), $99_7)) {
         // raftkvs.tla:99
@@ -18057,8 +18224,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
           return BLOCKED;
       }
     }
-    // raftkvs.tla:1189
-    next = add(next, 1, $1189_17);
+    // raftkvs.tla:1196
+    next = add(next, 1, $1196_17);
     frame.next = next;
     return label$AServer_askLoop;
   }
@@ -18068,8 +18235,8 @@ function AServer_askLoop(iface: ArchetypeInterface, frame: AServerFrame): number
 function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): number {
   const srvId = frame.srvId;
   let asked = frame.asked;
-  // raftkvs.tla:1197
-  if (notEquals(asked, emptyTuple, $1197_14)) {
+  // raftkvs.tla:1204
+  if (notEquals(asked, emptyTuple, $1204_14)) {
     // raftkvs.tla:95, macro StopIfCrashed
     if (asBoolean(exploreFail(iface), $95_29)) {
       // raftkvs.tla:95
@@ -18077,30 +18244,30 @@ function AServer_answerLoop(iface: ArchetypeInterface, frame: AServerFrame): num
       if (netEnabled === undefined) return BLOCKED;
       if (!asBoolean(netEnabled, $95_50)) return BLOCKED;
     }
-    // raftkvs.tla:1199
+    // raftkvs.tla:1206
     {
-      const request = lazy(() => head(asked, $1199_25));
-      // raftkvs.tla:1200
+      const request = lazy(() => head(asked, $1206_25));
+      // raftkvs.tla:1207
       const sm = iface.readAt(frame.sm, srvId);
       if (sm === undefined) return BLOCKED;
       const smDomain = iface.readAt(frame.smDomain, srvId);
       if (smDomain === undefined) return BLOCKED;
       if (!iface.writeAt(
         frame.net,
-        fieldOf(request(), 'msource', $1200_15),
+        fieldOf(request(), 'msource', $1207_15),
         readResponse(
           iface,
-          fieldOf(request(), 'mcmd', $1200_48),
+          fieldOf(request(), 'mcmd', $1207_48),
           sm,
           smDomain,
           srvId,
-          fieldOf(request(), 'msource', $1200_97)
+          fieldOf(request(), 'msource', $1207_97)
         )
       ))
         return BLOCKED;
     }
-    // raftkvs.tla:1202
-    asked = tail(asked, $1202_18);
+    // raftkvs.tla:1209
+    asked = tail(asked, $1209_18);
     frame.asked = asked;
     return label$AServer_answerLoop;
   }
@@ -18117,14 +18284,14 @@ class AServerCrasherFrame extends Frame {
 
 function AServerCrasher_serverCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1302
+  // raftkvs.tla:1309
   if (!iface.writeAt(frame.netEnabled, srvId, false)) return BLOCKED;
   return label$AServerCrasher_detectCrash;
 }
 
 function AServerCrasher_detectCrash(iface: ArchetypeInterface, frame: AServerCrasherFrame): number {
   const srvId = frame.srvId;
-  // raftkvs.tla:1303
+  // raftkvs.tla:1310
   if (!iface.writeAt(frame.fd, srvId, true)) return BLOCKED;
   return DONE;
 }
@@ -18140,16 +18307,16 @@ export const jumpTable: MPCalJumpTable = [
   { name: 'AClient.clientLoop', fairness: 'none', body: AClient_clientLoop, place: 'raftkvs.tla:691', timed: ['reqCh', 'servers'] },
   { name: 'AClient.sendRequest', fairness: 'none', body: AClient_sendRequest, place: 'raftkvs.tla:696' },
   { name: 'AClient.receiveResponse', fairness: 'none', body: AClient_receiveResponse, place: 'raftkvs.tla:716' },
-  { name: 'AServerExpireLeases.serverExpireLeasesLoop', fairness: 'none', body: AServerExpireLeases_serverExpireLeasesLoop, place: 'raftkvs.tla:756', timed: ['clock'] },
-  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:788' },
-  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:904' },
-  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:1033' },
-  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:1046' },
-  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1158' },
-  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1183' },
-  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1196' },
-  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1302' },
-  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1303' },
+  { name: 'AServerExpireLeases.serverExpireLeasesLoop', fairness: 'none', body: AServerExpireLeases_serverExpireLeasesLoop, place: 'raftkvs.tla:758', timed: ['clock', 'quota'] },
+  { name: 'AServerTakeSnapshot.serverTakeSnapshotLoop', fairness: 'none', body: AServerTakeSnapshot_serverTakeSnapshotLoop, place: 'raftkvs.tla:795' },
+  { name: 'AServerReconfigure.serverReconfigureLoop', fairness: 'none', body: AServerReconfigure_serverReconfigureLoop, place: 'raftkvs.tla:911' },
+  { name: 'ARestore.restore', fairness: 'none', body: ARestore_restore, place: 'raftkvs.tla:1040' },
+  { name: 'AServerJoin.serverJoinLoop', fairness: 'none', body: AServerJoin_serverJoinLoop, place: 'raftkvs.tla:1053' },
+  { name: 'AServer.serverLoop', fairness: 'none', body: AServer_serverLoop, place: 'raftkvs.tla:1165' },
+  { name: 'AServer.askLoop', fairness: 'none', body: AServer_askLoop, place: 'raftkvs.tla:1190' },
+  { name: 'AServer.answerLoop', fairness: 'none', body: AServer_answerLoop, place: 'raftkvs.tla:1203' },
+  { name: 'AServerCrasher.serverCrash', fairness: 'none', body: AServerCrasher_serverCrash, place: 'raftkvs.tla:1309' },
+  { name: 'AServerCrasher.detectCrash', fairness: 'none', body: AServerCrasher_detectCrash, place: 'raftkvs.tla:1310' },
 ];
 
 export const procTable: MPCalProcTable = [];
@@ -18497,7 +18664,8 @@ export const AServerExpireLeases: MPCalArchetype = {
     'AServerExpireLeases.sm',
     'AServerExpireLeases.appendEntriesCh',
     'AServerExpireLeases.isHandingOver',
-    'AServerExpireLeases.clock'
+    'AServerExpireLeases.clock',
+    'AServerExpireLeases.quota'
   ],
   requiredValParams: ['AServerExpireLeases.srvId'],
   module: mpcalModule,
@@ -18533,7 +18701,7 @@ export const AServerExpireLeases: MPCalArchetype = {
   ],
   jumpTable,
   procTable,
-  locals: ['term', 'timed', 'deadlines'],
+  locals: ['term', 'timed', 'deadlines', 'resized'],
   newFrame: () => new AServerExpireLeasesFrame(),
   preAmble: AServerExpireLeases_preAmble,
 };
@@ -18939,6 +19107,9 @@ const $RaftRanges_16_32 = site('RaftRanges.tla', 16, 32, 'range.key');
 const $RaftRanges_16_32b = site('RaftRanges.tla', 16, 32, 'range.key \\in keys');
 const $RaftTypes_15_3 = site('RaftTypes.tla', 15, 3, '{c \\in [index: Nat, cluster: STRING, servers: Seq(STRING), incarnatio...');
 const $RaftTypes_15_10 = site('RaftTypes.tla', 15, 10, '[index: Nat, cluster: STRING, servers: Seq(STRING), incarnations: Seq...');
+const $RaftBatches_13_21 = site('RaftBatches.tla', 13, 21, 'xsm.history');
+const $RaftBatches_13_21b = site('RaftBatches.tla', 13, 21, 'xsm.history.room');
+const $RaftBatches_13_21c = site('RaftBatches.tla', 13, 21, 'xsm.history.room \\div 4');
 const $RaftRanges_17_19 = site('RaftRanges.tla', 17, 19, '(IF range.end[1] = NoValue THEN Cardinality(keys) ELSE Rank(keys, ran...');
 const $RaftBase_25_21 = site('RaftBase.tla', 25, 21, 's = {}');
 const $RaftClients_17_61 = site('RaftClients.tla', 17, 61, 'req.type');
@@ -18983,33 +19154,30 @@ const $RaftTypes_17_10 = site('RaftTypes.tla', 17, 10, 'c.incarnations');
 const $RaftBase_28_20 = site('RaftBase.tla', 28, 20, 'CHOOSE e \\in s : TRUE');
 const $RaftReplication_17_5 = site('RaftReplication.tla', 17, 5, 'EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-...');
 const $RaftStateMachine_16_44 = site('RaftStateMachine.tla', 16, 44, 'cmd.idx');
-const $RaftBatches_18_6 = site('RaftBatches.tla', 18, 6, 'Len(results)');
 const $RaftStateMachine_16_44b = site('RaftStateMachine.tla', 16, 44, 'cmd.idx > last.idx');
-const $RaftBatches_18_6b = site('RaftBatches.tla', 18, 6, 'Len(results) = Len(ops)');
 const $RaftLeases_15_44 = site('RaftLeases.tla', 15, 44, 'xsm.leases');
 const $RaftStateMachine_16_54 = site('RaftStateMachine.tla', 16, 54, 'last.idx');
 const $RaftTypes_17_28 = site('RaftTypes.tla', 17, 28, 'Len(c.servers)');
 const $RaftWatches_16_21 = site('RaftWatches.tla', 16, 21, 'first = history.next');
 const $RaftTypes_17_32 = site('RaftTypes.tla', 17, 32, 'c.servers');
-const $RaftBatches_18_21 = site('RaftBatches.tla', 18, 21, 'Len(ops)');
+const $RaftBatches_18_6 = site('RaftBatches.tla', 18, 6, 'Len(results)');
 const $RaftWatches_16_29 = site('RaftWatches.tla', 16, 29, 'history.next');
+const $RaftBatches_18_6b = site('RaftBatches.tla', 18, 6, 'Len(results) = Len(ops)');
 const $RaftRanges_22_6 = site('RaftRanges.tla', 22, 6, 'range.end');
 const $RaftRanges_22_6b = site('RaftRanges.tla', 22, 6, 'range.end = <<>>');
 const $RaftSnapshots_16_63 = site('RaftSnapshots.tla', 16, 63, 'saved.data');
 const $RaftBase_28_52 = site('RaftBase.tla', 28, 52, 's \\ {e}');
-const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'weight >= MaxAnswer');
 const $RaftTypes_17_46 = site('RaftTypes.tla', 17, 46, 'c.voters');
 const $RaftTypes_17_46b = site('RaftTypes.tla', 17, 46, 'c.voters # {}');
 const $RaftStateMachine_17_14 = site('RaftStateMachine.tla', 17, 14, 'cmd.session');
 const $RaftStateMachine_17_14b = site('RaftStateMachine.tla', 17, 14, 'cmd.session > last.session');
+const $RaftBatches_18_21 = site('RaftBatches.tla', 18, 21, 'Len(ops)');
 const $RaftReplication_17_51 = site('RaftReplication.tla', 17, 51, 'request.msource');
 const $RaftSnapshots_17_6 = site('RaftSnapshots.tla', 17, 6, 'saved @@ [xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ...');
+const $RaftBatches_18_33 = site('RaftBatches.tla', 18, 33, 'weight >= MaxAnswer');
 const $RaftTypes_17_63 = site('RaftTypes.tla', 17, 63, '\\A voter \\in c.voters : IsMember(c, voter)');
 const $RaftStateMachine_17_28 = site('RaftStateMachine.tla', 17, 28, 'last.session');
 const $RaftLeases_17_22 = site('RaftLeases.tla', 17, 22, 'id \\in DOMAIN xsm.leases.granted');
-const $RaftBatches_18_56 = site('RaftBatches.tla', 18, 56, 'xsm.history');
-const $RaftBatches_18_56b = site('RaftBatches.tla', 18, 56, 'xsm.history.size');
-const $RaftBatches_18_56c = site('RaftBatches.tla', 18, 56, 'xsm.history.size >= lastSize');
 const $RaftRanges_22_32 = site('RaftRanges.tla', 22, 32, 'range.key');
 const $RaftRanges_22_32b = site('RaftRanges.tla', 22, 32, 'range.key \\in keys');
 const $RaftSnapshots_17_15 = site('RaftSnapshots.tla', 17, 15, '[xsm EXCEPT !.history.oldest = IF saved.revision = 1 THEN @ ELSE save...');
@@ -19019,7 +19187,10 @@ const $RaftLeases_17_36 = site('RaftLeases.tla', 17, 36, 'xsm.leases');
 const $RaftStateMachine_17_44 = site('RaftStateMachine.tla', 17, 44, 'cmd.session');
 const $RaftStateMachine_17_44b = site('RaftStateMachine.tla', 17, 44, 'cmd.session >= 0');
 const $RaftLeases_17_36b = site('RaftLeases.tla', 17, 36, 'xsm.leases.granted');
+const $RaftBatches_18_56 = site('RaftBatches.tla', 18, 56, 'xsm.history');
 const $RaftReplication_17_76 = site('RaftReplication.tla', 17, 76, 'request.mcmd');
+const $RaftBatches_18_56b = site('RaftBatches.tla', 18, 56, 'xsm.history.size');
+const $RaftBatches_18_56c = site('RaftBatches.tla', 18, 56, 'xsm.history.size >= lastSize');
 const $RaftWatches_17_30 = site('RaftWatches.tla', 17, 30, 'history.changes');
 const $RaftRanges_22_58 = site('RaftRanges.tla', 22, 58, 'range.key');
 const $RaftStateMachine_18_8 = site('RaftStateMachine.tla', 18, 8, 'cmd.session');
@@ -19042,11 +19213,8 @@ const $RaftOperations_24_54 = site('RaftOperations.tla', 24, 54, 'xsm.revision')
 const $RaftStateMachine_20_28 = site('RaftStateMachine.tla', 20, 28, '[Command(OpenSession) EXCEPT !.value = IF req.session = Nil THEN "gue...');
 const $RaftRanges_23_34 = site('RaftRanges.tla', 23, 34, 'range.key');
 const $RaftBase_31_52 = site('RaftBase.tla', 31, 52, 's \\ {e}');
-const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'ops[Len(results) + 1]');
 const $RaftReceipts_20_19 = site('RaftReceipts.tla', 20, 19, 'cmd.once');
 const $RaftReceipts_20_19b = site('RaftReceipts.tla', 20, 19, 'cmd.once.key');
-const $RaftBatches_19_33 = site('RaftBatches.tla', 19, 33, 'Len(results)');
-const $RaftBatches_19_33b = site('RaftBatches.tla', 19, 33, 'Len(results) + 1');
 const $RaftMembership_20_26 = site('RaftMembership.tla', 20, 26, 'entry.cmd');
 const $RaftMembership_20_26b = site('RaftMembership.tla', 20, 26, 'entry.cmd.type');
 const $RaftMembership_20_26c = site('RaftMembership.tla', 20, 26, 'entry.cmd.type = Members');
@@ -19054,11 +19222,12 @@ const $RaftRanges_23_48 = site('RaftRanges.tla', 23, 48, '[n \\in 1..CountIn(key
 const $RaftWatches_17_107 = site('RaftWatches.tla', 17, 107, 'history.next');
 const $RaftRanges_23_55 = site('RaftRanges.tla', 23, 55, '1..CountIn(keys, range)');
 const $RaftClients_22_9 = site('RaftClients.tla', 22, 9, 'cluster = Unknown');
-const $RaftRevisions_21_22 = site('RaftRevisions.tla', 21, 22, '"revision" \\in DOMAIN xsm');
+const $RaftBatches_19_29 = site('RaftBatches.tla', 19, 29, 'ops[Len(results) + 1]');
+const $RaftBatches_19_33 = site('RaftBatches.tla', 19, 33, 'Len(results)');
+const $RaftBatches_19_33b = site('RaftBatches.tla', 19, 33, 'Len(results) + 1');
 const $RaftReceipts_21_9 = site('RaftReceipts.tla', 21, 9, 'key \\in DOMAIN receipts.recent');
 const $RaftReceipts_21_17 = site('RaftReceipts.tla', 21, 17, 'DOMAIN receipts.recent');
 const $RaftBase_33_20 = site('RaftBase.tla', 33, 20, '[k \\in DOMAIN f \\ {key} |-> f[k]]');
-const $RaftRevisions_21_37 = site('RaftRevisions.tla', 21, 37, 'DOMAIN xsm');
 const $RaftStateMachine_20_70 = site('RaftStateMachine.tla', 20, 70, 'req.session');
 const $RaftStateMachine_20_70b = site('RaftStateMachine.tla', 20, 70, 'req.session = Nil');
 const $RaftBase_33_27 = site('RaftBase.tla', 33, 27, 'DOMAIN f');
@@ -19072,7 +19241,6 @@ const $RaftMessages_32_22 = site('RaftMessages.tla', 32, 22, '{AppendEntriesRequ
 const $RaftTypes_22_13 = site('RaftTypes.tla', 22, 13, 'STRING \\ {NoLease}');
 const $RaftLevels_19_31 = site('RaftLevels.tla', 19, 31, '[Command(Members) EXCEPT !.session = index, !.idx = level]');
 const $RaftWatches_18_30 = site('RaftWatches.tla', 18, 30, 'history.next');
-const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
 const $RaftRanges_23_95 = site('RaftRanges.tla', 23, 95, 'skipped + n');
 const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
 const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
@@ -19081,26 +19249,27 @@ const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[k
 const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftOperations_25_55 = site('RaftOperations.tla', 25, 55, 'xsm.revision');
 const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
-const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
 const $RaftWatches_18_48 = site('RaftWatches.tla', 18, 48, 'xsm.revision');
-const $RaftBatches_20_54 = site('RaftBatches.tla', 20, 54, 'next[2]');
+const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
+const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
 const $RaftWatches_18_66 = site('RaftWatches.tla', 18, 66, 'history.changes');
 const $RaftWatches_18_66b = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1]');
 const $RaftWatches_18_66c = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1].revision');
-const $RaftBatches_20_64 = site('RaftBatches.tla', 20, 64, 'weight + next[3]');
 const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
 const $RaftReplication_22_9 = site('RaftReplication.tla', 22, 9, 'cmd.type');
 const $RaftReplication_22_9b = site('RaftReplication.tla', 22, 9, 'cmd.type # Batch');
 const $RaftRanges_25_23 = site('RaftRanges.tla', 25, 23, '[n \\in 1..Len(keys) |-> PairAt(xsm, keys[n])]');
 const $RaftReceipts_22_14 = site('RaftReceipts.tla', 22, 14, 'key \\in DOMAIN receipts.earlier');
-const $RaftBatches_20_73 = site('RaftBatches.tla', 20, 73, 'next[3]');
+const $RaftBatches_20_54 = site('RaftBatches.tla', 20, 54, 'next[2]');
 const $RaftMembership_22_33 = site('RaftMembership.tla', 22, 33, '1..Len(entries)');
 const $RaftRanges_25_30 = site('RaftRanges.tla', 25, 30, '1..Len(keys)');
 const $RaftMembership_22_36 = site('RaftMembership.tla', 22, 36, 'Len(entries)');
 const $RaftRanges_25_33 = site('RaftRanges.tla', 25, 33, 'Len(keys)');
 const $RaftReceipts_22_22 = site('RaftReceipts.tla', 22, 22, 'DOMAIN receipts.earlier');
 const $RaftWatches_18_82 = site('RaftWatches.tla', 18, 82, 'beyond - 1');
+const $RaftBatches_20_64 = site('RaftBatches.tla', 20, 64, 'weight + next[3]');
 const $RaftReceipts_22_29 = site('RaftReceipts.tla', 22, 29, 'receipts.earlier');
+const $RaftBatches_20_73 = site('RaftBatches.tla', 20, 73, 'next[3]');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
 const $RaftRanges_25_59 = site('RaftRanges.tla', 25, 59, 'keys[n]');
 const $RaftLevels_21_20 = site('RaftLevels.tla', 21, 20, 'ClusterClient \\in DOMAIN xsm.sessions');
@@ -19137,19 +19306,20 @@ const $RaftLevels_21_63 = site('RaftLevels.tla', 21, 63, 'xsm.sessions');
 const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient]');
 const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
 const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
-const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
-const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
-const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
 const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'granted[id]');
 const $RaftLeases_23_45b = site('RaftLeases.tla', 23, 45, 'granted[id].ttl');
 const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
 const $RaftReplication_23_57b = site('RaftReplication.tla', 23, 57, 'cmd.ops[1]');
 const $RaftReplication_23_57c = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op');
 const $RaftReplication_23_57d = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op = "put"');
+const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
+const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
+const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
 const $RaftLeases_23_62 = site('RaftLeases.tla', 23, 62, 'granted[id]');
 const $RaftLeases_23_62b = site('RaftLeases.tla', 23, 62, 'granted[id].at');
 const $RaftLeases_23_62c = site('RaftLeases.tla', 23, 62, 'granted[id].at % 1000');
 const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
+const $RaftRevisions_24_58 = site('RaftRevisions.tla', 24, 58, 'quota \\div 3');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
 const $RaftSnapshots_22_15 = site('RaftSnapshots.tla', 22, 15, '[InitialMembers EXCEPT !.index = 1, !.cluster = name]');
 const $RaftLeases_23_85 = site('RaftLeases.tla', 23, 85, 'granted[id]');
@@ -19159,32 +19329,31 @@ const $RaftReplication_23_94b = site('RaftReplication.tla', 23, 94, 'cmd.ops[1]'
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftClients_26_8 = site('RaftClients.tla', 26, 8, 'type = Put');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
+const $RaftRevisions_26_22 = site('RaftRevisions.tla', 26, 22, '"revision" \\in DOMAIN xsm');
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
 const $RaftOperations_30_28 = site('RaftOperations.tla', 30, 28, 'pair.version');
 const $RaftOperations_30_28b = site('RaftOperations.tla', 30, 28, 'pair.version = 0');
 const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[key: STRING, end: RangeEnd, field: {"value", "lease"}, relation: Rel...');
-const $RaftRevisions_28_8 = site('RaftRevisions.tla', 28, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
+const $RaftRevisions_26_37 = site('RaftRevisions.tla', 26, 37, 'DOMAIN xsm');
 const $RaftStateMachine_25_21 = site('RaftStateMachine.tla', 25, 21, 'cmd.value');
 const $RaftStateMachine_25_21b = site('RaftStateMachine.tla', 25, 21, 'cmd.value = "guest"');
 const $RaftClients_26_43 = site('RaftClients.tla', 26, 43, 'type = Get');
-const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'xsm.results');
 const $RaftWatches_20_87 = site('RaftWatches.tla', 20, 87, 'cmd.start');
 const $RaftLeases_24_25 = site('RaftLeases.tla', 24, 25, 'DOMAIN granted');
 const $RaftRanges_29_18 = site('RaftRanges.tla', 29, 18, 'PositionOf(history, first) - 1');
+const $RaftBatches_25_17 = site('RaftBatches.tla', 25, 17, 'xsm.results');
 const $RaftStateMachine_25_46 = site('RaftStateMachine.tla', 25, 46, '-(xsm.opened + 1)');
 const $RaftLeases_25_6 = site('RaftLeases.tla', 25, 6, '[n \\in 1..Cardinality(ends) |-> KeyAt(ends, n)[4]]');
 const $RaftStateMachine_25_48 = site('RaftStateMachine.tla', 25, 48, 'xsm.opened');
 const $RaftStateMachine_25_48b = site('RaftStateMachine.tla', 25, 48, 'xsm.opened + 1');
-const $RaftBatches_26_17 = site('RaftBatches.tla', 26, 17, 'had.size');
-const $RaftBatches_26_17b = site('RaftBatches.tla', 26, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftMembership_26_62 = site('RaftMembership.tla', 26, 62, 'found = <<>>');
 const $RaftLeases_25_13 = site('RaftLeases.tla', 25, 13, '1..Cardinality(ends)');
 const $RaftLeases_25_16 = site('RaftLeases.tla', 25, 16, 'Cardinality(ends)');
-const $RaftBatches_26_31 = site('RaftBatches.tla', 26, 31, 'client \\in DOMAIN had.recent');
+const $RaftBatches_26_17 = site('RaftBatches.tla', 26, 17, 'had.size');
+const $RaftBatches_26_17b = site('RaftBatches.tla', 26, 17, 'had.size - IF client \\in DOMAIN had.recent THEN had.recent[client].si...');
 const $RaftWatches_22_30 = site('RaftWatches.tla', 22, 30, 'result.kind');
 const $RaftWatches_22_30b = site('RaftWatches.tla', 22, 30, 'result.kind = "changes"');
-const $RaftBatches_26_42 = site('RaftBatches.tla', 26, 42, 'DOMAIN had.recent');
 const $RaftReceipts_27_47 = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftReceipts_27_47b = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest');
 const $RaftReceipts_27_47c = site('RaftReceipts.tla', 27, 47, 'ReceiptFor(cmd, xsm)[1].digest # cmd.once.digest');
@@ -19194,17 +19363,16 @@ const $RaftRanges_30_18 = site('RaftRanges.tla', 30, 18, '[n \\in 1..(PositionOf
 const $RaftMembership_26_91 = site('RaftMembership.tla', 26, 91, 'found[Len(found)]');
 const $RaftMembership_26_91b = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd');
 const $RaftMembership_26_91c = site('RaftMembership.tla', 26, 91, 'found[Len(found)].cmd.members');
-const $RaftBatches_26_49 = site('RaftBatches.tla', 26, 49, 'had.recent');
+const $RaftBatches_26_31 = site('RaftBatches.tla', 26, 31, 'client \\in DOMAIN had.recent');
 const $RaftRanges_30_25 = site('RaftRanges.tla', 30, 25, '1..(PositionOf(history, last + 1) - 1 - skipped)');
 const $RaftMembership_26_97 = site('RaftMembership.tla', 26, 97, 'Len(found)');
 const $RaftRanges_30_29 = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1');
 const $RaftRanges_30_29b = site('RaftRanges.tla', 30, 29, 'PositionOf(history, last + 1) - 1 - skipped');
+const $RaftBatches_26_42 = site('RaftBatches.tla', 26, 42, 'DOMAIN had.recent');
 const $RaftLevels_24_44 = site('RaftLevels.tla', 24, 44, 'DOMAIN xsm.sessions');
-const $RaftBatches_26_65 = site('RaftBatches.tla', 26, 65, 'had.recent');
-const $RaftBatches_26_65b = site('RaftBatches.tla', 26, 65, 'had.recent[client]');
-const $RaftBatches_26_65c = site('RaftBatches.tla', 26, 65, 'had.recent[client].size');
 const $RaftWatches_22_57 = site('RaftWatches.tla', 22, 57, 'result.changes');
 const $RaftWatches_22_57b = site('RaftWatches.tla', 22, 57, 'result.changes = <<>>');
+const $RaftBatches_26_49 = site('RaftBatches.tla', 26, 49, 'had.recent');
 const $RaftStateMachine_26_39 = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions');
 const $RaftStateMachine_26_39b = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client]');
 const $RaftStateMachine_26_39c = site('RaftStateMachine.tla', 26, 39, 'xsm.sessions[client].session');
@@ -19215,14 +19383,16 @@ const $RaftReceipts_27_80 = site('RaftReceipts.tla', 27, 80, 'cmd.once');
 const $RaftReceipts_27_80b = site('RaftReceipts.tla', 27, 80, 'cmd.once.digest');
 const $RaftTypes_31_3 = site('RaftTypes.tla', 31, 3, '[op: {"get"}, key: STRING]');
 const $RaftTypes_31_3b = site('RaftTypes.tla', 31, 3, '[op: {"get"}, key: STRING] \\cup [op: {"range"}, key: STRING, end: Ran...');
+const $RaftBatches_26_65 = site('RaftBatches.tla', 26, 65, 'had.recent');
 const $RaftMessages_37_6 = site('RaftMessages.tla', 37, 6, 'cluster = Unknown');
+const $RaftBatches_26_65b = site('RaftBatches.tla', 26, 65, 'had.recent[client]');
+const $RaftBatches_26_65c = site('RaftBatches.tla', 26, 65, 'had.recent[client].size');
 const $RaftLevels_24_67 = site('RaftLevels.tla', 24, 67, 'xsm.sessions');
 const $RaftLevels_24_67b = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient]');
 const $RaftLevels_24_67c = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient].session');
 const $RaftLevels_24_67d = site('RaftLevels.tla', 24, 67, 'xsm.sessions[ClusterClient].session = 1');
 const $RaftWatches_22_82 = site('RaftWatches.tla', 22, 82, 'result.revision');
 const $RaftWatches_22_82b = site('RaftWatches.tla', 22, 82, 'result.revision = xsm.revision');
-const $RaftLog_27_17 = site('RaftLog.tla', 27, 17, '"once" \\in DOMAIN cmd');
 const $RaftMessages_37_27 = site('RaftMessages.tla', 37, 27, 'learner = Unknown');
 const $RaftRanges_30_78 = site('RaftRanges.tla', 30, 78, 'history.changes');
 const $RaftRanges_30_78b = site('RaftRanges.tla', 30, 78, 'history.changes[skipped + n]');
@@ -19232,7 +19402,6 @@ const $RaftOperations_33_16c = site('RaftOperations.tla', 33, 16, 'xsm.leases.gr
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
 const $RaftWatches_22_100 = site('RaftWatches.tla', 22, 100, 'xsm.revision');
 const $RaftReplication_26_36 = site('RaftReplication.tla', 26, 36, 'from < last');
-const $RaftLog_27_28 = site('RaftLog.tla', 27, 28, 'DOMAIN cmd');
 const $RaftTypes_32_8 = site('RaftTypes.tla', 32, 8, '[op: {"range"}, key: STRING, end: RangeEnd, revision: Nat, limit: Nat...');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftRanges_30_94 = site('RaftRanges.tla', 30, 94, 'skipped + n');
@@ -19243,39 +19412,35 @@ const $RaftRanges_31_6 = site('RaftRanges.tla', 31, 6, 'SelectSeq(all, LAMBDA ch
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
-const $RaftLog_29_27 = site('RaftLog.tla', 29, 27, 'cmd.type');
-const $RaftLog_29_27b = site('RaftLog.tla', 29, 27, 'cmd.type = Get');
+const $RaftLog_28_17 = site('RaftLog.tla', 28, 17, '"once" \\in DOMAIN cmd');
 const $RaftReplication_26_86 = site('RaftReplication.tla', 26, 86, 'from + 1');
-const $RaftBatches_28_6 = site('RaftBatches.tla', 28, 6, '[xsm EXCEPT !.results = IF others < MaxKeptResults THEN [had EXCEPT !...');
 const $RaftOperations_34_38 = site('RaftOperations.tla', 34, 38, 'xsm.revision');
-const $RaftLog_29_45 = site('RaftLog.tla', 29, 45, 'cmd.type');
-const $RaftLog_29_45b = site('RaftLog.tla', 29, 45, 'cmd.type = List');
+const $RaftLog_28_28 = site('RaftLog.tla', 28, 28, 'DOMAIN cmd');
 const $RaftLeases_29_16 = site('RaftLeases.tla', 29, 16, 'xsm.leases');
 const $RaftLeases_29_16b = site('RaftLeases.tla', 29, 16, 'xsm.leases.stamp');
 const $RaftLeases_29_16c = site('RaftLeases.tla', 29, 16, 'xsm.leases.stamp + 1');
 const $RaftStateMachine_27_73 = site('RaftStateMachine.tla', 27, 73, 'cmd.idx');
 const $RaftRanges_31_47 = site('RaftRanges.tla', 31, 47, 'change.pair');
-const $RaftRevisions_30_36 = site('RaftRevisions.tla', 30, 36, 'DOMAIN xsm.data');
 const $RaftRanges_31_47b = site('RaftRanges.tla', 31, 47, 'change.pair.key');
-const $RaftRevisions_30_36b = site('RaftRevisions.tla', 30, 36, 'DOMAIN xsm.data = {}');
-const $RaftRevisions_30_43 = site('RaftRevisions.tla', 30, 43, 'xsm.data');
-const $RaftLog_29_64 = site('RaftLog.tla', 29, 64, 'cmd.type');
+const $RaftBatches_28_6 = site('RaftBatches.tla', 28, 6, '[xsm EXCEPT !.results = IF others < KeptResults(xsm) THEN [had EXCEPT...');
 const $RaftOperations_34_60 = site('RaftOperations.tla', 34, 60, 'lease.ttl');
-const $RaftLog_29_64b = site('RaftLog.tla', 29, 64, 'cmd.type = Query');
-const $RaftBatches_28_33 = site('RaftBatches.tla', 28, 33, 'others < MaxKeptResults');
 const $RaftLeases_30_6 = site('RaftLeases.tla', 30, 6, '[xsm EXCEPT !.leases = [stamp |-> stamp, granted |-> (id :> [lease EX...');
 const $RaftOperations_34_78 = site('RaftOperations.tla', 34, 78, 'lease.at');
 const $RaftStateMachine_28_20 = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions');
 const $RaftStateMachine_28_20b = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client]');
 const $RaftStateMachine_28_20c = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce');
 const $RaftStateMachine_28_20d = site('RaftStateMachine.tla', 28, 20, 'xsm.sessions[client].nonce = cmd.idx');
-const $RaftLog_29_84 = site('RaftLog.tla', 29, 84, 'cmd.type');
-const $RaftLog_29_84b = site('RaftLog.tla', 29, 84, 'cmd.type = Watch');
 const $RaftMembership_29_31 = site('RaftMembership.tla', 29, 31, 'server \\in DOMAIN members.servers');
+const $RaftLog_30_27 = site('RaftLog.tla', 30, 27, 'cmd.type');
+const $RaftLog_30_27b = site('RaftLog.tla', 30, 27, 'cmd.type = Get');
+const $RaftBatches_28_33 = site('RaftBatches.tla', 28, 33, 'others < KeptResults(xsm)');
+const $RaftRevisions_33_8 = site('RaftRevisions.tla', 33, 8, '[revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLea...');
 const $RaftWatches_25_23 = site('RaftWatches.tla', 25, 23, 'cmd.value');
 const $RaftWatches_25_23b = site('RaftWatches.tla', 25, 23, 'cmd.value = "urgent"');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
+const $RaftLog_30_45 = site('RaftLog.tla', 30, 45, 'cmd.type');
+const $RaftLog_30_45b = site('RaftLog.tla', 30, 45, 'cmd.type = List');
 const $RaftOperations_35_19 = site('RaftOperations.tla', 35, 19, 'withKeys');
 const $RaftStateMachine_28_49 = site('RaftStateMachine.tla', 28, 49, 'cmd.idx');
 const $RaftWatches_25_47 = site('RaftWatches.tla', 25, 47, 'cmd.start');
@@ -19285,40 +19450,40 @@ const $RaftClients_30_26 = site('RaftClients.tla', 30, 26, 'cmd.type');
 const $RaftMembership_29_68 = site('RaftMembership.tla', 29, 68, 'members.servers');
 const $RaftMembership_29_68b = site('RaftMembership.tla', 29, 68, 'members.servers[server]');
 const $RaftMembership_29_68c = site('RaftMembership.tla', 29, 68, 'members.servers[server] = Removed');
-const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
-const $RaftLog_30_27 = site('RaftLog.tla', 30, 27, 'cmd.type');
-const $RaftLog_30_27b = site('RaftLog.tla', 30, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire}');
+const $RaftLog_30_64 = site('RaftLog.tla', 30, 64, 'cmd.type');
+const $RaftLog_30_64b = site('RaftLog.tla', 30, 64, 'cmd.type = Query');
 const $RaftLeases_30_59 = site('RaftLeases.tla', 30, 59, '(id :> [lease EXCEPT !.stamp = stamp]) @@ @.granted');
 const $RaftOperations_35_41 = site('RaftOperations.tla', 35, 41, 'lease.keys');
 const $RaftWatches_25_60 = site('RaftWatches.tla', 25, 60, 'xsm.revision');
 const $RaftReceipts_33_18 = site('RaftReceipts.tla', 33, 18, 'ReceiptFor(cmd, xsm)[1]');
 const $RaftLeases_30_66 = site('RaftLeases.tla', 30, 66, '[lease EXCEPT !.stamp = stamp]');
 const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEPT !.sessions = (client :> session) @@ @, !.opened = @ + 1]');
-const $RaftLog_30_40 = site('RaftLog.tla', 30, 40, '{Batch, Query, Watch, Revisions, Expire}');
+const $RaftLog_30_84 = site('RaftLog.tla', 30, 84, 'cmd.type');
+const $RaftLog_30_84b = site('RaftLog.tla', 30, 84, 'cmd.type = Watch');
 const $RaftLevels_27_26 = site('RaftLevels.tla', 27, 26, '"levels" \\in DOMAIN versions');
-const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
+const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftLevels_27_39 = site('RaftLevels.tla', 27, 39, 'DOMAIN versions');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
+const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
 const $RaftLeases_30_101 = site('RaftLeases.tla', 30, 101, '@.granted');
-const $RaftBatches_29_84 = site('RaftBatches.tla', 29, 84, 'own @@ @');
 const $RaftLevels_27_60 = site('RaftLevels.tla', 27, 60, 'versions.levels');
 const $RaftClients_31_31 = site('RaftClients.tla', 31, 31, 'cmd.session');
 const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
+const $RaftLog_31_27 = site('RaftLog.tla', 31, 27, 'cmd.type');
+const $RaftLog_31_27b = site('RaftLog.tla', 31, 27, 'cmd.type \\in {Batch, Query, Watch, Revisions, Expire, Resize}');
 const $RaftTypes_34_18 = site('RaftTypes.tla', 34, 18, 'Seq([field: Counter, relation: Relation, operand: Int])');
 const $RaftTypes_34_22 = site('RaftTypes.tla', 34, 22, '[field: Counter, relation: Relation, operand: Int]');
+const $RaftBatches_29_84 = site('RaftBatches.tla', 29, 84, 'own @@ @');
+const $RaftLog_31_40 = site('RaftLog.tla', 31, 40, '{Batch, Query, Watch, Revisions, Expire, Resize}');
 const $RaftLevels_27_81 = site('RaftLevels.tla', 27, 81, '[j \\in versions.current |-> KeysLevel]');
 const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
 const $RaftClients_31_52 = site('RaftClients.tla', 31, 52, 'cmd.idx');
 const $RaftLevels_27_88 = site('RaftLevels.tla', 27, 88, 'versions.current');
-const $RaftLog_31_27 = site('RaftLog.tla', 31, 27, 'cmd.type');
-const $RaftLog_31_27b = site('RaftLog.tla', 31, 27, 'cmd.type = Get');
 const $RaftClients_31_69 = site('RaftClients.tla', 31, 69, 'cmd.key');
 const $RaftReceipts_34_65 = site('RaftReceipts.tla', 34, 65, 'xsm.revision');
 const $RaftLeases_31_43 = site('RaftLeases.tla', 31, 43, '(stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)');
-const $RaftLog_31_46 = site('RaftLog.tla', 31, 46, 'cmd.type');
-const $RaftLog_31_46b = site('RaftLog.tla', 31, 46, 'cmd.type = Put');
 const $RaftMembership_32_26 = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s})');
 const $RaftMembership_32_26b = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2');
 const $RaftMembership_32_26c = site('RaftMembership.tla', 32, 26, 'Cardinality({k \\in members.voters : k \\in s}) * 2 > Cardinality(membe...');
@@ -19330,21 +19495,28 @@ const $RaftOperations_39_37 = site('RaftOperations.tla', 39, 37, 'xsm.revision')
 const $RaftMessages_42_26 = site('RaftMessages.tla', 42, 26, '"mcluster" \\in DOMAIN message');
 const $RaftLeases_31_83 = site('RaftLeases.tla', 31, 83, 'lease.stamp');
 const $RaftMembership_32_62 = site('RaftMembership.tla', 32, 62, 'k \\in s');
-const $RaftBatches_30_81 = site('RaftBatches.tla', 30, 81, 'had.recent');
+const $RaftLog_32_27 = site('RaftLog.tla', 32, 27, 'cmd.type');
+const $RaftLog_32_27b = site('RaftLog.tla', 32, 27, 'cmd.type = Get');
 const $RaftMessages_42_41 = site('RaftMessages.tla', 42, 41, 'DOMAIN message');
 const $RaftRanges_39_6 = site('RaftRanges.tla', 39, 6, 'field = "lease"');
 const $RaftMembership_32_78 = site('RaftMembership.tla', 32, 78, 'Cardinality(members.voters)');
+const $RaftBatches_30_81 = site('RaftBatches.tla', 30, 81, 'had.recent');
 const $RaftLevels_30_6 = site('RaftLevels.tla', 30, 6, 'server \\in DOMAIN LevelsIn(versions)');
 const $RaftOperations_39_69 = site('RaftOperations.tla', 39, 69, 'xsm.history');
 const $RaftWatches_28_75 = site('RaftWatches.tla', 28, 75, 'revision + 1');
 const $RaftOperations_39_69b = site('RaftOperations.tla', 39, 69, 'xsm.history.oldest');
+const $RaftLog_32_46 = site('RaftLog.tla', 32, 46, 'cmd.type');
+const $RaftLog_32_46b = site('RaftLog.tla', 32, 46, 'cmd.type = Put');
 const $RaftMembership_32_90 = site('RaftMembership.tla', 32, 90, 'members.voters');
 const $RaftMessages_42_61 = site('RaftMessages.tla', 42, 61, 'message.mcluster');
 const $RaftReceipts_35_40 = site('RaftReceipts.tla', 35, 40, 'receipt.ok');
 const $RaftRanges_39_25 = site('RaftRanges.tla', 39, 25, 'IsNegative(a) # IsNegative(b)');
 const $RaftLevels_30_17 = site('RaftLevels.tla', 30, 17, 'DOMAIN LevelsIn(versions)');
+const $RaftRevisions_35_54 = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data');
+const $RaftRevisions_35_54b = site('RaftRevisions.tla', 35, 54, 'DOMAIN xsm.data = {}');
 const $RaftOperations_39_89 = site('RaftOperations.tla', 39, 89, 'xsm.history');
 const $RaftOperations_39_89b = site('RaftOperations.tla', 39, 89, 'xsm.history.compacted');
+const $RaftRevisions_35_61 = site('RaftRevisions.tla', 35, 61, 'xsm.data');
 const $RaftTypes_38_3 = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
 const $RaftTypes_38_3b = site('RaftTypes.tla', 38, 3, '[op: {"put"}, key: STRING, value: STRING, lease: STRING, keepsValue: ...');
 const $RaftLevels_30_48 = site('RaftLevels.tla', 30, 48, 'LevelsIn(versions)[server]');
@@ -19361,20 +19533,20 @@ const $RaftReceipts_36_63 = site('RaftReceipts.tla', 36, 63, 'receipt.revision')
 const $RaftReplication_32_32 = site('RaftReplication.tla', 32, 32, 'prev + known');
 const $RaftRanges_40_28 = site('RaftRanges.tla', 40, 28, 'field = "value"');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
-const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
-const $RaftBatches_34_17 = site('RaftBatches.tla', 34, 17, 'DOMAIN xsm.results.recent');
 const $RaftSnapshots_32_6 = site('RaftSnapshots.tla', 32, 6, 'part >= transfer.part');
 const $RaftRanges_40_47 = site('RaftRanges.tla', 40, 47, 'field = "lease"');
 const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
-const $RaftBatches_34_24 = site('RaftBatches.tla', 34, 24, 'xsm.results');
-const $RaftBatches_34_24b = site('RaftBatches.tla', 34, 24, 'xsm.results.recent');
 const $RaftReplication_33_11 = site('RaftReplication.tla', 33, 11, 'prev + known');
 const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
 const $RaftReplication_33_11b = site('RaftReplication.tla', 33, 11, 'prev + known = LastIndex(xlog)');
+const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftSnapshots_32_14 = site('RaftSnapshots.tla', 32, 14, 'transfer.part');
 const $RaftMessages_46_3 = site('RaftMessages.tla', 46, 3, '"mcluster" \\in DOMAIN message');
+const $RaftBatches_34_17 = site('RaftBatches.tla', 34, 17, 'DOMAIN xsm.results.recent');
+const $RaftBatches_34_24 = site('RaftBatches.tla', 34, 24, 'xsm.results');
 const $RaftMessages_46_18 = site('RaftMessages.tla', 46, 18, 'DOMAIN message');
+const $RaftBatches_34_24b = site('RaftBatches.tla', 34, 24, 'xsm.results.recent');
 const $RaftStateMachine_34_20 = site('RaftStateMachine.tla', 34, 20, 'now.sessions');
 const $RaftStateMachine_34_20b = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c]');
 const $RaftSnapshots_32_32 = site('RaftSnapshots.tla', 32, 32, 'transfer.isLast');
@@ -19382,18 +19554,18 @@ const $RaftStateMachine_34_20c = site('RaftStateMachine.tla', 34, 20, 'now.sessi
 const $RaftStateMachine_34_20d = site('RaftStateMachine.tla', 34, 20, 'now.sessions[c].session < 0');
 const $RaftLeases_35_42 = site('RaftLeases.tla', 35, 42, '[xsm.leases.granted[id] EXCEPT !.at = at]');
 const $RaftLeases_35_43 = site('RaftLeases.tla', 35, 43, 'xsm.leases');
-const $RaftBatches_34_48 = site('RaftBatches.tla', 34, 48, 'xsm.results');
 const $RaftLeases_35_43b = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted');
-const $RaftBatches_34_48b = site('RaftBatches.tla', 34, 48, 'xsm.results.recent');
 const $RaftLeases_35_43c = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted[id]');
-const $RaftBatches_34_48c = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client]');
-const $RaftBatches_34_48d = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client].results');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
 const $RaftReplication_33_47 = site('RaftReplication.tla', 33, 47, 'prev + known');
 const $RaftMessages_46_36 = site('RaftMessages.tla', 46, 36, 'message.mcluster');
 const $RaftMessages_46_36b = site('RaftMessages.tla', 46, 36, 'message.mcluster # cluster');
 const $RaftRanges_40_88 = site('RaftRanges.tla', 40, 88, 'a < b');
+const $RaftBatches_34_48 = site('RaftBatches.tla', 34, 48, 'xsm.results');
+const $RaftBatches_34_48b = site('RaftBatches.tla', 34, 48, 'xsm.results.recent');
+const $RaftBatches_34_48c = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client]');
+const $RaftBatches_34_48d = site('RaftBatches.tla', 34, 48, 'xsm.results.recent[client].results');
 const $RaftOperations_42_80 = site('RaftOperations.tla', 42, 80, 'n + 1');
 const $RaftTypes_39_8 = site('RaftTypes.tla', 39, 8, '[op: {"delete"}, key: STRING, end: RangeEnd, withPairs: BOOLEAN]');
 const $RaftStateMachine_34_51 = site('RaftStateMachine.tla', 34, 51, 'now.sessions');
@@ -19408,37 +19580,33 @@ const $RaftSnapshots_33_11 = site('RaftSnapshots.tla', 33, 11, 'part = transfer.
 const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftSnapshots_33_18 = site('RaftSnapshots.tla', 33, 18, 'transfer.part');
 const $RaftSnapshots_33_18b = site('RaftSnapshots.tla', 33, 18, 'transfer.part - 1');
-const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftRanges_43_3 = site('RaftRanges.tla', 43, 3, 'CASE test.relation = "=" -> pair[test.field] = test.operand [] test.r...');
 const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.sessions');
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
 const $RaftRanges_43_8 = site('RaftRanges.tla', 43, 8, 'test.relation');
 const $RaftRanges_43_8b = site('RaftRanges.tla', 43, 8, 'test.relation = "="');
 const $RaftReplication_34_27 = site('RaftReplication.tla', 34, 27, 'xlog.index');
-const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
 const $RaftClients_37_3 = site('RaftClients.tla', 37, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
 const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
-const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
-const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
 const $RaftWatches_32_21 = site('RaftWatches.tla', 32, 21, 'xsm.history');
+const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftSnapshots_33_39 = site('RaftSnapshots.tla', 33, 39, 'part > 0');
 const $RaftReplication_34_41 = site('RaftReplication.tla', 34, 41, 'EntryAt(xlog, prev + known + 1).term');
 const $RaftReplication_34_41b = site('RaftReplication.tla', 34, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
 const $RaftRanges_43_32 = site('RaftRanges.tla', 43, 32, 'pair[test.field]');
 const $RaftRanges_43_32b = site('RaftRanges.tla', 43, 32, 'pair[test.field] = test.operand');
+const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
 const $RaftRanges_43_37 = site('RaftRanges.tla', 43, 37, 'test.field');
 const $RaftSnapshots_33_53 = site('RaftSnapshots.tla', 33, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
 const $RaftReplication_34_55 = site('RaftReplication.tla', 34, 55, 'prev + known');
 const $RaftReplication_34_55b = site('RaftReplication.tla', 34, 55, 'prev + known + 1');
 const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $RaftLevels_34_7 = site('RaftLevels.tla', 34, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
-const $RaftBatches_35_54 = site('RaftBatches.tla', 35, 54, 'xsm.results');
+const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
+const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
 const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
-const $RaftBatches_35_54b = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier');
-const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client]');
-const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
 const $RaftRanges_43_51 = site('RaftRanges.tla', 43, 51, 'test.operand');
 const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].pair.key : n \\in PositionOf(history, watched + 1)...');
@@ -19446,19 +19614,20 @@ const $RaftWatches_33_22 = site('RaftWatches.tla', 33, 22, 'history.changes');
 const $RaftWatches_33_22b = site('RaftWatches.tla', 33, 22, 'history.changes[n]');
 const $RaftWatches_33_22c = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair');
 const $RaftWatches_33_22d = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair.key');
-const $RaftRevisions_41_6 = site('RaftRevisions.tla', 41, 6, 'key \\notin DOMAIN xsm.data');
 const $RaftReplication_34_80 = site('RaftReplication.tla', 34, 80, 'entries[known + 1]');
 const $RaftReplication_34_80b = site('RaftReplication.tla', 34, 80, 'entries[known + 1].term');
 const $RaftTypes_41_14 = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN]');
 const $RaftTypes_41_14b = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN] \\cup [op: {"leases"}]');
+const $RaftBatches_35_54 = site('RaftBatches.tla', 35, 54, 'xsm.results');
+const $RaftBatches_35_54b = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier');
+const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client]');
+const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
 const $RaftOperations_44_62 = site('RaftOperations.tla', 44, 62, 'items[n]');
 const $RaftReplication_34_88 = site('RaftReplication.tla', 34, 88, 'known + 1');
 const $RaftRanges_44_8 = site('RaftRanges.tla', 44, 8, 'test.relation');
 const $RaftRanges_44_8b = site('RaftRanges.tla', 44, 8, 'test.relation = "!="');
-const $RaftRevisions_41_17 = site('RaftRevisions.tla', 41, 17, 'DOMAIN xsm.data');
 const $RaftSnapshots_33_92 = site('RaftSnapshots.tla', 33, 92, 'transfer.from');
-const $RaftRevisions_41_24 = site('RaftRevisions.tla', 41, 24, 'xsm.data');
 const $RaftLeases_39_16 = site('RaftLeases.tla', 39, 16, 'xsm.leases');
 const $RaftLeases_39_16b = site('RaftLeases.tla', 39, 16, 'xsm.leases.granted');
 const $RaftLeases_39_16c = site('RaftLeases.tla', 39, 16, 'xsm.leases.granted[id]');
@@ -19477,12 +19646,9 @@ const $RaftRanges_44_37 = site('RaftRanges.tla', 44, 37, 'test.field');
 const $RaftReceipts_41_21 = site('RaftReceipts.tla', 41, 21, 'had.count');
 const $RaftReceipts_41_21b = site('RaftReceipts.tla', 41, 21, 'had.count < MaxReceipts');
 const $RaftLeases_40_6 = site('RaftLeases.tla', 40, 6, '[Deleted(xsm, InOrder(lease.keys), xsm.revision + 1) EXCEPT !.leases....');
-const $RaftRevisions_42_11 = site('RaftRevisions.tla', 42, 11, 'key \\in DOMAIN xsm.updated');
 const $RaftWatches_33_78 = site('RaftWatches.tla', 33, 78, 'watched + 1');
 const $RaftRanges_44_51 = site('RaftRanges.tla', 44, 51, 'test.operand');
 const $RaftTypes_41_66 = site('RaftTypes.tla', 41, 66, '[op: {"leases"}]');
-const $RaftRevisions_42_19 = site('RaftRevisions.tla', 42, 19, 'DOMAIN xsm.updated');
-const $RaftRevisions_42_26 = site('RaftRevisions.tla', 42, 26, 'xsm.updated');
 const $RaftWatches_33_93 = site('RaftWatches.tla', 33, 93, 'history.next');
 const $RaftWatches_33_93b = site('RaftWatches.tla', 33, 93, 'history.next - 1');
 const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
@@ -19498,8 +19664,6 @@ const $RaftTypes_44_3 = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseI
 const $RaftTypes_44_3b = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
 const $RaftTypes_44_3c = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
 const $RaftReplication_36_47 = site('RaftReplication.tla', 36, 47, 'known + 1');
-const $RaftRevisions_43_20 = site('RaftRevisions.tla', 43, 20, 'xsm.updated');
-const $RaftRevisions_43_20b = site('RaftRevisions.tla', 43, 20, 'xsm.updated[key]');
 const $RaftRanges_45_39 = site('RaftRanges.tla', 45, 39, 'test.field');
 const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
 const $RaftWatches_34_24 = site('RaftWatches.tla', 34, 24, 'cmd.start');
@@ -19509,17 +19673,13 @@ const $RaftWatches_34_37 = site('RaftWatches.tla', 34, 37, 'xsm.revision');
 const $RaftRanges_45_56 = site('RaftRanges.tla', 45, 56, 'test.field');
 const $RaftSnapshots_37_45 = site('RaftSnapshots.tla', 37, 45, 'transfer.to');
 const $RaftReceipts_41_102 = site('RaftReceipts.tla', 41, 102, 'had.recent');
-const $RaftRevisions_43_50 = site('RaftRevisions.tla', 43, 50, 'xsm.data');
-const $RaftRevisions_43_50b = site('RaftRevisions.tla', 43, 50, 'xsm.data[key]');
 const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
 const $RaftRanges_45_69 = site('RaftRanges.tla', 45, 69, 'test.operand');
 const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "pairs"');
-const $RaftRevisions_43_65 = site('RaftRevisions.tla', 43, 65, 'last.created');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
 const $RaftReceipts_42_18 = site('RaftReceipts.tla', 42, 18, '[digest |-> cmd.once.digest, ok |-> ok] @@ IF HasRevisions(xsm) THEN ...');
-const $RaftRevisions_43_79 = site('RaftRevisions.tla', 43, 79, 'last.modified');
 const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
 const $RaftRanges_46_8b = site('RaftRanges.tla', 46, 8, 'test.relation = ">"');
 const $RaftWatches_35_27 = site('RaftWatches.tla', 35, 27, 'watched + 1');
@@ -19528,7 +19688,6 @@ const $RaftReceipts_42_30 = site('RaftReceipts.tla', 42, 30, 'cmd.once');
 const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest');
 const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
 const $RaftSnapshots_37_90 = site('RaftSnapshots.tla', 37, 90, 'content.isLast');
-const $RaftRevisions_43_94 = site('RaftRevisions.tla', 43, 94, 'last.version');
 const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
 const $RaftWatches_35_41 = site('RaftWatches.tla', 35, 41, 'history.oldest');
@@ -19536,7 +19695,6 @@ const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DO
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
 const $RaftClients_41_19 = site('RaftClients.tla', 41, 19, 'cmd.type');
 const $RaftClients_41_19b = site('RaftClients.tla', 41, 19, 'cmd.type = Get');
-const $RaftRevisions_43_108 = site('RaftRevisions.tla', 43, 108, 'last.lease');
 const $RaftTypes_45_8 = site('RaftTypes.tla', 45, 8, '[op: {"revoke"}, id: STRING]');
 const $RaftRanges_46_39 = site('RaftRanges.tla', 46, 39, 'test.field');
 const $RaftLeases_41_88 = site('RaftLeases.tla', 41, 88, 'lease.stamp');
@@ -19549,8 +19707,6 @@ const $RaftClients_41_37b = site('RaftClients.tla', 41, 37, 'cmd.key \\in DOMAIN
 const $RaftStateMachine_39_44 = site('RaftStateMachine.tla', 39, 44, 'c \\in DOMAIN unused');
 const $ModelEnvironment_68_60 = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i]');
 const $ModelEnvironment_68_60b = site('ModelEnvironment.tla', 68, 60, 'InitialLogs[i].index');
-const $RaftLog_43_20 = site('RaftLog.tla', 43, 20, 'xlog.index');
-const $RaftLog_43_20b = site('RaftLog.tla', 43, 20, 'xlog.index + Len(xlog.entries)');
 const $RaftOperations_49_93 = site('RaftOperations.tla', 49, 93, 'Len(p.key)');
 const $RaftStateMachine_39_50 = site('RaftStateMachine.tla', 39, 50, 'DOMAIN unused');
 const $RaftOperations_49_97 = site('RaftOperations.tla', 49, 97, 'p.key');
@@ -19560,95 +19716,104 @@ const $RaftWatches_36_27 = site('RaftWatches.tla', 36, 27, 'xsm.revision');
 const $RaftWatches_36_27b = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start');
 const $RaftWatches_36_27c = site('RaftWatches.tla', 36, 27, 'xsm.revision - cmd.start >= MaxWatchLag');
 const $RaftRanges_46_70 = site('RaftRanges.tla', 46, 70, 'test.field');
-const $RaftLog_43_33 = site('RaftLog.tla', 43, 33, 'Len(xlog.entries)');
 const $RaftClients_41_56 = site('RaftClients.tla', 41, 56, 'xsm.data');
 const $RaftOperations_49_106 = site('RaftOperations.tla', 49, 106, 'Len(p.value)');
-const $RaftRevisions_44_26 = site('RaftRevisions.tla', 44, 26, 'key \\in DOMAIN xsm.created');
-const $RaftLog_43_37 = site('RaftLog.tla', 43, 37, 'xlog.entries');
 const $RaftOperations_49_110 = site('RaftOperations.tla', 49, 110, 'p.value');
 const $RaftStateMachine_39_67 = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions');
 const $RaftStateMachine_39_67b = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c]');
 const $RaftStateMachine_39_67c = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx');
 const $RaftStateMachine_39_67d = site('RaftStateMachine.tla', 39, 67, 'xsm.sessions[c].idx # unused[c]');
-const $RaftRevisions_44_34 = site('RaftRevisions.tla', 44, 34, 'DOMAIN xsm.created');
 const $RaftWatches_36_42 = site('RaftWatches.tla', 36, 42, 'cmd.start');
-const $RaftRevisions_44_41 = site('RaftRevisions.tla', 44, 41, 'xsm.created');
 const $ModelEnvironment_68_94 = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i]');
 const $ModelEnvironment_68_94b = site('ModelEnvironment.tla', 68, 94, 'InitialLogs[i].entries');
 const $RaftTypes_47_23 = site('RaftTypes.tla', 47, 23, '[op: {"txn"}, compare: Seq(Comparison), success: Seq(Ops), failure: S...');
 const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]');
-const $RaftRevisions_44_58 = site('RaftRevisions.tla', 44, 58, 'xsm.created');
-const $RaftRevisions_44_58b = site('RaftRevisions.tla', 44, 58, 'xsm.created[key]');
 const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
 const $RaftReceipts_43_61 = site('RaftReceipts.tla', 43, 61, 'xsm.revision');
 const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "txn"');
-const $RaftLog_45_25 = site('RaftLog.tla', 45, 25, 'xlog.entries');
+const $RaftRevisions_46_6 = site('RaftRevisions.tla', 46, 6, 'key \\notin DOMAIN xsm.data');
 const $RaftTypes_47_46 = site('RaftTypes.tla', 47, 46, 'Seq(Comparison)');
-const $RaftLog_45_25b = site('RaftLog.tla', 45, 25, 'xlog.entries[index - xlog.index]');
 const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
-const $RaftLog_45_38 = site('RaftLog.tla', 45, 38, 'index - xlog.index');
+const $RaftRevisions_46_17 = site('RaftRevisions.tla', 46, 17, 'DOMAIN xsm.data');
+const $RaftLog_44_20 = site('RaftLog.tla', 44, 20, 'xlog.index');
+const $RaftLog_44_20b = site('RaftLog.tla', 44, 20, 'xlog.index + Len(xlog.entries)');
+const $RaftRevisions_46_24 = site('RaftRevisions.tla', 46, 24, 'xsm.data');
 const $RaftWatches_37_27 = site('RaftWatches.tla', 37, 27, 'CountIn(changed, cmd) > 0');
-const $RaftLog_45_46 = site('RaftLog.tla', 45, 46, 'xlog.index');
 const $RaftReceipts_44_6 = site('RaftReceipts.tla', 44, 6, '[receipts |-> [kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key ...');
+const $RaftLog_44_33 = site('RaftLog.tla', 44, 33, 'Len(xlog.entries)');
 const $RaftClients_42_59 = site('RaftClients.tla', 42, 59, 'xsm.data');
 const $RaftClients_42_59b = site('RaftClients.tla', 42, 59, 'xsm.data[cmd.key]');
 const $RaftTypes_47_72 = site('RaftTypes.tla', 47, 72, 'Seq(Ops)');
+const $RaftLog_44_37 = site('RaftLog.tla', 44, 37, 'xlog.entries');
 const $RaftReplication_41_6 = site('RaftReplication.tla', 41, 6, 'index <= low');
 const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
 const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
 const $RaftClients_42_68 = site('RaftClients.tla', 42, 68, 'cmd.key');
-const $RaftRevisions_45_21 = site('RaftRevisions.tla', 45, 21, 'xsm.data');
-const $RaftRevisions_45_21b = site('RaftRevisions.tla', 45, 21, 'xsm.data[key]');
 const $RaftReceipts_44_20 = site('RaftReceipts.tla', 44, 20, '[kept EXCEPT !.count = @ + 1, !.recent = (cmd.once.key :> receipt) @@ @]');
+const $RaftRevisions_47_11 = site('RaftRevisions.tla', 47, 11, 'key \\in DOMAIN xsm.updated');
 const $RaftStateMachine_40_47 = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions');
 const $RaftStateMachine_40_47b = site('RaftStateMachine.tla', 40, 47, 'xsm.sessions[c]');
 const $RaftTypes_47_91 = site('RaftTypes.tla', 47, 91, 'Seq(Ops)');
+const $RaftRevisions_47_19 = site('RaftRevisions.tla', 47, 19, 'DOMAIN xsm.updated');
 const $RaftWatches_38_6 = site('RaftWatches.tla', 38, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
+const $RaftRevisions_47_26 = site('RaftRevisions.tla', 47, 26, 'xsm.updated');
 const $RaftReceipts_44_43 = site('RaftReceipts.tla', 44, 43, '@ + 1');
 const $RaftReplication_42_11 = site('RaftReplication.tla', 42, 11, 'TermAt(xlog, index) # term');
 const $ModelEnvironment_69_59 = site('ModelEnvironment.tla', 69, 59, 'InitialLogs[i]');
-const $RaftLog_47_27 = site('RaftLog.tla', 47, 27, 'index = xlog.index');
 const $RaftLeases_46_6 = site('RaftLeases.tla', 46, 6, 'stamps = <<>>');
 const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
-const $RaftLog_47_35 = site('RaftLog.tla', 47, 35, 'xlog.index');
+const $RaftLog_46_25 = site('RaftLog.tla', 46, 25, 'xlog.entries');
+const $RaftLog_46_25b = site('RaftLog.tla', 46, 25, 'xlog.entries[index - xlog.index]');
 const $RaftReceipts_44_61 = site('RaftReceipts.tla', 44, 61, '(cmd.once.key :> receipt) @@ @');
 const $RaftReceipts_44_62 = site('RaftReceipts.tla', 44, 62, 'cmd.once');
 const $RaftReceipts_44_62b = site('RaftReceipts.tla', 44, 62, 'cmd.once.key');
-const $RaftLog_47_51 = site('RaftLog.tla', 47, 51, 'xlog.term');
+const $RaftLog_46_38 = site('RaftLog.tla', 46, 38, 'index - xlog.index');
+const $RaftLog_46_46 = site('RaftLog.tla', 46, 46, 'xlog.index');
 const $RaftWatches_38_42 = site('RaftWatches.tla', 38, 42, 'watchers[client]');
 const $RaftWatches_38_42b = site('RaftWatches.tla', 38, 42, 'watchers[client].mcmd');
+const $RaftRevisions_48_20 = site('RaftRevisions.tla', 48, 20, 'xsm.updated');
+const $RaftRevisions_48_20b = site('RaftRevisions.tla', 48, 20, 'xsm.updated[key]');
 const $RaftClients_43_9 = site('RaftClients.tla', 43, 9, 'cmd.type');
 const $RaftClients_43_9b = site('RaftClients.tla', 43, 9, 'cmd.type = Query');
 const $RaftOperations_51_21 = site('RaftOperations.tla', 51, 21, 'result.kind');
 const $RaftOperations_51_21b = site('RaftOperations.tla', 51, 21, 'result.kind = "lease"');
-const $RaftLog_47_66 = site('RaftLog.tla', 47, 66, 'xlog.entries');
-const $RaftLog_47_66b = site('RaftLog.tla', 47, 66, 'xlog.entries[index - xlog.index]');
-const $RaftLog_47_66c = site('RaftLog.tla', 47, 66, 'xlog.entries[index - xlog.index].term');
 const $RaftLeases_47_24 = site('RaftLeases.tla', 47, 24, 'xsm.leases');
 const $RaftLeases_47_24b = site('RaftLeases.tla', 47, 24, 'xsm.leases.renewals');
 const $RaftTypes_50_17 = site('RaftTypes.tla', 50, 17, 'KeyRead \\cup KeyWrite');
-const $RaftLog_47_79 = site('RaftLog.tla', 47, 79, 'index - xlog.index');
 const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '1..NumServers');
 const $ModelEnvironment_70_26 = site('ModelEnvironment.tla', 70, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
-const $RaftLog_47_87 = site('RaftLog.tla', 47, 87, 'xlog.index');
+const $RaftRevisions_48_50 = site('RaftRevisions.tla', 48, 50, 'xsm.data');
+const $RaftRevisions_48_50b = site('RaftRevisions.tla', 48, 50, 'xsm.data[key]');
 const $RaftReplication_43_30 = site('RaftReplication.tla', 43, 30, 'index - 1');
+const $RaftLog_48_27 = site('RaftLog.tla', 48, 27, 'index = xlog.index');
 const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
+const $RaftLog_48_35 = site('RaftLog.tla', 48, 35, 'xlog.index');
+const $RaftRevisions_48_65 = site('RaftRevisions.tla', 48, 65, 'last.created');
 const $RaftClients_43_52 = site('RaftClients.tla', 43, 52, 'ExecutedAll(cmd.ops, xsm)[2]');
 const $ModelEnvironment_70_47 = site('ModelEnvironment.tla', 70, 47, '"directory" \\o ToString(i)');
 const $RaftTypes_51_12 = site('RaftTypes.tla', 51, 12, 'KeyOperation \\cup TransactionOf(KeyOperation)');
+const $RaftRevisions_48_79 = site('RaftRevisions.tla', 48, 79, 'last.modified');
 const $RaftClients_43_64 = site('RaftClients.tla', 43, 64, 'cmd.ops');
 const $RaftLeases_48_22 = site('RaftLeases.tla', 48, 22, 'Head(stamps)');
 const $RaftLeases_48_22b = site('RaftLeases.tla', 48, 22, 'Head(stamps) \\in DOMAIN renewals');
+const $RaftLog_48_51 = site('RaftLog.tla', 48, 51, 'xlog.term');
 const $RaftOperations_51_81 = site('RaftOperations.tla', 51, 81, 'PairWeight + Len(key)');
 const $RaftConstants_43_32 = site('RaftConstants.tla', 43, 32, '(1 * NumServers + 1)..(2 * NumServers)');
 const $RaftConstants_43_33 = site('RaftConstants.tla', 43, 33, '1 * NumServers');
 const $RaftConstants_43_33b = site('RaftConstants.tla', 43, 33, '1 * NumServers + 1');
+const $RaftRevisions_48_94 = site('RaftRevisions.tla', 48, 94, 'last.version');
+const $RaftLog_48_66 = site('RaftLog.tla', 48, 66, 'xlog.entries');
+const $RaftLog_48_66b = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index]');
+const $RaftLog_48_66c = site('RaftLog.tla', 48, 66, 'xlog.entries[index - xlog.index].term');
 const $RaftLeases_48_39 = site('RaftLeases.tla', 48, 39, 'DOMAIN renewals');
 const $RaftOperations_51_94 = site('RaftOperations.tla', 51, 94, 'Len(key)');
 const $RaftRanges_53_6 = site('RaftRanges.tla', 53, 6, 'n = 0');
 const $RaftStateMachine_44_18 = site('RaftStateMachine.tla', 44, 18, 'xentry.client');
+const $RaftRevisions_48_108 = site('RaftRevisions.tla', 48, 108, 'last.lease');
+const $RaftLog_48_79 = site('RaftLog.tla', 48, 79, 'index - xlog.index');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '2 * NumServers');
+const $RaftLog_48_87 = site('RaftLog.tla', 48, 87, 'xlog.index');
 const $ModelEnvironment_71_26 = site('ModelEnvironment.tla', 71, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ne...');
 const $RaftClients_44_14 = site('RaftClients.tla', 44, 14, 'cmd.type');
 const $RaftClients_44_14b = site('RaftClients.tla', 44, 14, 'cmd.type = Watch');
@@ -19662,10 +19827,13 @@ const $RaftLeases_48_82 = site('RaftLeases.tla', 48, 82, 'Head(stamps)');
 const $RaftRanges_54_22 = site('RaftRanges.tla', 54, 22, 'changes[n]');
 const $RaftRanges_54_22b = site('RaftRanges.tla', 54, 22, 'changes[n].pair');
 const $RaftRanges_54_22c = site('RaftRanges.tla', 54, 22, 'changes[n].pair.key');
+const $RaftRevisions_49_26 = site('RaftRevisions.tla', 49, 26, 'key \\in DOMAIN xsm.created');
 const $ModelEnvironment_71_50 = site('ModelEnvironment.tla', 71, 50, 'i \\in OutdatedServers');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
+const $RaftRevisions_49_34 = site('RaftRevisions.tla', 49, 34, 'DOMAIN xsm.created');
 const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
+const $RaftRevisions_49_41 = site('RaftRevisions.tla', 49, 41, 'xsm.created');
 const $RaftConstants_44_32 = site('RaftConstants.tla', 44, 32, '(2 * NumServers + 1)..(3 * NumServers)');
 const $RaftConstants_44_33 = site('RaftConstants.tla', 44, 33, '2 * NumServers');
 const $RaftConstants_44_33b = site('RaftConstants.tla', 44, 33, '2 * NumServers + 1');
@@ -19674,6 +19842,8 @@ const $RaftStateMachine_46_21 = site('RaftStateMachine.tla', 46, 21, 'client \\i
 const $RaftOperations_52_60 = site('RaftOperations.tla', 52, 60, 'Len(result.ids)');
 const $RaftMembership_44_40 = site('RaftMembership.tla', 44, 40, 'members.leaving');
 const $RaftOperations_52_64 = site('RaftOperations.tla', 52, 64, 'result.ids');
+const $RaftRevisions_49_58 = site('RaftRevisions.tla', 49, 58, 'xsm.created');
+const $RaftRevisions_49_58b = site('RaftRevisions.tla', 49, 58, 'xsm.created[key]');
 const $RaftStateMachine_46_32 = site('RaftStateMachine.tla', 46, 32, 'DOMAIN xsm.sessions');
 const $RaftRanges_55_22 = site('RaftRanges.tla', 55, 22, 'changes[n]');
 const $RaftRanges_55_22b = site('RaftRanges.tla', 55, 22, 'changes[n].before');
@@ -19687,12 +19857,10 @@ const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessi
 const $RaftSnapshots_46_6 = site('RaftSnapshots.tla', 46, 6, 'incoming.index');
 const $RaftSnapshots_46_6b = site('RaftSnapshots.tla', 46, 6, 'incoming.index = request.mindex');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
-const $RaftLog_52_35 = site('RaftLog.tla', 52, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
-const $RaftRevisions_52_6 = site('RaftRevisions.tla', 52, 6, 'history.first');
-const $RaftRevisions_52_6b = site('RaftRevisions.tla', 52, 6, 'history.first = history.next');
+const $RaftRevisions_50_21 = site('RaftRevisions.tla', 50, 21, 'xsm.data');
+const $RaftRevisions_50_21b = site('RaftRevisions.tla', 50, 21, 'xsm.data[key]');
 const $RaftClients_45_14 = site('RaftClients.tla', 45, 14, 'cmd.type');
 const $RaftClients_45_14b = site('RaftClients.tla', 45, 14, 'cmd.type = List');
-const $RaftLog_52_42 = site('RaftLog.tla', 52, 42, 'xlog.entries');
 const $RaftSnapshots_46_23 = site('RaftSnapshots.tla', 46, 23, 'request.mindex');
 const $RaftMembership_44_99 = site('RaftMembership.tla', 44, 99, '{server}');
 const $RaftRanges_56_31 = site('RaftRanges.tla', 56, 31, 'before.version');
@@ -19700,70 +19868,60 @@ const $RaftRanges_56_31b = site('RaftRanges.tla', 56, 31, 'before.version = 0');
 const $RaftConstants_45_32 = site('RaftConstants.tla', 45, 32, '(3 * NumServers + 1)..(4 * NumServers)');
 const $RaftConstants_45_33 = site('RaftConstants.tla', 45, 33, '3 * NumServers');
 const $RaftConstants_45_33b = site('RaftConstants.tla', 45, 33, '3 * NumServers + 1');
-const $RaftRevisions_52_22 = site('RaftRevisions.tla', 52, 22, 'history.next');
 const $RaftTypes_54_12 = site('RaftTypes.tla', 54, 12, 'KeyOperation \\cup TransactionOf(Nested3)');
-const $RaftLog_52_56 = site('RaftLog.tla', 52, 56, 'first - xlog.index');
 const $RaftClients_45_35 = site('RaftClients.tla', 45, 35, '[response EXCEPT !.mresponse = @ @@ [found |-> Listing(cmd, xsm.data,...');
 const $RaftSnapshots_46_41 = site('RaftSnapshots.tla', 46, 41, 'incoming.term');
 const $RaftSnapshots_46_41b = site('RaftSnapshots.tla', 46, 41, 'incoming.term = request.mterm');
-const $RaftLog_52_64 = site('RaftLog.tla', 52, 64, 'xlog.index');
 const $RaftRanges_56_55 = site('RaftRanges.tla', 56, 55, 'view.keys');
 const $RaftConstants_45_55 = site('RaftConstants.tla', 45, 55, '4 * NumServers');
 const $RaftRanges_56_55b = site('RaftRanges.tla', 56, 55, 'view.keys \\ {key}');
-const $RaftLog_52_76 = site('RaftLog.tla', 52, 76, 'last - xlog.index');
 const $RaftSnapshots_46_57 = site('RaftSnapshots.tla', 46, 57, 'request.mterm');
-const $RaftLog_52_83 = site('RaftLog.tla', 52, 83, 'xlog.index');
 const $RaftStateMachine_47_31 = site('RaftStateMachine.tla', 47, 31, 'cmd.session');
 const $RaftClients_45_66 = site('RaftClients.tla', 45, 66, '@ @@ [found |-> Listing(cmd, xsm.data, xsmDomain)]');
 const $RaftRanges_56_78 = site('RaftRanges.tla', 56, 78, 'view.keys');
 const $RaftRanges_56_78b = site('RaftRanges.tla', 56, 78, 'view.keys \\cup {key}');
-const $RaftRevisions_53_22 = site('RaftRevisions.tla', 53, 22, 'history.changes');
-const $RaftRevisions_53_22b = site('RaftRevisions.tla', 53, 22, 'history.changes[history.first]');
+const $RaftLog_53_35 = site('RaftLog.tla', 53, 35, 'SubSeq(xlog.entries, first - xlog.index, last - xlog.index)');
 const $RaftTypes_55_12 = site('RaftTypes.tla', 55, 12, 'KeyOperation \\cup TransactionOf(Nested4)');
 const $RaftStateMachine_47_52 = site('RaftStateMachine.tla', 47, 52, 'cmd.idx');
-const $RaftRevisions_53_38 = site('RaftRevisions.tla', 53, 38, 'history.first');
+const $RaftLog_53_42 = site('RaftLog.tla', 53, 42, 'xlog.entries');
 const $RaftConstants_46_32 = site('RaftConstants.tla', 46, 32, '(4 * NumServers + 1)..(5 * NumServers)');
 const $RaftConstants_46_33 = site('RaftConstants.tla', 46, 33, '4 * NumServers');
 const $RaftConstants_46_33b = site('RaftConstants.tla', 46, 33, '4 * NumServers + 1');
 const $RaftClients_45_95 = site('RaftClients.tla', 45, 95, 'xsm.data');
 const $RaftSnapshots_47_16 = site('RaftSnapshots.tla', 47, 16, 'request.mindex');
-const $RaftLog_54_29 = site('RaftLog.tla', 54, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
+const $RaftLog_53_56 = site('RaftLog.tla', 53, 56, 'first - xlog.index');
+const $RaftLog_53_64 = site('RaftLog.tla', 53, 64, 'xlog.index');
 const $RaftSnapshots_47_32 = site('RaftSnapshots.tla', 47, 32, 'request.mterm');
 const $RaftConstants_46_55 = site('RaftConstants.tla', 46, 55, '5 * NumServers');
-const $RaftRevisions_54_14 = site('RaftRevisions.tla', 54, 14, 'history.size');
-const $RaftRevisions_54_14b = site('RaftRevisions.tla', 54, 14, 'history.size - change.offset');
+const $RaftLog_53_76 = site('RaftLog.tla', 53, 76, 'last - xlog.index');
 const $RaftRanges_57_29 = site('RaftRanges.tla', 57, 29, '(key :> before) @@ view.pairs');
-const $RaftRevisions_54_14c = site('RaftRevisions.tla', 54, 14, 'history.size - change.offset <= MaxHistory');
 const $RaftStateMachine_48_6 = site('RaftStateMachine.tla', 48, 6, '[xsm EXCEPT !.sessions = (client :> session) @@ @]');
-const $RaftLog_54_54 = site('RaftLog.tla', 54, 54, 'Append(@, entry)');
+const $RaftLog_53_83 = site('RaftLog.tla', 53, 83, 'xlog.index');
 const $RaftReplication_48_6 = site('RaftReplication.tla', 48, 6, 'prev > LastIndex(xlog)');
 const $RaftTypes_56_12 = site('RaftTypes.tla', 56, 12, 'KeyOperation \\cup TransactionOf(Nested5)');
-const $RaftRevisions_54_29 = site('RaftRevisions.tla', 54, 29, 'change.offset');
 const $RaftRanges_57_48 = site('RaftRanges.tla', 57, 48, 'view.pairs');
 const $RaftStateMachine_48_31 = site('RaftStateMachine.tla', 48, 31, '(client :> session) @@ @');
 const $RaftRanges_57_70 = site('RaftRanges.tla', 57, 70, 'n - 1');
+const $RaftLog_55_29 = site('RaftLog.tla', 55, 29, '[xlog EXCEPT !.entries = Append(@, entry)]');
 const $RaftConstants_47_35 = site('RaftConstants.tla', 47, 35, 'ExploreFail');
 const $RaftConstants_47_52 = site('RaftConstants.tla', 47, 52, '(5 * NumServers + 1)..(6 * NumServers)');
 const $RaftConstants_47_53 = site('RaftConstants.tla', 47, 53, '5 * NumServers');
 const $RaftConstants_47_53b = site('RaftConstants.tla', 47, 53, '5 * NumServers + 1');
 const $RaftTypes_57_12 = site('RaftTypes.tla', 57, 12, 'KeyOperation \\cup TransactionOf(Nested6)');
-const $RaftRevisions_55_24 = site('RaftRevisions.tla', 55, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
+const $RaftLog_55_54 = site('RaftLog.tla', 55, 54, 'Append(@, entry)');
 const $RaftConstants_47_75 = site('RaftConstants.tla', 47, 75, '6 * NumServers');
 const $RaftLeases_54_18 = site('RaftLeases.tla', 54, 18, 'DOMAIN leases.renewals');
 const $RaftLeases_54_25 = site('RaftLeases.tla', 54, 25, 'leases.renewals');
-const $RaftRevisions_55_66 = site('RaftRevisions.tla', 55, 66, 'history.first');
 const $RaftSnapshots_50_17 = site('RaftSnapshots.tla', 50, 17, '[field \\in {"revision", "created", "updated", "history", "leases", "r...');
 const $RaftTypes_59_18 = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead)');
 const $RaftTypes_59_18b = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead');
 const $RaftTypes_59_18c = site('RaftTypes.tla', 59, 18, 'KeyRead \\cup TransactionOf(KeyRead) \\cup LeaseRead \\cup [op: {"histor...');
-const $RaftLog_57_43 = site('RaftLog.tla', 57, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftLeases_55_18 = site('RaftLeases.tla', 55, 18, '{KeyAt(stamps, n) : n \\in (Rank(stamps, timed + 1) + 1)..Cardinality(...');
 const $RaftConstants_48_32 = site('RaftConstants.tla', 48, 32, '(6 * NumServers + 1)..(6 * NumServers + NumClients)');
 const $RaftConstants_48_33 = site('RaftConstants.tla', 48, 33, '6 * NumServers');
 const $RaftConstants_48_33b = site('RaftConstants.tla', 48, 33, '6 * NumServers + 1');
-const $RaftRevisions_55_92 = site('RaftRevisions.tla', 55, 92, '@ + 1');
-const $RaftLog_57_68 = site('RaftLog.tla', 57, 68, 'SubSeq(@, 1, last - xlog.index)');
-const $RaftLog_57_68b = site('RaftLog.tla', 57, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
+const $RaftRevisions_57_6 = site('RaftRevisions.tla', 57, 6, 'history.first');
+const $RaftRevisions_57_6b = site('RaftRevisions.tla', 57, 6, 'history.first = history.next');
 const $RaftMembership_48_18 = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders)');
 const $RaftMembership_48_18b = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2');
 const $RaftMembership_48_18c = site('RaftMembership.tla', 48, 18, 'Cardinality(new \\cap Founders) * 2 > Cardinality(Contacts)');
@@ -19772,12 +19930,11 @@ const $RaftLeases_55_44 = site('RaftLeases.tla', 55, 44, '(Rank(stamps, timed + 
 const $RaftClients_50_3 = site('RaftClients.tla', 50, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftLeases_55_45 = site('RaftLeases.tla', 55, 45, 'Rank(stamps, timed + 1) + 1');
 const $RaftOperations_59_29 = site('RaftOperations.tla', 59, 29, 'xsm.data');
-const $RaftLog_57_81 = site('RaftLog.tla', 57, 81, 'last - xlog.index');
+const $RaftRevisions_57_22 = site('RaftRevisions.tla', 57, 22, 'history.next');
 const $RaftConstants_48_55 = site('RaftConstants.tla', 48, 55, '6 * NumServers');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
 const $RaftConstants_48_55b = site('RaftConstants.tla', 48, 55, '6 * NumServers + NumClients');
 const $RaftLeases_55_58 = site('RaftLeases.tla', 55, 58, 'timed + 1');
-const $RaftLog_57_88 = site('RaftLog.tla', 57, 88, 'xlog.index');
 const $RaftTypes_59_74 = site('RaftTypes.tla', 59, 74, '[op: {"history"}]');
 const $RaftRanges_61_28 = site('RaftRanges.tla', 61, 28, 'DOMAIN xsm.data');
 const $RaftReplication_51_16 = site('RaftReplication.tla', 51, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
@@ -19788,47 +19945,57 @@ const $RaftRanges_61_35 = site('RaftRanges.tla', 61, 35, 'xsm.data');
 const $RaftStateMachine_53_17 = site('RaftStateMachine.tla', 53, 17, 'xentry.cmd');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
 const $RaftOperations_60_9 = site('RaftOperations.tla', 60, 9, 'keys = <<>>');
+const $RaftLog_58_43 = site('RaftLog.tla', 58, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
 const $RaftReplication_51_28 = site('RaftReplication.tla', 51, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftSnapshots_50_99 = site('RaftSnapshots.tla', 50, 99, 'xsm[field]');
-const $RaftRevisions_56_51 = site('RaftRevisions.tla', 56, 51, 'change.revision');
-const $RaftRevisions_56_51b = site('RaftRevisions.tla', 56, 51, 'change.revision + 1');
 const $RaftReplication_51_35 = site('RaftReplication.tla', 51, 35, 'DOMAIN s');
 const $RaftOperations_60_26 = site('RaftOperations.tla', 60, 26, 'comparison.field');
 const $RaftOperations_60_26b = site('RaftOperations.tla', 60, 26, 'comparison.field # "value"');
+const $RaftRevisions_58_22 = site('RaftRevisions.tla', 58, 22, 'history.changes');
+const $RaftRevisions_58_22b = site('RaftRevisions.tla', 58, 22, 'history.changes[history.first]');
 const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
 const $RaftReplication_51_46 = site('RaftReplication.tla', 51, 46, 's[k]');
 const $RaftStateMachine_53_44 = site('RaftStateMachine.tla', 53, 44, 'xentry.cmd');
+const $RaftLog_58_68 = site('RaftLog.tla', 58, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7)');
+const $RaftLog_58_68b = site('RaftLog.tla', 58, 68, 'SubSeq(@, 1, last - xlog.index) \\o entries');
 const $RaftTypes_62_3b = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead');
 const $RaftTypes_62_3c = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWrite');
 const $RaftTypes_62_3d = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
 const $RaftTypes_62_3e = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7) \\cup LeaseRead \\cup LeaseWri...');
 const $RaftConstants_49_32 = site('RaftConstants.tla', 49, 32, '(6 * NumServers + NumClients + 1)..(6 * NumServers + NumClients + Num...');
+const $RaftRevisions_58_38 = site('RaftRevisions.tla', 58, 38, 'history.first');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '6 * NumServers');
 const $RaftConstants_49_33b = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients');
 const $RaftConstants_49_33c = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients + 1');
 const $RaftReplication_51_59 = site('RaftReplication.tla', 51, 59, 'Cardinality(DOMAIN s)');
 const $RaftLeases_56_21 = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines)');
 const $RaftLeases_56_21b = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
+const $RaftLog_58_81 = site('RaftLog.tla', 58, 81, 'last - xlog.index');
+const $RaftLog_58_88 = site('RaftLog.tla', 58, 88, 'xlog.index');
 const $RaftReplication_51_71 = site('RaftReplication.tla', 51, 71, 'DOMAIN s');
 const $RaftRanges_62_28 = site('RaftRanges.tla', 62, 28, 'xsm.history');
 const $RaftClients_50_88 = site('RaftClients.tla', 50, 88, '@ @@ [opened |-> session]');
 const $RaftSnapshots_53_3 = site('RaftSnapshots.tla', 53, 3, '[store EXCEPT !.created = old.created @@ @, !.updated = old.updated @...');
 const $RaftStateMachine_53_78 = site('RaftStateMachine.tla', 53, 78, 'xentry.cmd');
+const $RaftRevisions_59_14 = site('RaftRevisions.tla', 59, 14, 'history.size');
 const $RaftLeases_56_46 = site('RaftLeases.tla', 56, 46, '2 * Cardinality(stamps)');
+const $RaftRevisions_59_14b = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset');
+const $RaftRevisions_59_14c = site('RaftRevisions.tla', 59, 14, 'history.size - change.offset <= history.room');
 const $RaftLeases_56_50 = site('RaftLeases.tla', 56, 50, 'Cardinality(stamps)');
 const $RaftConstants_49_68 = site('RaftConstants.tla', 49, 68, '6 * NumServers');
 const $RaftConstants_49_68b = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients');
 const $RaftConstants_49_68c = site('RaftConstants.tla', 49, 68, '6 * NumServers + NumClients + NumGuests');
 const $RaftRanges_62_48 = site('RaftRanges.tla', 62, 48, 'revision + 1');
+const $RaftRevisions_59_29 = site('RaftRevisions.tla', 59, 29, 'change.offset');
 const $RaftSnapshots_53_29 = site('RaftSnapshots.tla', 53, 29, 'old.created');
 const $RaftSnapshots_53_29b = site('RaftSnapshots.tla', 53, 29, 'old.created @@ @');
 const $RaftOperations_61_11 = site('RaftOperations.tla', 61, 11, '\\A n \\in 1..Len(keys) : Passes(PairAt(xsm, keys[n]), comparison)');
 const $RaftRanges_62_62 = site('RaftRanges.tla', 62, 62, 'xsm.revision');
 const $RaftLeases_56_75 = site('RaftLeases.tla', 56, 75, '{d \\in deadlines : d[2] \\in stamps}');
 const $RaftOperations_61_20 = site('RaftOperations.tla', 61, 20, '1..Len(keys)');
+const $RaftRevisions_59_46 = site('RaftRevisions.tla', 59, 46, 'history.room');
 const $RaftOperations_61_23 = site('RaftOperations.tla', 61, 23, 'Len(keys)');
-const $RaftRevisions_59_29 = site('RaftRevisions.tla', 59, 29, 'history.size');
 const $RaftTypes_62_80 = site('RaftTypes.tla', 62, 80, '[op: {"history"}]');
 const $RaftRanges_63_9 = site('RaftRanges.tla', 63, 9, 'revision = 0');
 const $RaftSnapshots_53_59 = site('RaftSnapshots.tla', 53, 59, 'old.updated');
@@ -19836,11 +20003,10 @@ const $RaftSnapshots_53_59b = site('RaftSnapshots.tla', 53, 59, 'old.updated @@ 
 const $RaftLeases_56_94 = site('RaftLeases.tla', 56, 94, 'd[2]');
 const $RaftLeases_56_94b = site('RaftLeases.tla', 56, 94, 'd[2] \\in stamps');
 const $RaftOperations_61_54 = site('RaftOperations.tla', 61, 54, 'keys[n]');
-const $RaftRevisions_59_56 = site('RaftRevisions.tla', 59, 56, 'pair.modified');
 const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[op: {"compact"}, revision: Int]');
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-NumServers)..(-1)');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-NumServers');
-const $RaftLog_61_81 = site('RaftLog.tla', 61, 81, 'index + 1');
+const $RaftRevisions_60_24 = site('RaftRevisions.tla', 60, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
 const $RaftRanges_63_65 = site('RaftRanges.tla', 63, 65, 'Len(changes)');
 const $RaftSnapshots_54_37 = site('RaftSnapshots.tla', 54, 37, 'old.history');
 const $RaftSnapshots_54_37b = site('RaftSnapshots.tla', 54, 37, 'old.history.changes');
@@ -19849,12 +20015,10 @@ const $RaftLeases_58_6 = site('RaftLeases.tla', 58, 6, 'current \\cup {<<now + T
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
 const $RaftLeases_58_19 = site('RaftLeases.tla', 58, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
 const $RaftLeases_58_22 = site('RaftLeases.tla', 58, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
+const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'history.first');
 const $RaftLeases_58_28 = site('RaftLeases.tla', 58, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
-const $RaftRevisions_60_17 = site('RaftRevisions.tla', 60, 17, 'ChangeWeight + Len(pair.key)');
 const $RaftConstants_51_32 = site('RaftConstants.tla', 51, 32, '(-2 * NumServers)..(-NumServers - 1)');
-const $RaftRevisions_60_17b = site('RaftRevisions.tla', 60, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value)');
-const $RaftRevisions_60_17c = site('RaftRevisions.tla', 60, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)');
 const $RaftConstants_51_33 = site('RaftConstants.tla', 51, 33, '-2 * NumServers');
 const $RaftConstants_51_34 = site('RaftConstants.tla', 51, 34, '2 * NumServers');
 const $RaftRanges_65_21 = site('RaftRanges.tla', 65, 21, 'op.order');
@@ -19863,48 +20027,42 @@ const $RaftTypes_67_15 = site('RaftTypes.tla', 67, 15, '[key: STRING, value: STR
 const $RaftLeases_58_45 = site('RaftLeases.tla', 58, 45, 'leases.granted');
 const $RaftLeases_58_45b = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]]');
 const $RaftLeases_58_45c = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]].ttl');
-const $RaftRevisions_60_32 = site('RaftRevisions.tla', 60, 32, 'Len(pair.key)');
-const $RaftRevisions_60_36 = site('RaftRevisions.tla', 60, 36, 'pair.key');
+const $RaftRevisions_60_92 = site('RaftRevisions.tla', 60, 92, '@ + 1');
 const $RaftConstants_51_52 = site('RaftConstants.tla', 51, 52, '-NumServers');
 const $RaftConstants_51_52b = site('RaftConstants.tla', 51, 52, '-NumServers - 1');
+const $RaftLog_62_81 = site('RaftLog.tla', 62, 81, 'index + 1');
 const $RaftRanges_65_41 = site('RaftRanges.tla', 65, 41, 'op.filters');
 const $RaftRanges_65_41b = site('RaftRanges.tla', 65, 41, 'op.filters = <<>>');
 const $RaftLeases_58_60 = site('RaftLeases.tla', 58, 60, 'leases.renewals');
 const $RaftLeases_58_60b = site('RaftLeases.tla', 58, 60, 'leases.renewals[s]');
-const $RaftRevisions_60_48 = site('RaftRevisions.tla', 60, 48, 'Len(pair.value)');
 const $RaftSnapshots_55_36 = site('RaftSnapshots.tla', 55, 36, 'old.leases');
 const $RaftSnapshots_55_36b = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted');
 const $RaftSnapshots_55_36c = site('RaftSnapshots.tla', 55, 36, 'old.leases.granted @@ @');
-const $RaftRevisions_60_52 = site('RaftRevisions.tla', 60, 52, 'pair.value');
 const $RaftClients_54_17 = site('RaftClients.tla', 54, 17, 'entry.cmd');
-const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'Len(before.value)');
-const $RaftRevisions_60_70 = site('RaftRevisions.tla', 60, 70, 'before.value');
 const $RaftMembership_53_64 = site('RaftMembership.tla', 53, 64, '@ \\ {server}');
 const $RaftStateMachine_57_19 = site('RaftStateMachine.tla', 57, 19, 'xentry.cmd');
 const $RaftClients_55_17 = site('RaftClients.tla', 55, 17, 'entry.client');
 const $RaftConstants_52_32 = site('RaftConstants.tla', 52, 32, '(-3 * NumServers)..(-2 * NumServers - 1)');
 const $RaftConstants_52_33 = site('RaftConstants.tla', 52, 33, '-3 * NumServers');
 const $RaftConstants_52_34 = site('RaftConstants.tla', 52, 34, '3 * NumServers');
+const $RaftRevisions_61_51 = site('RaftRevisions.tla', 61, 51, 'change.revision');
+const $RaftRevisions_61_51b = site('RaftRevisions.tla', 61, 51, 'change.revision + 1');
 const $RaftSnapshots_55_81 = site('RaftSnapshots.tla', 55, 81, 'old.leases');
 const $RaftSnapshots_55_81b = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals');
 const $RaftSnapshots_55_81c = site('RaftSnapshots.tla', 55, 81, 'old.leases.renewals @@ @');
 const $RaftOperations_66_6 = site('RaftOperations.tla', 66, 6, 'op.op');
 const $RaftOperations_66_6b = site('RaftOperations.tla', 66, 6, 'op.op # "txn"');
-const $RaftRevisions_61_14 = site('RaftRevisions.tla', 61, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
 const $RaftMembership_53_90 = site('RaftMembership.tla', 53, 90, '{server}');
 const $RaftConstants_52_52 = site('RaftConstants.tla', 52, 52, '-2 * NumServers');
 const $RaftConstants_52_52b = site('RaftConstants.tla', 52, 52, '-2 * NumServers - 1');
 const $RaftConstants_52_53 = site('RaftConstants.tla', 52, 53, '2 * NumServers');
 const $RaftMembership_54_8 = site('RaftMembership.tla', 54, 8, '[members EXCEPT !.servers = [Padded(@, server, Removed) EXCEPT ![serv...');
 const $RaftTypes_68_15 = site('RaftTypes.tla', 68, 15, '[offset: Nat, revision: Nat, before: StoredPair, pair: StoredPair]');
-const $RaftRevisions_61_42 = site('RaftRevisions.tla', 61, 42, '(history.next :> change) @@ @');
-const $RaftRevisions_61_43 = site('RaftRevisions.tla', 61, 43, 'history.next');
 const $ModelEnvironment_86_32 = site('ModelEnvironment.tla', 86, 32, 'type \\in {Put, CompareAndSet}');
 const $ModelEnvironment_86_41 = site('ModelEnvironment.tla', 86, 41, '{Put, CompareAndSet}');
 const $RaftOperations_67_20 = site('RaftOperations.tla', 67, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
 const $RaftReplication_56_19 = site('RaftReplication.tla', 56, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
-const $RaftLog_65_6 = site('RaftLog.tla', 65, 6, 'request.mlastLogTerm');
-const $RaftLog_65_6b = site('RaftLog.tla', 65, 6, 'request.mlastLogTerm > LastTerm(xlog)');
+const $RaftRevisions_63_24 = site('RaftRevisions.tla', 63, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
 const $RaftReplication_56_26 = site('RaftReplication.tla', 56, 26, 'DOMAIN matched');
 const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
 const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
@@ -19919,16 +20077,13 @@ const $RaftConstants_53_34 = site('RaftConstants.tla', 53, 34, '4 * NumServers')
 const $ModelEnvironment_86_67 = site('ModelEnvironment.tla', 86, 67, 'Value1 \\o ToString(n)');
 const $RaftReplication_56_45 = site('RaftReplication.tla', 56, 45, 'matched[k]');
 const $RaftReplication_56_45b = site('RaftReplication.tla', 56, 45, 'matched[k] >= agreed');
-const $RaftRevisions_61_82 = site('RaftRevisions.tla', 61, 82, '@ + 1');
+const $RaftRevisions_63_56 = site('RaftRevisions.tla', 63, 56, '[@ EXCEPT !.room = room]');
 const $RaftOperations_67_56 = site('RaftOperations.tla', 67, 56, 'op.compare');
 const $RaftClients_57_9 = site('RaftClients.tla', 57, 9, 'client = Nil');
 const $RaftOperations_67_56b = site('RaftOperations.tla', 67, 56, 'op.compare[n]');
 const $RaftConstants_53_52 = site('RaftConstants.tla', 53, 52, '-3 * NumServers');
 const $RaftConstants_53_52b = site('RaftConstants.tla', 53, 52, '-3 * NumServers - 1');
 const $RaftConstants_53_53 = site('RaftConstants.tla', 53, 53, '3 * NumServers');
-const $RaftRevisions_61_98 = site('RaftRevisions.tla', 61, 98, '@ + weight');
-const $RaftLog_66_6 = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm');
-const $RaftLog_66_6b = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftReplication_56_69 = site('RaftReplication.tla', 56, 69, 'k \\notin before');
 const $RaftClients_57_25 = site('RaftClients.tla', 57, 25, 'client = ClusterClient');
 const $RaftSnapshots_56_81 = site('RaftSnapshots.tla', 56, 81, 'old.results');
@@ -19937,16 +20092,19 @@ const $RaftSnapshots_56_81c = site('RaftSnapshots.tla', 56, 81, 'old.results.ear
 const $RaftTypes_71_3 = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat]');
 const $RaftTypes_71_3b = site('RaftTypes.tla', 71, 3, '[kind: {"done"}, revision: Nat] \\cup [kind: {"pairs"}, revision: Nat,...');
 const $ModelEnvironment_87_11 = site('ModelEnvironment.tla', 87, 11, 'type = CompareAndSet');
+const $RaftLog_66_6 = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm');
+const $RaftLog_66_6b = site('RaftLog.tla', 66, 6, 'request.mlastLogTerm > LastTerm(xlog)');
 const $RaftStateMachine_59_36 = site('RaftStateMachine.tla', 59, 36, 'cmd.ops');
 const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
-const $RaftLog_66_47 = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex');
-const $RaftLog_66_47b = site('RaftLog.tla', 66, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $ModelEnvironment_87_35 = site('ModelEnvironment.tla', 87, 35, 'request @@ [expected |-> <<>>]');
 const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision: Nat, count: Nat, pairs: Seq(StoredPair), ...');
 const $RaftReplication_58_6 = site('RaftReplication.tla', 58, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
+const $RaftLog_67_6 = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm');
+const $RaftLog_67_6b = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm = LastTerm(xlog)');
 const $RaftReplication_58_13 = site('RaftReplication.tla', 58, 13, 'DOMAIN matched');
 const $RaftStateMachine_60_31 = site('RaftStateMachine.tla', 60, 31, 'executed[1]');
+const $RaftRevisions_66_29 = site('RaftRevisions.tla', 66, 29, 'history.size');
 const $ModelEnvironment_88_11 = site('ModelEnvironment.tla', 88, 11, 'type = List');
 const $RaftStateMachine_60_44 = site('RaftStateMachine.tla', 60, 44, 'xentry.client');
 const $RaftReplication_58_44 = site('RaftReplication.tla', 58, 44, 'isNeeded[k]');
@@ -19954,6 +20112,9 @@ const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, '[request E
 const $ModelEnvironment_88_26b = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftRanges_70_36 = site('RaftRanges.tla', 70, 36, 'op.revision');
 const $RaftStateMachine_60_59 = site('RaftStateMachine.tla', 60, 59, 'executed[2]');
+const $RaftRevisions_66_56 = site('RaftRevisions.tla', 66, 56, 'pair.modified');
+const $RaftLog_67_47 = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex');
+const $RaftLog_67_47b = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
 const $RaftTypes_72_60 = site('RaftTypes.tla', 72, 60, 'Seq(StoredPair)');
 const $RaftStateMachine_60_72 = site('RaftStateMachine.tla', 60, 72, 'executed[3]');
@@ -19970,39 +20131,46 @@ const $RaftClients_59_28 = site('RaftClients.tla', 59, 28, 'DOMAIN xsm.sessions'
 const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
 const $RaftLeases_64_6 = site('RaftLeases.tla', 64, 6, 'Len(found)');
 const $RaftLeases_64_6b = site('RaftLeases.tla', 64, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
+const $RaftRevisions_67_17 = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key)');
+const $RaftRevisions_67_17b = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value)');
+const $RaftRevisions_67_17c = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key) + Len(pair.value) + Len(before.value)');
 const $RaftTypes_74_33 = site('RaftTypes.tla', 74, 33, '[kind: {"txn"}, revision: Nat, ok: BOOLEAN, results: Seq(Results)]');
 const $ModelEnvironment_89_11 = site('ModelEnvironment.tla', 89, 11, 'type = ChangeServer');
 const $RaftRanges_72_25 = site('RaftRanges.tla', 72, 25, 'view.keys');
 const $RaftStateMachine_62_22 = site('RaftStateMachine.tla', 62, 22, 'result.kind');
 const $RaftStateMachine_62_22b = site('RaftStateMachine.tla', 62, 22, 'result.kind = "txn"');
+const $RaftRevisions_67_32 = site('RaftRevisions.tla', 67, 32, 'Len(pair.key)');
+const $RaftRevisions_67_36 = site('RaftRevisions.tla', 67, 36, 'pair.key');
 const $RaftRanges_72_36 = site('RaftRanges.tla', 72, 36, 'op.key');
 const $RaftSnapshots_60_14 = site('RaftSnapshots.tla', 60, 14, '[data |-> had.data @@ content.data, sessions |-> had.sessions @@ cont...');
 const $RaftLeases_64_36 = site('RaftLeases.tla', 64, 36, 'Cardinality(deadlines)');
-const $RaftRevisions_66_6 = site('RaftRevisions.tla', 66, 6, 'low = high');
 const $RaftClients_60_24 = site('RaftClients.tla', 60, 24, 'xsm.sessions');
 const $RaftClients_60_24b = site('RaftClients.tla', 60, 24, 'xsm.sessions[client]');
+const $RaftRevisions_67_48 = site('RaftRevisions.tla', 67, 48, 'Len(pair.value)');
 const $RaftConstants_59_13 = site('RaftConstants.tla', 59, 13, 'Founders \\cup AddedServers');
 const $RaftSnapshots_60_24 = site('RaftSnapshots.tla', 60, 24, 'had.data');
 const $RaftSnapshots_60_24b = site('RaftSnapshots.tla', 60, 24, 'had.data @@ content.data');
 const $ModelEnvironment_89_37 = site('ModelEnvironment.tla', 89, 37, 'n = 1');
+const $RaftRevisions_67_52 = site('RaftRevisions.tla', 67, 52, 'pair.value');
 const $RaftStateMachine_62_47 = site('RaftStateMachine.tla', 62, 47, 'result.ok');
 const $RaftMembership_59_3 = site('RaftMembership.tla', 59, 3, '{j \\in live : j \\in DOMAIN learners => learners[j].name = members.inc...');
 const $ModelEnvironment_89_46 = site('ModelEnvironment.tla', 89, 46, 'NumServers \\notin Founders');
 const $RaftSnapshots_60_36 = site('RaftSnapshots.tla', 60, 36, 'content.data');
+const $RaftRevisions_67_66 = site('RaftRevisions.tla', 67, 66, 'Len(before.value)');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
+const $RaftRevisions_67_70 = site('RaftRevisions.tla', 67, 70, 'before.value');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftTypes_74_86 = site('RaftTypes.tla', 74, 86, 'Seq(Results)');
 const $RaftRanges_73_37 = site('RaftRanges.tla', 73, 37, 'view.keys');
 const $RaftStateMachine_63_24 = site('RaftStateMachine.tla', 63, 24, 'result.kind');
 const $RaftStateMachine_63_24b = site('RaftStateMachine.tla', 63, 24, 'result.kind = "pairs"');
-const $RaftRevisions_67_22 = site('RaftRevisions.tla', 67, 22, '(low + high) \\div 2');
-const $RaftRevisions_67_23 = site('RaftRevisions.tla', 67, 23, 'low + high');
 const $RaftSnapshots_60_63 = site('RaftSnapshots.tla', 60, 63, 'had.sessions');
 const $RaftSnapshots_60_63b = site('RaftSnapshots.tla', 60, 63, 'had.sessions @@ content.sessions');
 const $RaftMembership_59_42 = site('RaftMembership.tla', 59, 42, 'learners[j]');
 const $RaftRanges_73_48 = site('RaftRanges.tla', 73, 48, 'skipped + n');
 const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].name');
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
+const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
 const $RaftSnapshots_60_79 = site('RaftSnapshots.tla', 60, 79, 'content.sessions');
 const $RaftTypes_76_18 = site('RaftTypes.tla', 76, 18, 'KeyResult \\cup TransactionResultOf(KeyResult)');
 const $RaftStateMachine_63_49 = site('RaftStateMachine.tla', 63, 49, 'cmd.ops');
@@ -20014,10 +20182,8 @@ const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incar
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
 const $RaftLeases_65_37 = site('RaftLeases.tla', 65, 37, 'Len(found)');
 const $RaftLeases_65_37b = site('RaftLeases.tla', 65, 37, 'Len(found) + 1');
-const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, 'changes[middle]');
-const $RaftRevisions_68_14b = site('RaftRevisions.tla', 68, 14, 'changes[middle][field]');
-const $RaftRevisions_68_14c = site('RaftRevisions.tla', 68, 14, 'changes[middle][field] >= bound');
-const $RaftLog_70_32 = site('RaftLog.tla', 70, 32, 'index <= LastIndex(xlog)');
+const $RaftRevisions_68_42 = site('RaftRevisions.tla', 68, 42, '(history.next :> change) @@ @');
+const $RaftRevisions_68_43 = site('RaftRevisions.tla', 68, 43, 'history.next');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
 const $ModelEnvironment_90_39 = site('ModelEnvironment.tla', 90, 39, '[value |-> "address", server |-> NumServers] @@ request');
 const $RaftRanges_74_26 = site('RaftRanges.tla', 74, 26, 'key \\in DOMAIN view.pairs');
@@ -20029,39 +20195,41 @@ const $RaftRanges_74_41 = site('RaftRanges.tla', 74, 41, 'view.pairs');
 const $RaftLeases_66_20 = site('RaftLeases.tla', 66, 20, 'next[1]');
 const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, 'Len(matched)');
 const $RaftReplication_62_6b = site('RaftReplication.tla', 62, 6, 'Len(matched) = Cardinality(voters)');
-const $RaftLog_70_61 = site('RaftLog.tla', 70, 61, 'index < xlog.index');
 const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
 const $RaftClients_62_27 = site('RaftClients.tla', 62, 27, 'cmd.type');
 const $RaftOperations_74_8b = site('RaftOperations.tla', 74, 8, 'op.op = "put"');
 const $RaftClients_62_27b = site('RaftClients.tla', 62, 27, 'cmd.type = ChangeServer');
-const $RaftLog_70_69 = site('RaftLog.tla', 70, 69, 'xlog.index');
 const $RaftSnapshots_61_20 = site('RaftSnapshots.tla', 61, 20, '"store" \\in DOMAIN content');
 const $RaftRanges_74_57 = site('RaftRanges.tla', 74, 57, 'view.pairs');
 const $RaftRanges_74_57b = site('RaftRanges.tla', 74, 57, 'view.pairs[key]');
+const $RaftRevisions_68_82 = site('RaftRevisions.tla', 68, 82, '@ + 1');
 const $RaftReplication_62_21 = site('RaftReplication.tla', 62, 21, 'Cardinality(voters)');
 const $RaftOperations_74_25 = site('RaftOperations.tla', 74, 25, 'op.op');
 const $RaftOperations_74_25b = site('RaftOperations.tla', 74, 25, 'op.op = "get"');
 const $RaftTypes_77_18 = site('RaftTypes.tla', 77, 18, 'KeyResult \\cup TransactionResultOf(NestedResult1)');
 const $RaftSnapshots_61_32 = site('RaftSnapshots.tla', 61, 32, 'DOMAIN content');
-const $RaftLog_70_83 = site('RaftLog.tla', 70, 83, 'TermAt(xlog, index) = term');
+const $RaftRevisions_68_98 = site('RaftRevisions.tla', 68, 98, '@ + weight');
 const $RaftStateMachine_64_25 = site('RaftStateMachine.tla', 64, 25, 'result.kind');
 const $RaftStateMachine_64_25b = site('RaftStateMachine.tla', 64, 25, 'result.kind # "error"');
 const $RaftClients_62_56 = site('RaftClients.tla', 62, 56, 'cmd.refusal');
 const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'joining = <<>>');
+const $RaftLog_71_32 = site('RaftLog.tla', 71, 32, 'index <= LastIndex(xlog)');
 const $RaftLeases_66_62 = site('RaftLeases.tla', 66, 62, 'Append(found, next)');
 const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet');
 const $RaftConstants_65_12b = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet \\cup GuestSet');
 const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
 const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "range"');
+const $RaftLog_71_61 = site('RaftLog.tla', 71, 61, 'index < xlog.index');
 const $ModelEnvironment_91_39 = site('ModelEnvironment.tla', 91, 39, '[value |-> Removed, server |-> 1] @@ request');
 const $RaftReplication_63_8 = site('RaftReplication.tla', 63, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftSnapshots_61_83 = site('RaftSnapshots.tla', 61, 83, 'content.store');
 const $RaftRanges_75_25 = site('RaftRanges.tla', 75, 25, 'op.isDescending');
 const $RaftClients_63_32 = site('RaftClients.tla', 63, 32, 'last.nonce');
 const $RaftClients_63_32b = site('RaftClients.tla', 63, 32, 'last.nonce = Nil');
+const $RaftLog_71_69 = site('RaftLog.tla', 71, 69, 'xlog.index');
 const $RaftTypes_78_18 = site('RaftTypes.tla', 78, 18, 'KeyResult \\cup TransactionResultOf(NestedResult2)');
+const $RaftLog_71_83 = site('RaftLog.tla', 71, 83, 'TermAt(xlog, index) = term');
 const $RaftReplication_63_29 = site('RaftReplication.tla', 63, 29, 'k \\in DOMAIN joining');
-const $RaftRevisions_69_46 = site('RaftRevisions.tla', 69, 46, 'middle + 1');
 const $RaftClients_63_52 = site('RaftClients.tla', 63, 52, 'cmd.session');
 const $RaftClients_63_52b = site('RaftClients.tla', 63, 52, 'cmd.session > xsm.opened');
 const $RaftOperations_76_8 = site('RaftOperations.tla', 76, 8, 'op.op');
@@ -20079,16 +20247,12 @@ const $RaftClients_63_82 = site('RaftClients.tla', 63, 82, 'cmd.value');
 const $RaftRanges_75_76 = site('RaftRanges.tla', 75, 76, 'p[op.order]');
 const $RaftRanges_75_78 = site('RaftRanges.tla', 75, 78, 'op.order');
 const $ModelEnvironment_92_27 = site('ModelEnvironment.tla', 92, 27, 'request @@ [ops |-> <<[op |-> "grant", id |-> "lease", ttl |-> 1, at ...');
-const $RaftLog_73_30 = site('RaftLog.tla', 73, 30, '(Greater(a.index, b.index) + 1)..last');
 const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1..MaxServerId');
-const $RaftLog_73_31 = site('RaftLog.tla', 73, 31, 'Greater(a.index, b.index) + 1');
 const $RaftOperations_76_57 = site('RaftOperations.tla', 76, 57, 'DOMAIN xsm.data');
-const $RaftLog_73_39 = site('RaftLog.tla', 73, 39, 'a.index');
 const $RaftOperations_76_64 = site('RaftOperations.tla', 76, 64, 'xsm.data');
 const $RaftTypes_79_18 = site('RaftTypes.tla', 79, 18, 'KeyResult \\cup TransactionResultOf(NestedResult3)');
 const $RaftReplication_63_93 = site('RaftReplication.tla', 63, 93, 'matched[k]');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
-const $RaftLog_73_48 = site('RaftLog.tla', 73, 48, 'b.index');
 const $RaftClients_64_17 = site('RaftClients.tla', 64, 17, 'cmd.type');
 const $RaftClients_64_17b = site('RaftClients.tla', 64, 17, 'cmd.type = OpenSession');
 const $RaftRanges_76_34 = site('RaftRanges.tla', 76, 34, 'op.order');
@@ -20104,14 +20268,18 @@ const $RaftSnapshots_64_32 = site('RaftSnapshots.tla', 64, 32, '[content.receipt
 const $RaftSnapshots_64_33 = site('RaftSnapshots.tla', 64, 33, 'content.receipts');
 const $RaftOperations_77_28 = site('RaftOperations.tla', 77, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
 const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
+const $RaftLog_74_30 = site('RaftLog.tla', 74, 30, '(Greater(a.index, b.index) + 1)..last');
+const $RaftLog_74_31 = site('RaftLog.tla', 74, 31, 'Greater(a.index, b.index) + 1');
 const $RaftClients_64_67 = site('RaftClients.tla', 64, 67, 'last.session');
+const $RaftLog_74_39 = site('RaftLog.tla', 74, 39, 'a.index');
 const $RaftTypes_80_18 = site('RaftTypes.tla', 80, 18, 'KeyResult \\cup TransactionResultOf(NestedResult4)');
-const $RaftRevisions_72_41 = site('RaftRevisions.tla', 72, 41, 'history.changes');
+const $RaftLog_74_48 = site('RaftLog.tla', 74, 48, 'b.index');
 const $RaftRanges_77_20 = site('RaftRanges.tla', 77, 20, 'SortSeq(SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1....');
 const $ModelEnvironment_93_11 = site('ModelEnvironment.tla', 93, 11, 'type = Watch');
 const $RaftSnapshots_64_68 = site('RaftSnapshots.tla', 64, 68, 'old.recent');
 const $RaftSnapshots_64_68b = site('RaftSnapshots.tla', 64, 68, 'old.recent @@ @');
 const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
+const $RaftRevisions_73_6 = site('RaftRevisions.tla', 73, 6, 'low = high');
 const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revision');
 const $RaftStateMachine_67_80b = site('RaftStateMachine.tla', 67, 80, 'xsm.revision + 1');
 const $RaftLeases_72_3 = site('RaftLeases.tla', 72, 3, 'SelectSeq([n \\in 1..Len(overdue) |-> overdue[n][2]], LAMBDA stamp : s...');
@@ -20124,21 +20292,23 @@ const $RaftLeases_72_20 = site('RaftLeases.tla', 72, 20, '1..Len(overdue)');
 const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
 const $RaftLeases_72_23 = site('RaftLeases.tla', 72, 23, 'Len(overdue)');
 const $RaftStateMachine_68_8 = site('RaftStateMachine.tla', 68, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
-const $RaftRevisions_72_80 = site('RaftRevisions.tla', 72, 80, 'history.first');
 const $RaftSnapshots_64_97 = site('RaftSnapshots.tla', 64, 97, 'old.earlier');
 const $RaftSnapshots_64_97b = site('RaftSnapshots.tla', 64, 97, 'old.earlier @@ @');
 const $RaftClients_65_22 = site('RaftClients.tla', 65, 22, 'last.session');
 const $RaftClients_65_22b = site('RaftClients.tla', 65, 22, 'last.session # cmd.session');
 const $RaftLeases_72_40 = site('RaftLeases.tla', 72, 40, 'overdue[n]');
 const $RaftLeases_72_40b = site('RaftLeases.tla', 72, 40, 'overdue[n][2]');
-const $RaftRevisions_72_95 = site('RaftRevisions.tla', 72, 95, 'history.next');
+const $RaftRevisions_74_22 = site('RaftRevisions.tla', 74, 22, '(low + high) \\div 2');
+const $RaftRevisions_74_23 = site('RaftRevisions.tla', 74, 23, 'low + high');
 const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
 const $RaftClients_65_37 = site('RaftClients.tla', 65, 37, 'cmd.session');
 const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup TransactionResultOf(NestedResult5)');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
 const $RaftLeases_72_71 = site('RaftLeases.tla', 72, 71, 'stamp \\in DOMAIN leases.renewals');
-const $RaftLog_76_25 = site('RaftLog.tla', 76, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
+const $RaftRevisions_75_14 = site('RaftRevisions.tla', 75, 14, 'changes[middle]');
+const $RaftRevisions_75_14b = site('RaftRevisions.tla', 75, 14, 'changes[middle][field]');
+const $RaftRevisions_75_14c = site('RaftRevisions.tla', 75, 14, 'changes[middle][field] >= bound');
 const $RaftLeases_72_81 = site('RaftLeases.tla', 72, 81, 'DOMAIN leases.renewals');
 const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
 const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
@@ -20148,13 +20318,13 @@ const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
 const $RaftRanges_78_58 = site('RaftRanges.tla', 78, 58, '1..Len(op.filters)');
 const $RaftRanges_78_61 = site('RaftRanges.tla', 78, 61, 'Len(op.filters)');
 const $RaftRanges_78_65 = site('RaftRanges.tla', 78, 65, 'op.filters');
-const $RaftLog_76_62 = site('RaftLog.tla', 76, 62, 'EntryAt(a, k) = EntryAt(b, k)');
 const $RaftTypes_82_18 = site('RaftTypes.tla', 82, 18, 'KeyResult \\cup TransactionResultOf(NestedResult6)');
 const $RaftClients_66_22 = site('RaftClients.tla', 66, 22, 'last.idx');
 const $RaftRanges_78_89 = site('RaftRanges.tla', 78, 89, 'op.filters');
 const $RaftRanges_78_89b = site('RaftRanges.tla', 78, 89, 'op.filters[k]');
 const $RaftClients_66_22b = site('RaftClients.tla', 66, 22, 'last.idx # cmd.idx');
 const $RaftClients_66_33 = site('RaftClients.tla', 66, 33, 'cmd.idx');
+const $RaftLog_77_25 = site('RaftLog.tla', 77, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
 const $RaftStateMachine_71_51 = site('RaftStateMachine.tla', 71, 51, 'xsm.revision');
 const $RaftStateMachine_71_51b = site('RaftStateMachine.tla', 71, 51, 'xsm.revision + 1');
 const $RaftReplication_68_6 = site('RaftReplication.tla', 68, 6, 'index = 0');
@@ -20167,6 +20337,7 @@ const $RaftRanges_79_23b = site('RaftRanges.tla', 79, 23, 'op.shows = "count"');
 const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
 const $RaftClients_67_22 = site('RaftClients.tla', 67, 22, 'cmd.type');
 const $RaftClients_67_22b = site('RaftClients.tla', 67, 22, 'cmd.type = Batch');
+const $RaftLog_77_62 = site('RaftLog.tla', 77, 62, 'EntryAt(a, k) = EntryAt(b, k)');
 const $RaftReplication_69_20 = site('RaftReplication.tla', 69, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftTypes_85_3 = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)]');
 const $RaftTypes_85_3b = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
@@ -20175,13 +20346,13 @@ const $RaftTypes_85_3d = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revisio
 const $RaftTypes_85_3e = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3f = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftReplication_69_27 = site('RaftReplication.tla', 69, 27, 'DOMAIN matchIndex');
+const $RaftRevisions_76_46 = site('RaftRevisions.tla', 76, 46, 'middle + 1');
 const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
 const $ModelEnvironment_98_6 = site('ModelEnvironment.tla', 98, 6, 'IdempotencyKeys = {}');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
 const $RaftReplication_69_49 = site('RaftReplication.tla', 69, 49, 'matchIndex[k]');
 const $RaftReplication_69_49b = site('RaftReplication.tla', 69, 49, 'matchIndex[k] >= index');
 const $RaftSnapshots_69_20 = site('RaftSnapshots.tla', 69, 20, 'xsm.history');
-const $RaftRevisions_78_22 = site('RaftRevisions.tla', 78, 22, 'from = NoLease');
 const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
 const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
 const $RaftStateMachine_73_28 = site('RaftStateMachine.tla', 73, 28, 'cmd.expected');
@@ -20198,7 +20369,6 @@ const $RaftOperations_80_45c = site('RaftOperations.tla', 80, 45, 'xsm.leases.gr
 const $RaftOperations_80_45d = site('RaftOperations.tla', 80, 45, 'xsm.leases.granted[op.id].keys');
 const $RaftStateMachine_73_47 = site('RaftStateMachine.tla', 73, 47, 'cmd.key');
 const $RaftStateMachine_73_47b = site('RaftStateMachine.tla', 73, 47, 'cmd.key \\in DOMAIN data');
-const $RaftRevisions_78_54 = site('RaftRevisions.tla', 78, 54, '[leases EXCEPT !.granted[from].keys = @ \\ {key}]');
 const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[kind: {"leases"}, revision: Nat, ids: Seq(STRING)]');
 const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
 const $RaftStateMachine_73_59 = site('RaftStateMachine.tla', 73, 59, 'DOMAIN data');
@@ -20215,7 +20385,6 @@ const $RaftStateMachine_73_78 = site('RaftStateMachine.tla', 73, 78, 'data[cmd.k
 const $RaftSnapshots_71_28 = site('RaftSnapshots.tla', 71, 28, 'history.next');
 const $RaftStateMachine_73_83 = site('RaftStateMachine.tla', 73, 83, 'cmd.key');
 const $RaftReplication_70_43 = site('RaftReplication.tla', 70, 43, 'DOMAIN matchIndex');
-const $RaftRevisions_78_92 = site('RaftRevisions.tla', 78, 92, '@ \\ {key}');
 const $RaftOperations_81_8 = site('RaftOperations.tla', 81, 8, 'op.op');
 const $RaftOperations_81_8b = site('RaftOperations.tla', 81, 8, 'op.op = "leases"');
 const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'request.type');
@@ -20224,26 +20393,26 @@ const $RaftTypes_86_47 = site('RaftTypes.tla', 86, 47, 'Seq(STRING)');
 const $RaftSnapshots_71_44 = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes)');
 const $RaftSnapshots_71_44b = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
 const $RaftRanges_80_63 = site('RaftRanges.tla', 80, 63, 'op.limit');
-const $RaftRevisions_79_9 = site('RaftRevisions.tla', 79, 9, 'from = to');
 const $ModelEnvironment_99_76 = site('ModelEnvironment.tla', 99, 76, 'request.key');
 const $RaftSnapshots_71_56 = site('RaftSnapshots.tla', 71, 56, 'DOMAIN history.changes');
 const $RaftOperations_81_28 = site('RaftOperations.tla', 81, 28, 'Cardinality(DOMAIN xsm.leases.granted)');
 const $RaftMembership_70_33 = site('RaftMembership.tla', 70, 33, 'server \\in versions.new');
 const $RaftSnapshots_71_63 = site('RaftSnapshots.tla', 71, 63, 'history.changes');
 const $RaftTypes_87_8 = site('RaftTypes.tla', 87, 8, '[kind: {"history"}, revision: Nat, first: Nat]');
+const $RaftRevisions_79_41 = site('RaftRevisions.tla', 79, 41, 'history.changes');
 const $RaftOperations_81_40 = site('RaftOperations.tla', 81, 40, 'DOMAIN xsm.leases.granted');
 const $RaftMembership_70_44 = site('RaftMembership.tla', 70, 44, 'versions.new');
 const $RaftOperations_81_47 = site('RaftOperations.tla', 81, 47, 'xsm.leases');
 const $RaftOperations_81_47b = site('RaftOperations.tla', 81, 47, 'xsm.leases.granted');
 const $RaftSnapshots_71_82 = site('RaftSnapshots.tla', 71, 82, 'history.next');
 const $RaftSnapshots_71_82b = site('RaftSnapshots.tla', 71, 82, 'history.next - history.first');
-const $RaftRevisions_80_14 = site('RaftRevisions.tla', 80, 14, 'to = NoLease');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
 const $RaftSnapshots_71_97 = site('RaftSnapshots.tla', 71, 97, 'history.first');
+const $RaftRevisions_79_80 = site('RaftRevisions.tla', 79, 80, 'history.first');
 const $RaftReplication_71_61 = site('RaftReplication.tla', 71, 61, '{0} \\cup {e \\in ends : e < index}');
 const $RaftReplication_71_70 = site('RaftReplication.tla', 71, 70, '{e \\in ends : e < index}');
 const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
-const $RaftRevisions_80_46 = site('RaftRevisions.tla', 80, 46, '[detached EXCEPT !.granted[to].keys = @ \\cup {key}]');
+const $RaftRevisions_79_95 = site('RaftRevisions.tla', 79, 95, 'history.next');
 const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
 const $RaftSnapshots_72_20 = site('RaftSnapshots.tla', 72, 20, 'DOMAIN history.changes');
 const $RaftReplication_71_84 = site('RaftReplication.tla', 71, 84, 'e < index');
@@ -20259,7 +20428,6 @@ const $RaftSnapshots_72_45 = site('RaftSnapshots.tla', 72, 45, 'history.first');
 const $RaftSnapshots_72_45b = site('RaftSnapshots.tla', 72, 45, 'history.first <= n');
 const $RaftRanges_81_85 = site('RaftRanges.tla', 81, 85, 'count + 1 - n');
 const $RaftStateMachine_77_31 = site('RaftStateMachine.tla', 77, 31, '\\E n \\in 1..Len(cmd.ops) : MayGrow(cmd.ops[n], xsm.data)');
-const $RaftRevisions_80_84 = site('RaftRevisions.tla', 80, 84, '@ \\cup {key}');
 const $RaftTypes_88_52 = site('RaftTypes.tla', 88, 52, 'Seq(Change)');
 const $RaftRanges_81_93 = site('RaftRanges.tla', 81, 93, '1 - n');
 const $RaftStateMachine_77_40 = site('RaftStateMachine.tla', 77, 40, '1..Len(cmd.ops)');
@@ -20300,9 +20468,8 @@ const $RaftSnapshots_73_93b = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key
 const $RaftSnapshots_73_93c = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key].lease');
 const $RaftTypes_91_16 = site('RaftTypes.tla', 91, 16, '{NoSuchKey, NoSuchLease, LeaseExists, PastRevision, FutureRevision, T...');
 const $RaftStateMachine_79_26 = site('RaftStateMachine.tla', 79, 26, 'DOMAIN xsm.data');
-const $RaftRevisions_84_21 = site('RaftRevisions.tla', 84, 21, 'before.version');
-const $RaftRevisions_84_21b = site('RaftRevisions.tla', 84, 21, 'before.version = 0');
 const $RaftStateMachine_79_33 = site('RaftStateMachine.tla', 79, 33, 'xsm.data');
+const $RaftRevisions_85_22 = site('RaftRevisions.tla', 85, 22, 'from = NoLease');
 const $RaftStateMachine_79_45 = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value)');
 const $RaftStateMachine_79_45b = site('RaftStateMachine.tla', 79, 45, 'Len(cmd.value) > Len(xsm.data[cmd.key])');
 const $RaftMessages_86_66 = site('RaftMessages.tla', 86, 66, 'request.mindex');
@@ -20316,13 +20483,14 @@ const $RaftClients_72_23 = site('RaftClients.tla', 72, 23, 'last.ok');
 const $RaftSnapshots_74_24 = site('RaftSnapshots.tla', 74, 24, 'DOMAIN leases.renewals');
 const $RaftStateMachine_79_66 = site('RaftStateMachine.tla', 79, 66, 'xsm.data');
 const $RaftStateMachine_79_66b = site('RaftStateMachine.tla', 79, 66, 'xsm.data[cmd.key]');
-const $RaftRevisions_84_59 = site('RaftRevisions.tla', 84, 59, 'before.created');
+const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, '[leases EXCEPT !.granted[from].keys = @ \\ {key}]');
 const $RaftSnapshots_74_31 = site('RaftSnapshots.tla', 74, 31, 'leases.renewals');
 const $RaftStateMachine_79_75 = site('RaftStateMachine.tla', 79, 75, 'cmd.key');
 const $ModelEnvironment_107_45 = site('ModelEnvironment.tla', 107, 45, '[link EXCEPT !.bag = @ (+) SetToBag({message})]');
 const $RaftRanges_83_74 = site('RaftRanges.tla', 83, 74, 'taken < available');
 const $RaftMessages_87_31 = site('RaftMessages.tla', 87, 31, 'request.mpart');
 const $ModelEnvironment_107_66 = site('ModelEnvironment.tla', 107, 66, '@ (+) SetToBag({message})');
+const $RaftRevisions_85_92 = site('RaftRevisions.tla', 85, 92, '@ \\ {key}');
 const $ModelEnvironment_107_72 = site('ModelEnvironment.tla', 107, 72, 'SetToBag({message})');
 const $ModelEnvironment_107_81 = site('ModelEnvironment.tla', 107, 81, '{message}');
 const $RaftSnapshots_75_27 = site('RaftSnapshots.tla', 75, 27, 'leases.renewals');
@@ -20331,9 +20499,8 @@ const $RaftStateMachine_80_32 = site('RaftStateMachine.tla', 80, 32, 'xsm.sessio
 const $RaftMessages_87_58 = site('RaftMessages.tla', 87, 58, 'request.mdest');
 const $RaftTypes_93_14 = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7)');
 const $RaftTypes_93_14b = site('RaftTypes.tla', 93, 14, 'KeyResult \\cup TransactionResultOf(NestedResult7) \\cup OtherResult');
+const $RaftRevisions_86_9 = site('RaftRevisions.tla', 86, 9, 'from = to');
 const $RaftStateMachine_80_49 = site('RaftStateMachine.tla', 80, 49, 'client \\notin DOMAIN xsm.sessions');
-const $RaftRevisions_85_54 = site('RaftRevisions.tla', 85, 54, 'before.version');
-const $RaftRevisions_85_54b = site('RaftRevisions.tla', 85, 54, 'before.version + 1');
 const $RaftSnapshots_75_54 = site('RaftSnapshots.tla', 75, 54, 'leases.granted');
 const $RaftSnapshots_75_54b = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]]');
 const $RaftSnapshots_75_54c = site('RaftSnapshots.tla', 75, 54, 'leases.granted[leases.renewals[stamp]].stamp');
@@ -20343,12 +20510,13 @@ const $RaftStateMachine_80_63 = site('RaftStateMachine.tla', 80, 63, 'DOMAIN xsm
 const $RaftStateMachine_80_70 = site('RaftStateMachine.tla', 80, 70, 'xsm.sessions');
 const $RaftSnapshots_75_69 = site('RaftSnapshots.tla', 75, 69, 'leases.renewals');
 const $RaftSnapshots_75_69b = site('RaftSnapshots.tla', 75, 69, 'leases.renewals[stamp]');
+const $RaftRevisions_87_14 = site('RaftRevisions.tla', 87, 14, 'to = NoLease');
 const $RaftOperations_90_8 = site('RaftOperations.tla', 90, 8, 'op.op');
 const $RaftOperations_90_8b = site('RaftOperations.tla', 90, 8, 'op.op = "put"');
 const $ModelEnvironment_109_28 = site('ModelEnvironment.tla', 109, 28, '[link EXCEPT !.bag = @ (-) SetToBag({message})]');
 const $RaftClients_73_54 = site('RaftClients.tla', 73, 54, 'last.ok');
-const $RaftRevisions_86_18 = site('RaftRevisions.tla', 86, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
 const $ModelEnvironment_109_49 = site('ModelEnvironment.tla', 109, 49, '@ (-) SetToBag({message})');
+const $RaftRevisions_87_46 = site('RaftRevisions.tla', 87, 46, '[detached EXCEPT !.granted[to].keys = @ \\cup {key}]');
 const $ModelEnvironment_109_55 = site('ModelEnvironment.tla', 109, 55, 'SetToBag({message})');
 const $RaftOperations_91_13 = site('RaftOperations.tla', 91, 13, 'op.lease');
 const $RaftOperations_91_13b = site('RaftOperations.tla', 91, 13, 'op.lease # NoLease');
@@ -20356,7 +20524,7 @@ const $ModelEnvironment_109_64 = site('ModelEnvironment.tla', 109, 64, '{message
 const $RaftSnapshots_76_11 = site('RaftSnapshots.tla', 76, 11, '\\A id \\in DOMAIN leases.granted : \\A key \\in leases.granted[id].keys ...');
 const $RaftSnapshots_76_21 = site('RaftSnapshots.tla', 76, 21, 'DOMAIN leases.granted');
 const $RaftSnapshots_76_28 = site('RaftSnapshots.tla', 76, 28, 'leases.granted');
-const $RaftRevisions_86_62 = site('RaftRevisions.tla', 86, 62, '(key :> value) @@ @');
+const $RaftRevisions_87_84 = site('RaftRevisions.tla', 87, 84, '@ \\cup {key}');
 const $RaftOperations_91_50 = site('RaftOperations.tla', 91, 50, 'op.lease');
 const $RaftStateMachine_84_14 = site('RaftStateMachine.tla', 84, 14, 'xentry.cmd');
 const $RaftSnapshots_76_45 = site('RaftSnapshots.tla', 76, 45, '\\A key \\in leases.granted[id].keys : PairAt(xsm, key).lease = id');
@@ -20391,13 +20559,14 @@ const $RaftStateMachine_87_16b = site('RaftStateMachine.tla', 87, 16, 'cmd.type 
 const $RaftRanges_91_30 = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key)');
 const $RaftRanges_91_30b = site('RaftRanges.tla', 91, 30, 'length + Len(pairs[n + 1].key) + Len(pairs[n + 1].value)');
 const $ModelEnvironment_113_35 = site('ModelEnvironment.tla', 113, 35, '[disk EXCEPT !.entries = @ \\o command.entries]');
+const $RaftRevisions_91_21 = site('RaftRevisions.tla', 91, 21, 'before.version');
+const $RaftRevisions_91_21b = site('RaftRevisions.tla', 91, 21, 'before.version = 0');
 const $RaftOperations_94_27 = site('RaftOperations.tla', 94, 27, 'xsm.revision');
 const $RaftRanges_91_39 = site('RaftRanges.tla', 91, 39, 'Len(pairs[n + 1].key)');
 const $RaftRanges_91_43 = site('RaftRanges.tla', 91, 43, 'pairs[n + 1]');
 const $RaftRanges_91_43b = site('RaftRanges.tla', 91, 43, 'pairs[n + 1].key');
 const $RaftRanges_91_49 = site('RaftRanges.tla', 91, 49, 'n + 1');
 const $ModelEnvironment_113_60 = site('ModelEnvironment.tla', 113, 60, '@ \\o command.entries');
-const $RaftRevisions_88_75 = site('RaftRevisions.tla', 88, 75, 'pair.version');
 const $ModelEnvironment_113_65 = site('ModelEnvironment.tla', 113, 65, 'command.entries');
 const $RaftRanges_91_63 = site('RaftRanges.tla', 91, 63, 'Len(pairs[n + 1].value)');
 const $RaftStateMachine_87_50 = site('RaftStateMachine.tla', 87, 50, 'cmd.stamps');
@@ -20405,28 +20574,28 @@ const $RaftRanges_91_67 = site('RaftRanges.tla', 91, 67, 'pairs[n + 1]');
 const $RaftRanges_91_67b = site('RaftRanges.tla', 91, 67, 'pairs[n + 1].value');
 const $RaftClients_77_59 = site('RaftClients.tla', 77, 59, 'response @@ [mservers |-> members.servers]');
 const $RaftRanges_91_73 = site('RaftRanges.tla', 91, 73, 'n + 1');
+const $RaftRevisions_91_59 = site('RaftRevisions.tla', 91, 59, 'before.created');
 const $ModelEnvironment_114_8 = site('ModelEnvironment.tla', 114, 8, 'command.cmd');
 const $ModelEnvironment_114_8b = site('ModelEnvironment.tla', 114, 8, 'command.cmd = LogPop');
 const $RaftOperations_95_18 = site('RaftOperations.tla', 95, 18, 'op.revision');
 const $RaftOperations_95_18b = site('RaftOperations.tla', 95, 18, 'op.revision > 0');
+const $RaftStateMachine_88_16 = site('RaftStateMachine.tla', 88, 16, 'cmd.type');
+const $RaftStateMachine_88_16b = site('RaftStateMachine.tla', 88, 16, 'cmd.type = Resize');
 const $RaftClients_77_85 = site('RaftClients.tla', 77, 85, 'members.servers');
-const $RaftRevisions_89_9 = site('RaftRevisions.tla', 89, 9, 'before.version');
-const $RaftRevisions_89_9b = site('RaftRevisions.tla', 89, 9, 'before.version = 0');
 const $RaftTypes_103_3 = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftTypes_103_3b = site('RaftTypes.tla', 103, 3, 'SimpleCommand({Delete, OpenSession}) \\cup [type: {CompareAndSet}, ses...');
 const $RaftOperations_95_37 = site('RaftOperations.tla', 95, 37, 'op.revision');
 const $RaftOperations_95_37b = site('RaftOperations.tla', 95, 37, 'op.revision < Greater(xsm.history.oldest - 1, xsm.history.compacted)');
 const $ModelEnvironment_114_35 = site('ModelEnvironment.tla', 114, 35, '[disk EXCEPT !.entries = SubSeq(@, 1, Len(@) - command.cnt)]');
-const $RaftStateMachine_89_14 = site('RaftStateMachine.tla', 89, 14, 'cmd.type');
-const $RaftStateMachine_89_14b = site('RaftStateMachine.tla', 89, 14, 'cmd.type = OpenSession');
-const $RaftRevisions_89_31 = site('RaftRevisions.tla', 89, 31, 'lease = NoLease');
 const $RaftTypes_103_17 = site('RaftTypes.tla', 103, 17, '{Delete, OpenSession}');
+const $RaftStateMachine_88_51 = site('RaftStateMachine.tla', 88, 51, 'cmd.room');
 const $RaftOperations_95_59 = site('RaftOperations.tla', 95, 59, 'xsm.history');
 const $RaftOperations_95_59b = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest');
 const $RaftOperations_95_59c = site('RaftOperations.tla', 95, 59, 'xsm.history.oldest - 1');
 const $RaftRanges_94_23 = site('RaftRanges.tla', 94, 23, 'selection.pairs');
 const $ModelEnvironment_114_60 = site('ModelEnvironment.tla', 114, 60, 'SubSeq(@, 1, Len(@) - command.cnt)');
-const $RaftRevisions_89_52 = site('RaftRevisions.tla', 89, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
+const $RaftRevisions_92_54 = site('RaftRevisions.tla', 92, 54, 'before.version');
+const $RaftRevisions_92_54b = site('RaftRevisions.tla', 92, 54, 'before.version + 1');
 const $ModelEnvironment_114_73 = site('ModelEnvironment.tla', 114, 73, 'Len(@)');
 const $ModelEnvironment_114_73b = site('ModelEnvironment.tla', 114, 73, 'Len(@) - command.cnt');
 const $RaftTypes_104_8 = site('RaftTypes.tla', 104, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
@@ -20434,34 +20603,32 @@ const $RaftOperations_95_83 = site('RaftOperations.tla', 95, 83, 'xsm.history');
 const $RaftOperations_95_83b = site('RaftOperations.tla', 95, 83, 'xsm.history.compacted');
 const $RaftTypes_104_15 = site('RaftTypes.tla', 104, 15, '{CompareAndSet}');
 const $ModelEnvironment_114_82 = site('ModelEnvironment.tla', 114, 82, 'command.cnt');
-const $RaftStateMachine_89_59 = site('RaftStateMachine.tla', 89, 59, 'xentry.client');
-const $RaftRevisions_89_78 = site('RaftRevisions.tla', 89, 78, '(key :> revision) @@ @');
 const $RaftRanges_95_9 = site('RaftRanges.tla', 95, 9, 'op.shows');
 const $RaftRanges_95_9b = site('RaftRanges.tla', 95, 9, 'op.shows # "page"');
+const $RaftStateMachine_90_14 = site('RaftStateMachine.tla', 90, 14, 'cmd.type');
+const $RaftStateMachine_90_14b = site('RaftStateMachine.tla', 90, 14, 'cmd.type = OpenSession');
 const $ModelEnvironment_115_8 = site('ModelEnvironment.tla', 115, 8, 'command.cmd');
 const $ModelEnvironment_115_8b = site('ModelEnvironment.tla', 115, 8, 'command.cmd = LogDrop');
-const $RaftRevisions_90_11 = site('RaftRevisions.tla', 90, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
+const $RaftRevisions_93_18 = site('RaftRevisions.tla', 93, 18, '[xsm EXCEPT !.revision = revision, !.data = (key :> value) @@ @, !.hi...');
 const $RaftRanges_96_11 = site('RaftRanges.tla', 96, 11, '[selection EXCEPT !.pairs = SubSeq(@, 1, last), !.more = @ \\/ last < ...');
-const $RaftStateMachine_90_33 = site('RaftStateMachine.tla', 90, 33, 'xentry.client');
 const $ModelEnvironment_115_48 = site('ModelEnvironment.tla', 115, 48, 'disk.dropped');
 const $ModelEnvironment_115_48b = site('ModelEnvironment.tla', 115, 48, 'disk.dropped + command.cnt');
+const $RaftStateMachine_90_59 = site('RaftStateMachine.tla', 90, 59, 'xentry.client');
 const $RaftOperations_97_8 = site('RaftOperations.tla', 97, 8, 'op.op');
 const $RaftOperations_97_8b = site('RaftOperations.tla', 97, 8, 'op.op = "list"');
-const $RaftRevisions_90_37 = site('RaftRevisions.tla', 90, 37, '(key :> last) @@ @');
-const $RaftStateMachine_90_48 = site('RaftStateMachine.tla', 90, 48, 'xsm.sessions');
+const $RaftRevisions_93_62 = site('RaftRevisions.tla', 93, 62, '(key :> value) @@ @');
 const $ModelEnvironment_115_63 = site('ModelEnvironment.tla', 115, 63, 'command.cnt');
 const $RaftRanges_96_39 = site('RaftRanges.tla', 96, 39, 'SubSeq(@, 1, last)');
 const $RaftTypes_105_8 = site('RaftTypes.tla', 105, 8, '[type: {List}, session: Int, idx: Nat, key: STRING, value: STRING, fr...');
-const $RaftStateMachine_91_14 = site('RaftStateMachine.tla', 91, 14, 'cmd.type');
-const $RaftStateMachine_91_14b = site('RaftStateMachine.tla', 91, 14, 'cmd.type = Batch');
 const $RaftRanges_96_68 = site('RaftRanges.tla', 96, 68, '@');
 const $RaftTypes_105_15 = site('RaftTypes.tla', 105, 15, '{List}');
 const $RaftRanges_96_73 = site('RaftRanges.tla', 96, 73, 'last < Len(selection.pairs)');
-const $RaftRevisions_90_87 = site('RaftRevisions.tla', 90, 87, 'before.lease');
+const $RaftStateMachine_91_33 = site('RaftStateMachine.tla', 91, 33, 'xentry.client');
 const $RaftOperations_98_36 = site('RaftOperations.tla', 98, 36, 'op.ops');
 const $RaftOperations_98_36b = site('RaftOperations.tla', 98, 36, 'op.ops[n]');
 const $RaftRanges_96_80 = site('RaftRanges.tla', 96, 80, 'Len(selection.pairs)');
 const $RaftRanges_96_84 = site('RaftRanges.tla', 96, 84, 'selection.pairs');
+const $RaftStateMachine_91_48 = site('RaftStateMachine.tla', 91, 48, 'xsm.sessions');
 const $ModelEnvironment_116_48 = site('ModelEnvironment.tla', 116, 48, 'SubSeq(disk.entries, command.cnt + 1, Len(disk.entries))');
 const $ModelEnvironment_116_55 = site('ModelEnvironment.tla', 116, 55, 'disk.entries');
 const $RaftClients_80_75 = site('RaftClients.tla', 80, 75, 'members.voters');
@@ -20471,6 +20638,8 @@ const $RaftOperations_98_80 = site('RaftOperations.tla', 98, 80, 'op.ops');
 const $RaftOperations_98_80b = site('RaftOperations.tla', 98, 80, 'op.ops[n]');
 const $RaftClients_80_95 = site('RaftClients.tla', 80, 95, '{known}');
 const $RaftClients_80_95b = site('RaftClients.tla', 80, 95, '{known} \\ {Nil}');
+const $RaftStateMachine_92_14 = site('RaftStateMachine.tla', 92, 14, 'cmd.type');
+const $RaftStateMachine_92_14b = site('RaftStateMachine.tla', 92, 14, 'cmd.type = Batch');
 const $ModelEnvironment_116_86 = site('ModelEnvironment.tla', 116, 86, 'Len(disk.entries)');
 const $ModelEnvironment_116_90 = site('ModelEnvironment.tla', 116, 90, 'disk.entries');
 const $ModelEnvironment_117_8 = site('ModelEnvironment.tla', 117, 8, 'command.cmd');
@@ -20478,11 +20647,10 @@ const $ModelEnvironment_117_8b = site('ModelEnvironment.tla', 117, 8, 'command.c
 const $RaftOperations_99_24 = site('RaftOperations.tla', 99, 24, 'SelectSeq([n \\in 1..Len(op.ops) |-> Nth(n)], LAMBDA f : f # NoValue)');
 const $RaftTypes_107_9 = site('RaftTypes.tla', 107, 9, '[key: STRING, digest: STRING]');
 const $RaftOperations_99_34 = site('RaftOperations.tla', 99, 34, '[n \\in 1..Len(op.ops) |-> Nth(n)]');
-const $RaftStateMachine_92_66 = site('RaftStateMachine.tla', 92, 66, 'ReceiptFor(cmd, xsm)[1]');
-const $RaftStateMachine_92_66b = site('RaftStateMachine.tla', 92, 66, 'ReceiptFor(cmd, xsm)[1].ok');
 const $RaftOperations_99_41 = site('RaftOperations.tla', 99, 41, '1..Len(op.ops)');
 const $RaftOperations_99_44 = site('RaftOperations.tla', 99, 44, 'Len(op.ops)');
 const $RaftOperations_99_48 = site('RaftOperations.tla', 99, 48, 'op.ops');
+const $RaftRevisions_95_75 = site('RaftRevisions.tla', 95, 75, 'pair.version');
 const $ModelEnvironment_117_48 = site('ModelEnvironment.tla', 117, 48, 'command.dropped');
 const $RaftClients_83_34 = site('RaftClients.tla', 83, 34, 'request.mcmd');
 const $RaftTypes_110_3 = site('RaftTypes.tla', 110, 3, '[type: {Put, Delete}, session: Int, idx: Nat, key: STRING, value: STR...');
@@ -20491,40 +20659,43 @@ const $RaftOperations_99_80 = site('RaftOperations.tla', 99, 80, 'f # NoValue');
 const $RaftRanges_100_26 = site('RaftRanges.tla', 100, 26, 'DOMAIN xsm.data');
 const $RaftTypes_110_10 = site('RaftTypes.tla', 110, 10, '{Put, Delete}');
 const $RaftRanges_100_33 = site('RaftRanges.tla', 100, 33, 'xsm.data');
-const $RaftRevisions_95_6 = site('RaftRevisions.tla', 95, 6, 'n > Len(keys)');
-const $RaftStateMachine_93_14 = site('RaftStateMachine.tla', 93, 14, 'cmd.type');
-const $RaftRevisions_95_10 = site('RaftRevisions.tla', 95, 10, 'Len(keys)');
-const $RaftStateMachine_93_14b = site('RaftStateMachine.tla', 93, 14, 'cmd.type = Put');
+const $RaftRevisions_96_9 = site('RaftRevisions.tla', 96, 9, 'before.version');
+const $RaftRevisions_96_9b = site('RaftRevisions.tla', 96, 9, 'before.version = 0');
+const $RaftStateMachine_93_66 = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1]');
+const $RaftStateMachine_93_66b = site('RaftStateMachine.tla', 93, 66, 'ReceiptFor(cmd, xsm)[1].ok');
 const $RaftOperations_100_13 = site('RaftOperations.tla', 100, 13, 'Head(SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\...');
 const $RaftOperations_100_18 = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease)');
 const $RaftOperations_100_18b = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o faults');
 const $RaftOperations_100_18c = site('RaftOperations.tla', 100, 18, 'SelectSeq(faults, LAMBDA f : f = NoSuchKey \\/ f = NoSuchLease) \\o fau...');
 const $RaftClients_83_77 = site('RaftClients.tla', 83, 77, 'request.mdest');
 const $RaftRanges_101_21 = site('RaftRanges.tla', 101, 21, 'op.revision');
+const $RaftRevisions_96_31 = site('RaftRevisions.tla', 96, 31, 'lease = NoLease');
 const $RaftRanges_101_21b = site('RaftRanges.tla', 101, 21, 'op.revision = 0');
-const $RaftStateMachine_93_33 = site('RaftStateMachine.tla', 93, 33, 'cmd.type');
-const $RaftStateMachine_93_33b = site('RaftStateMachine.tla', 93, 33, 'cmd.type = CompareAndSet');
 const $RaftClients_83_92 = site('RaftClients.tla', 83, 92, 'request.msource');
 const $RaftOperations_100_47 = site('RaftOperations.tla', 100, 47, 'f = NoSuchKey');
 const $RaftRanges_101_40 = site('RaftRanges.tla', 101, 40, 'op.revision');
 const $RaftRanges_101_40b = site('RaftRanges.tla', 101, 40, 'op.revision > xsm.revision');
-const $RaftRevisions_96_22 = site('RaftRevisions.tla', 96, 22, 'keys[n]');
+const $RaftRevisions_96_52 = site('RaftRevisions.tla', 96, 52, '[after EXCEPT !.created = (key :> revision) @@ @]');
 const $RaftRanges_101_54 = site('RaftRanges.tla', 101, 54, 'xsm.revision');
 const $RaftOperations_100_64 = site('RaftOperations.tla', 100, 64, 'f = NoSuchLease');
 const $RaftClients_84_9 = site('RaftClients.tla', 84, 9, 'hint \\in Founders');
-const $RaftStateMachine_93_79 = site('RaftStateMachine.tla', 93, 79, 'xsm.data');
+const $RaftStateMachine_94_14 = site('RaftStateMachine.tla', 94, 14, 'cmd.type');
+const $RaftStateMachine_94_14b = site('RaftStateMachine.tla', 94, 14, 'cmd.type = Put');
+const $RaftRevisions_96_78 = site('RaftRevisions.tla', 96, 78, '(key :> revision) @@ @');
 const $RaftTypes_111_8 = site('RaftTypes.tla', 111, 8, '[type: {CompareAndSet}, session: Int, idx: Nat, key: STRING, value: S...');
 const $RaftTypes_111_15 = site('RaftTypes.tla', 111, 15, '{CompareAndSet}');
+const $RaftStateMachine_94_33 = site('RaftStateMachine.tla', 94, 33, 'cmd.type');
+const $RaftStateMachine_94_33b = site('RaftStateMachine.tla', 94, 33, 'cmd.type = CompareAndSet');
 const $ModelEnvironment_121_26 = site('ModelEnvironment.tla', 121, 26, 'Len(entries)');
 const $RaftRanges_102_23 = site('RaftRanges.tla', 102, 23, 'xsm.history');
 const $RaftRanges_102_23b = site('RaftRanges.tla', 102, 23, 'xsm.history.next');
 const $RaftRanges_102_23c = site('RaftRanges.tla', 102, 23, 'xsm.history.next - PositionOf(xsm.history, op.revision + 1)');
+const $RaftRevisions_97_11 = site('RaftRevisions.tla', 97, 11, '[after EXCEPT !.updated = (key :> last) @@ @, !.leases = Reattached(@...');
 const $RaftOperations_101_8 = site('RaftOperations.tla', 101, 8, 'op.op');
 const $RaftOperations_101_8b = site('RaftOperations.tla', 101, 8, 'op.op = "compact"');
-const $RaftRevisions_98_22 = site('RaftRevisions.tla', 98, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
-const $RaftStateMachine_94_47 = site('RaftStateMachine.tla', 94, 47, 'cmd.key');
 const $RaftRanges_102_53 = site('RaftRanges.tla', 102, 53, 'xsm.history');
-const $RaftStateMachine_94_56 = site('RaftStateMachine.tla', 94, 56, 'cmd.value');
+const $RaftRevisions_97_37 = site('RaftRevisions.tla', 97, 37, '(key :> last) @@ @');
+const $RaftStateMachine_94_79 = site('RaftStateMachine.tla', 94, 79, 'xsm.data');
 const $RaftRanges_102_66 = site('RaftRanges.tla', 102, 66, 'op.revision');
 const $RaftOperations_102_13 = site('RaftOperations.tla', 102, 13, 'op.revision');
 const $RaftRanges_102_66b = site('RaftRanges.tla', 102, 66, 'op.revision + 1');
@@ -20532,27 +20703,29 @@ const $RaftOperations_102_13b = site('RaftOperations.tla', 102, 13, 'op.revision
 const $RaftOperations_102_28 = site('RaftOperations.tla', 102, 28, 'xsm.history');
 const $RaftOperations_102_28b = site('RaftOperations.tla', 102, 28, 'xsm.history.compacted');
 const $RaftRanges_103_6 = site('RaftRanges.tla', 103, 6, 'changes + IF op.shows = "count" THEN 0 ELSE IF IsInKeyOrder(op) /\\ op...');
-const $RaftStateMachine_95_14 = site('RaftStateMachine.tla', 95, 14, 'cmd.type');
-const $RaftStateMachine_95_14b = site('RaftStateMachine.tla', 95, 14, 'cmd.type = Delete');
 const $RaftRanges_103_19 = site('RaftRanges.tla', 103, 19, 'op.shows');
 const $RaftRanges_103_19b = site('RaftRanges.tla', 103, 19, 'op.shows = "count"');
+const $RaftRevisions_97_87 = site('RaftRevisions.tla', 97, 87, 'before.lease');
+const $RaftStateMachine_95_47 = site('RaftStateMachine.tla', 95, 47, 'cmd.key');
 const $ModelEnvironment_125_6 = site('ModelEnvironment.tla', 125, 6, 'after = <<>>');
-const $RaftStateMachine_95_35 = site('RaftStateMachine.tla', 95, 35, 'cmd.key');
-const $RaftStateMachine_95_35b = site('RaftStateMachine.tla', 95, 35, 'cmd.key \\in DOMAIN xsm.data');
-const $RaftStateMachine_95_47 = site('RaftStateMachine.tla', 95, 47, 'DOMAIN xsm.data');
-const $RaftStateMachine_95_54 = site('RaftStateMachine.tla', 95, 54, 'xsm.data');
+const $RaftStateMachine_95_56 = site('RaftStateMachine.tla', 95, 56, 'cmd.value');
 const $RaftOperations_103_18 = site('RaftOperations.tla', 103, 18, 'op.revision');
 const $RaftOperations_103_18b = site('RaftOperations.tla', 103, 18, 'op.revision > xsm.revision');
 const $RaftTypes_114_17 = site('RaftTypes.tla', 114, 17, '{ops \\in Seq(Ops) : Len(ops) > 0}');
 const $ModelEnvironment_126_18 = site('ModelEnvironment.tla', 126, 18, 'xsm.data');
 const $RaftTypes_114_26 = site('RaftTypes.tla', 114, 26, 'Seq(Ops)');
 const $RaftOperations_103_32 = site('RaftOperations.tla', 103, 32, 'xsm.revision');
+const $RaftStateMachine_96_14 = site('RaftStateMachine.tla', 96, 14, 'cmd.type');
+const $RaftStateMachine_96_14b = site('RaftStateMachine.tla', 96, 14, 'cmd.type = Delete');
 const $RaftTypes_114_37 = site('RaftTypes.tla', 114, 37, 'Len(ops)');
 const $RaftTypes_114_37b = site('RaftTypes.tla', 114, 37, 'Len(ops) > 0');
 const $RaftRanges_104_44 = site('RaftRanges.tla', 104, 44, 'op.limit');
 const $RaftRanges_104_44b = site('RaftRanges.tla', 104, 44, 'op.limit > 0');
+const $RaftStateMachine_96_35 = site('RaftStateMachine.tla', 96, 35, 'cmd.key');
+const $RaftStateMachine_96_35b = site('RaftStateMachine.tla', 96, 35, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftClients_88_17 = site('RaftClients.tla', 88, 17, 'response.mresponse');
-const $RaftStateMachine_96_50 = site('RaftStateMachine.tla', 96, 50, 'cmd.key');
+const $RaftStateMachine_96_47 = site('RaftStateMachine.tla', 96, 47, 'DOMAIN xsm.data');
+const $RaftStateMachine_96_54 = site('RaftStateMachine.tla', 96, 54, 'xsm.data');
 const $RaftRanges_104_69 = site('RaftRanges.tla', 104, 69, 'op.limit');
 const $RaftTypes_117_3 = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
 const $RaftTypes_117_3b = site('RaftTypes.tla', 117, 3, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
@@ -20563,29 +20736,32 @@ const $RaftOperations_104_8 = site('RaftOperations.tla', 104, 8, 'op.op');
 const $RaftOperations_104_8b = site('RaftOperations.tla', 104, 8, 'op.op = "grant"');
 const $ModelEnvironment_127_8 = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
 const $ModelEnvironment_127_8b = site('ModelEnvironment.tla', 127, 8, '[data |-> <<>>, sessions |-> xsm.sessions, last |-> <<"sessions">>, i...');
-const $RaftRevisions_99_96 = site('RaftRevisions.tla', 99, 96, 'before.lease');
 const $RaftOperations_104_44 = site('RaftOperations.tla', 104, 44, 'op.id');
 const $RaftClients_89_49 = site('RaftClients.tla', 89, 49, 'result.session');
-const $RaftStateMachine_97_37 = site('RaftStateMachine.tla', 97, 37, 'cmd.type');
-const $RaftStateMachine_97_37b = site('RaftStateMachine.tla', 97, 37, 'cmd.type = ChangeServer');
 const $ModelEnvironment_127_37 = site('ModelEnvironment.tla', 127, 37, 'xsm.sessions');
+const $RaftStateMachine_97_50 = site('RaftStateMachine.tla', 97, 50, 'cmd.key');
 const $RaftClients_89_73 = site('RaftClients.tla', 89, 73, 'result.idx');
-const $RaftStateMachine_97_64 = site('RaftStateMachine.tla', 97, 64, 'cmd.refusal');
-const $RaftStateMachine_97_64b = site('RaftStateMachine.tla', 97, 64, 'cmd.refusal = NoValue');
+const $RaftRevisions_102_6 = site('RaftRevisions.tla', 102, 6, 'n > Len(keys)');
+const $RaftRevisions_102_10 = site('RaftRevisions.tla', 102, 10, 'Len(keys)');
 const $RaftOperations_105_8 = site('RaftOperations.tla', 105, 8, 'op.op');
 const $RaftOperations_105_8b = site('RaftOperations.tla', 105, 8, 'op.op \\in {"renew", "revoke", "lease"}');
 const $RaftTypes_118_8 = site('RaftTypes.tla', 118, 8, '[type: {Batch}, session: Int, idx: Nat, key: STRING, value: STRING, o...');
+const $RaftStateMachine_98_37 = site('RaftStateMachine.tla', 98, 37, 'cmd.type');
+const $RaftStateMachine_98_37b = site('RaftStateMachine.tla', 98, 37, 'cmd.type = ChangeServer');
 const $RaftClients_90_27 = site('RaftClients.tla', 90, 27, 'req.type');
 const $RaftTypes_118_15 = site('RaftTypes.tla', 118, 15, '{Batch}');
+const $RaftRevisions_103_22 = site('RaftRevisions.tla', 103, 22, 'keys[n]');
 const $RaftClients_90_45 = site('RaftClients.tla', 90, 45, 'req.key');
+const $RaftStateMachine_98_64 = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal');
+const $RaftStateMachine_98_64b = site('RaftStateMachine.tla', 98, 64, 'cmd.refusal = NoValue');
 const $RaftClients_90_61 = site('RaftClients.tla', 90, 61, 'result.ok');
 const $RaftOperations_105_67 = site('RaftOperations.tla', 105, 67, 'op.id');
 const $ModelEnvironment_128_51 = site('ModelEnvironment.tla', 128, 51, 'xsm.receipts');
+const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, '[xsm EXCEPT !.revision = revision, !.data = WithoutKey(@, key), !.cre...');
 const $RaftClients_91_31 = site('RaftClients.tla', 91, 31, 'req.type');
 const $RaftClients_91_31b = site('RaftClients.tla', 91, 31, 'req.type = Put');
 const $RaftTypes_119_14 = site('RaftTypes.tla', 119, 14, '{ops \\in Seq(AnyOperation) : Len(ops) = 1}');
 const $RaftClients_91_51 = site('RaftClients.tla', 91, 51, 'req.value');
-const $RaftRevisions_101_36 = site('RaftRevisions.tla', 101, 36, 'n + 1');
 const $RaftTypes_119_23 = site('RaftTypes.tla', 119, 23, 'Seq(AnyOperation)');
 const $RaftClients_91_66 = site('RaftClients.tla', 91, 66, 'result.value');
 const $RaftTypes_119_43 = site('RaftTypes.tla', 119, 43, 'Len(ops)');
@@ -20599,50 +20775,39 @@ const $RaftClients_92_51 = site('RaftClients.tla', 92, 51, 'result.found');
 const $RaftClients_93_14 = site('RaftClients.tla', 93, 14, '"results" \\in DOMAIN result');
 const $RaftClients_93_28 = site('RaftClients.tla', 93, 28, 'DOMAIN result');
 const $RaftClients_93_47 = site('RaftClients.tla', 93, 47, 'common @@ [results |-> result.results]');
-const $RaftRevisions_105_21 = site('RaftRevisions.tla', 105, 21, '{keys[n] : n \\in 1..Len(keys)}');
-const $RaftRevisions_105_22 = site('RaftRevisions.tla', 105, 22, 'keys[n]');
 const $ModelEnvironment_133_15 = site('ModelEnvironment.tla', 133, 15, 'SelectSeq(<<Key1, Key2>>, LAMBDA k : k \\in xsmDomain /\\ (k = Key1 => ...');
 const $RaftTypes_121_8 = site('RaftTypes.tla', 121, 8, '[type: {Watch}, session: Int, idx: Nat, key: STRING, value: STRING, e...');
 const $RaftTypes_121_15 = site('RaftTypes.tla', 121, 15, '{Watch}');
 const $RaftClients_93_70 = site('RaftClients.tla', 93, 70, 'result.results');
-const $RaftRevisions_105_38 = site('RaftRevisions.tla', 105, 38, '1..Len(keys)');
-const $RaftRevisions_105_41 = site('RaftRevisions.tla', 105, 41, 'Len(keys)');
+const $RaftRevisions_106_96 = site('RaftRevisions.tla', 106, 96, 'before.lease');
 const $ModelEnvironment_133_52 = site('ModelEnvironment.tla', 133, 52, 'k \\in xsmDomain');
-const $RaftStateMachine_102_75 = site('RaftStateMachine.tla', 102, 75, 'xentry.cmd');
-const $RaftRevisions_106_21 = site('RaftRevisions.tla', 106, 21, '[key \\in DOMAIN f \\ gone |-> f[key]]');
 const $ModelEnvironment_133_72 = site('ModelEnvironment.tla', 133, 72, 'k = Key1');
-const $RaftRevisions_106_30 = site('RaftRevisions.tla', 106, 30, 'DOMAIN f');
-const $RaftRevisions_106_30b = site('RaftRevisions.tla', 106, 30, 'DOMAIN f \\ gone');
 const $ModelEnvironment_133_84 = site('ModelEnvironment.tla', 133, 84, 'cmd.from');
 const $ModelEnvironment_133_84b = site('ModelEnvironment.tla', 133, 84, 'cmd.from # Key2');
-const $RaftRevisions_106_50 = site('RaftRevisions.tla', 106, 50, 'f[key]');
 const $ModelEnvironment_134_6 = site('ModelEnvironment.tla', 134, 6, '[k \\in 1..Lesser(cmd.limit, Len(keys)) |-> <<keys[k], data[keys[k]]>>]');
 const $ModelEnvironment_134_13 = site('ModelEnvironment.tla', 134, 13, '1..Lesser(cmd.limit, Len(keys))');
-const $RaftStateMachine_103_15 = site('RaftStateMachine.tla', 103, 15, 'DOMAIN after.data');
+const $RaftStateMachine_103_75 = site('RaftStateMachine.tla', 103, 75, 'xentry.cmd');
 const $RaftOperations_112_3 = site('RaftOperations.tla', 112, 3, 'CASE op.op = "put" -> LET before == PairAt(xsm, op.key) after == Stor...');
-const $RaftRevisions_107_21 = site('RaftRevisions.tla', 107, 21, 'xsm.leases');
-const $RaftRevisions_107_21b = site('RaftRevisions.tla', 107, 21, 'xsm.leases.granted');
 const $RaftOperations_112_8 = site('RaftOperations.tla', 112, 8, 'op.op');
 const $RaftOperations_112_8b = site('RaftOperations.tla', 112, 8, 'op.op = "put"');
 const $ModelEnvironment_134_23 = site('ModelEnvironment.tla', 134, 23, 'cmd.limit');
-const $RaftStateMachine_103_22 = site('RaftStateMachine.tla', 103, 22, 'after.data');
 const $RaftTypes_123_18 = site('RaftTypes.tla', 123, 18, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
 const $ModelEnvironment_134_34 = site('ModelEnvironment.tla', 134, 34, 'Len(keys)');
 const $RaftTypes_123_25 = site('RaftTypes.tla', 123, 25, '{ChangeServer}');
-const $RaftRevisions_108_9 = site('RaftRevisions.tla', 108, 9, 'Len(keys)');
-const $RaftRevisions_108_9b = site('RaftRevisions.tla', 108, 9, 'Len(keys) * ChangeWeight');
-const $RaftRevisions_108_9c = site('RaftRevisions.tla', 108, 9, 'Len(keys) * ChangeWeight <= MaxHistory');
 const $ModelEnvironment_134_51 = site('ModelEnvironment.tla', 134, 51, 'keys[k]');
 const $ModelEnvironment_134_60 = site('ModelEnvironment.tla', 134, 60, 'data[keys[k]]');
 const $ModelEnvironment_134_65 = site('ModelEnvironment.tla', 134, 65, 'keys[k]');
 const $RaftOperations_113_36 = site('RaftOperations.tla', 113, 36, 'op.key');
+const $RaftStateMachine_104_15 = site('RaftStateMachine.tla', 104, 15, 'DOMAIN after.data');
+const $RaftStateMachine_104_22 = site('RaftStateMachine.tla', 104, 22, 'after.data');
+const $RaftRevisions_108_36 = site('RaftRevisions.tla', 108, 36, 'n + 1');
 const $RaftOperations_114_44 = site('RaftOperations.tla', 114, 44, 'op.key');
 const $RaftOperations_114_55 = site('RaftOperations.tla', 114, 55, 'op.keepsValue');
 const $RaftTypes_126_3 = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3b = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3c = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_3d = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
-const $RaftRevisions_109_11 = site('RaftRevisions.tla', 109, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
+const $RaftTypes_126_3e = site('RaftTypes.tla', 126, 3, 'SimpleCommand({NoOperation, Revisions}) \\cup [type: {Expire}, session...');
 const $RaftTypes_126_17 = site('RaftTypes.tla', 126, 17, '{NoOperation, Revisions}');
 const $RaftOperations_114_74 = site('RaftOperations.tla', 114, 74, 'before.value');
 const $RaftOperations_114_92 = site('RaftOperations.tla', 114, 92, 'op.value');
@@ -20651,90 +20816,106 @@ const $RaftTypes_127_15 = site('RaftTypes.tla', 127, 15, '{Expire}');
 const $RaftClients_98_22 = site('RaftClients.tla', 98, 22, '"failure" \\in DOMAIN answer');
 const $RaftClients_98_36 = site('RaftClients.tla', 98, 36, 'DOMAIN answer');
 const $RaftOperations_115_34 = site('RaftOperations.tla', 115, 34, 'op.keepsLease');
-const $RaftStateMachine_108_6 = site('RaftStateMachine.tla', 108, 6, 'start > end');
 const $ModelEnvironment_139_24 = site('ModelEnvironment.tla', 139, 24, 'Cardinality({e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) =...');
 const $RaftOperations_115_53 = site('RaftOperations.tla', 115, 53, 'before.lease');
 const $ModelEnvironment_139_36 = site('ModelEnvironment.tla', 139, 36, '{e \\in set \\ {key} : (CHOOSE least \\in {e, key} : TRUE) = e}');
 const $ModelEnvironment_139_43 = site('ModelEnvironment.tla', 139, 43, 'set \\ {key}');
+const $RaftRevisions_112_21 = site('RaftRevisions.tla', 112, 21, '{keys[n] : n \\in 1..Len(keys)}');
+const $RaftRevisions_112_22 = site('RaftRevisions.tla', 112, 22, 'keys[n]');
 const $RaftOperations_115_71 = site('RaftOperations.tla', 115, 71, 'op.lease');
 const $RaftTypes_127_85 = site('RaftTypes.tla', 127, 85, 'Seq(Nat)');
 const $RaftOperations_115_81 = site('RaftOperations.tla', 115, 81, 'start.revision');
 const $RaftOperations_115_81b = site('RaftOperations.tla', 115, 81, 'start.revision + 1');
 const $ModelEnvironment_139_57 = site('ModelEnvironment.tla', 139, 57, '(CHOOSE least \\in {e, key} : TRUE) = e');
 const $ModelEnvironment_139_58 = site('ModelEnvironment.tla', 139, 58, 'CHOOSE least \\in {e, key} : TRUE');
-const $RaftRevisions_110_42 = site('RaftRevisions.tla', 110, 42, '[id \\in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \\ gone]]');
-const $RaftTypes_128_8 = site('RaftTypes.tla', 128, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
+const $RaftRevisions_112_38 = site('RaftRevisions.tla', 112, 38, '1..Len(keys)');
+const $RaftRevisions_112_41 = site('RaftRevisions.tla', 112, 41, 'Len(keys)');
+const $RaftTypes_128_8 = site('RaftTypes.tla', 128, 8, '[type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, ...');
 const $ModelEnvironment_139_75 = site('ModelEnvironment.tla', 139, 75, '{e, key}');
-const $RaftRevisions_110_50 = site('RaftRevisions.tla', 110, 50, 'DOMAIN granted');
-const $RaftTypes_128_15 = site('RaftTypes.tla', 128, 15, '{Members}');
-const $RaftRevisions_110_69 = site('RaftRevisions.tla', 110, 69, '[granted[id] EXCEPT !.keys = @ \\ gone]');
-const $RaftRevisions_110_70 = site('RaftRevisions.tla', 110, 70, 'granted[id]');
+const $RaftStateMachine_109_6 = site('RaftStateMachine.tla', 109, 6, 'start > end');
+const $RaftTypes_128_15 = site('RaftTypes.tla', 128, 15, '{Resize}');
+const $RaftRevisions_113_21 = site('RaftRevisions.tla', 113, 21, '[key \\in DOMAIN f \\ gone |-> f[key]]');
 const $RaftOperations_116_25 = site('RaftOperations.tla', 116, 25, 'op.withPairs');
-const $RaftRevisions_110_98 = site('RaftRevisions.tla', 110, 98, '@ \\ gone');
-const $RaftStateMachine_110_26 = site('RaftStateMachine.tla', 110, 26, 'start + 1');
+const $RaftRevisions_113_30 = site('RaftRevisions.tla', 113, 30, 'DOMAIN f');
+const $RaftRevisions_113_30b = site('RaftRevisions.tla', 113, 30, 'DOMAIN f \\ gone');
+const $RaftRevisions_113_50 = site('RaftRevisions.tla', 113, 50, 'f[key]');
+const $RaftRevisions_114_21 = site('RaftRevisions.tla', 114, 21, 'xsm.leases');
+const $RaftRevisions_114_21b = site('RaftRevisions.tla', 114, 21, 'xsm.leases.granted');
+const $RaftTypes_129_8 = site('RaftTypes.tla', 129, 8, '[type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING,...');
 const $ModelEnvironment_142_36 = site('ModelEnvironment.tla', 142, 36, 'CHOOSE e \\in set : TRUE');
-const $RaftStateMachine_110_42 = site('RaftStateMachine.tla', 110, 42, 'applied[1]');
-const $RaftRevisions_111_35 = site('RaftRevisions.tla', 111, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
-const $RaftTypes_129_8 = site('RaftTypes.tla', 129, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $RaftTypes_129_15 = site('RaftTypes.tla', 129, 15, '{Members}');
 const $RaftOperations_117_8 = site('RaftOperations.tla', 117, 8, 'op.op');
 const $RaftOperations_117_8b = site('RaftOperations.tla', 117, 8, 'op.op = "get"');
-const $RaftStateMachine_110_54 = site('RaftStateMachine.tla', 110, 54, 'applied[2]');
-const $RaftTypes_129_15 = site('RaftTypes.tla', 129, 15, '{ChangeServer}');
+const $RaftRevisions_115_9 = site('RaftRevisions.tla', 115, 9, 'Len(keys)');
+const $RaftRevisions_115_9b = site('RaftRevisions.tla', 115, 9, 'Len(keys) * ChangeWeight');
+const $RaftRevisions_115_9c = site('RaftRevisions.tla', 115, 9, 'Len(keys) * ChangeWeight <= xsm.history.room');
 const $ModelEnvironment_142_66 = site('ModelEnvironment.tla', 142, 66, 'n = 1');
-const $RaftRevisions_111_73 = site('RaftRevisions.tla', 111, 73, 'xsm.history');
-const $RaftRevisions_111_73b = site('RaftRevisions.tla', 111, 73, 'xsm.history.next');
+const $RaftRevisions_115_37 = site('RaftRevisions.tla', 115, 37, 'xsm.history');
+const $RaftRevisions_115_37b = site('RaftRevisions.tla', 115, 37, 'xsm.history.room');
+const $RaftStateMachine_111_26 = site('RaftStateMachine.tla', 111, 26, 'start + 1');
 const $ModelEnvironment_142_99 = site('ModelEnvironment.tla', 142, 99, 'set \\ {least}');
 const $RaftOperations_117_59 = site('RaftOperations.tla', 117, 59, 'op.key');
-const $RaftRevisions_111_102 = site('RaftRevisions.tla', 111, 102, 'revision + 1');
+const $RaftStateMachine_111_42 = site('RaftStateMachine.tla', 111, 42, 'applied[1]');
 const $ModelEnvironment_142_114 = site('ModelEnvironment.tla', 142, 114, 'n - 1');
+const $RaftStateMachine_111_54 = site('RaftStateMachine.tla', 111, 54, 'applied[2]');
 const $RaftOperations_118_8 = site('RaftOperations.tla', 118, 8, 'op.op');
 const $RaftOperations_118_8b = site('RaftOperations.tla', 118, 8, 'op.op = "range"');
+const $RaftTypes_130_8 = site('RaftTypes.tla', 130, 8, '[type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: ST...');
+const $RaftTypes_130_15 = site('RaftTypes.tla', 130, 15, '{ChangeServer}');
+const $RaftRevisions_116_11 = site('RaftRevisions.tla', 116, 11, '[xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest...');
 const $80_21 = site('raftkvs.tla', 80, 21, '[i \\in ServerSet |-> i \\in EmptiedServers]');
-const $RaftTypes_131_8 = site('RaftTypes.tla', 131, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
-const $RaftTypes_131_15 = site('RaftTypes.tla', 131, 15, '{EndSessions}');
 const $80_42 = site('raftkvs.tla', 80, 42, 'i \\in EmptiedServers');
 const $RaftOperations_120_46 = site('RaftOperations.tla', 120, 46, 'op.revision');
 const $RaftOperations_120_46b = site('RaftOperations.tla', 120, 46, 'op.revision = 0');
-const $RaftTypes_134_3 = site('RaftTypes.tla', 134, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
+const $RaftTypes_132_8 = site('RaftTypes.tla', 132, 8, '[type: {EndSessions}, session: Int, idx: Nat, key: STRING, value: STR...');
+const $RaftTypes_132_15 = site('RaftTypes.tla', 132, 15, '{EndSessions}');
+const $RaftRevisions_117_42 = site('RaftRevisions.tla', 117, 42, '[id \\in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \\ gone]]');
+const $RaftRevisions_117_50 = site('RaftRevisions.tla', 117, 50, 'DOMAIN granted');
+const $RaftRevisions_117_69 = site('RaftRevisions.tla', 117, 69, '[granted[id] EXCEPT !.keys = @ \\ gone]');
+const $RaftRevisions_117_70 = site('RaftRevisions.tla', 117, 70, 'granted[id]');
 const $RaftOperations_121_31 = site('RaftOperations.tla', 121, 31, 'selection.count');
-const $RaftTypes_134_23 = site('RaftTypes.tla', 134, 23, 'ClientId \\cup {Nil}');
+const $RaftRevisions_117_98 = site('RaftRevisions.tla', 117, 98, '@ \\ gone');
 const $RaftOperations_121_48 = site('RaftOperations.tla', 121, 48, 'selection.pairs');
-const $RaftTypes_135_9 = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command');
-const $RaftTypes_135_9b = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
-const $RaftTypes_135_9c = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
-const $RaftTypes_135_9d = site('RaftTypes.tla', 135, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $RaftOperations_121_65 = site('RaftOperations.tla', 121, 65, 'selection.more');
+const $RaftRevisions_118_35 = site('RaftRevisions.tla', 118, 35, '[@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = re...');
 const $RaftOperations_122_8 = site('RaftOperations.tla', 122, 8, 'op.op');
 const $RaftOperations_122_8b = site('RaftOperations.tla', 122, 8, 'op.op = "delete"');
+const $RaftTypes_135_3 = site('RaftTypes.tla', 135, 3, '[term: Nat, client: ClientId \\cup {Nil}, cmd: Version1Command \\cup Ve...');
+const $RaftTypes_135_23 = site('RaftTypes.tla', 135, 23, 'ClientId \\cup {Nil}');
+const $RaftRevisions_118_73 = site('RaftRevisions.tla', 118, 73, 'xsm.history');
+const $RaftRevisions_118_73b = site('RaftRevisions.tla', 118, 73, 'xsm.history.next');
 const $RaftOperations_123_30 = site('RaftOperations.tla', 123, 30, 'DOMAIN xsm.data');
 const $RaftOperations_123_37 = site('RaftOperations.tla', 123, 37, 'xsm.data');
+const $RaftTypes_136_9 = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command');
+const $RaftTypes_136_9b = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand');
+const $RaftTypes_136_9c = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
+const $RaftTypes_136_9d = site('RaftTypes.tla', 136, 9, 'Version1Command \\cup Version2Command \\cup KeyedCommand \\cup Revisions...');
 const $ModelEnvironment_151_36 = site('ModelEnvironment.tla', 151, 36, '6 * NumServers');
 const $ModelEnvironment_151_36b = site('ModelEnvironment.tla', 151, 36, '6 * NumServers + 1');
-const $RaftTypes_137_37 = site('RaftTypes.tla', 137, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
+const $RaftRevisions_118_102 = site('RaftRevisions.tla', 118, 102, 'revision + 1');
 const $RaftOperations_124_42 = site('RaftOperations.tla', 124, 42, 'start.revision');
 const $RaftOperations_124_42b = site('RaftOperations.tla', 124, 42, 'start.revision + 1');
 const $RaftOperations_125_35 = site('RaftOperations.tla', 125, 35, 'Len(keys)');
 const $ModelEnvironment_152_88 = site('ModelEnvironment.tla', 152, 88, '"old" \\o ToString(number)');
 const $RaftOperations_125_49 = site('RaftOperations.tla', 125, 49, 'op.withPairs');
-const $RaftTypes_138_35 = site('RaftTypes.tla', 138, 35, '[digest: STRING, ok: BOOLEAN]');
-const $RaftTypes_138_35b = site('RaftTypes.tla', 138, 35, '[digest: STRING, ok: BOOLEAN] \\cup [digest: STRING, ok: BOOLEAN, revi...');
+const $RaftTypes_138_37 = site('RaftTypes.tla', 138, 37, '[session: Int, idx: Nat, ok: BOOLEAN, nonce: Nat]');
 const $ModelEnvironment_153_6 = site('ModelEnvironment.tla', 153, 6, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Ent...');
-const $RaftTypes_138_70 = site('RaftTypes.tla', 138, 70, '[digest: STRING, ok: BOOLEAN, revision: Nat]');
 const $ModelEnvironment_154_9 = site('ModelEnvironment.tla', 154, 9, '[EmptyLog EXCEPT !.entries = IF i = 1 THEN <<Entry(1, 1), Entry(1, 2)...');
 const $RaftOperations_126_8 = site('RaftOperations.tla', 126, 8, 'op.op');
 const $RaftOperations_126_8b = site('RaftOperations.tla', 126, 8, 'op.op = "list"');
 const $85_13 = site('raftkvs.tla', 85, 13, '[n \\in NodeSet |-> [bag |-> EmptyBag, enabled |-> TRUE]]');
 const $ModelEnvironment_154_41 = site('ModelEnvironment.tla', 154, 41, 'i = 1');
+const $RaftTypes_139_35 = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN]');
+const $RaftTypes_139_35b = site('RaftTypes.tla', 139, 35, '[digest: STRING, ok: BOOLEAN] \\cup [digest: STRING, ok: BOOLEAN, revi...');
 const $ModelProperties_123_3 = site('ModelProperties.tla', 123, 3, '{xsm.history.changes[n].revision : n \\in {m \\in DOMAIN xsm.history.ch...');
 const $ModelProperties_123_4 = site('ModelProperties.tla', 123, 4, 'xsm.history');
 const $ModelProperties_123_4b = site('ModelProperties.tla', 123, 4, 'xsm.history.changes');
 const $ModelProperties_123_4c = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n]');
 const $ModelProperties_123_4d = site('ModelProperties.tla', 123, 4, 'xsm.history.changes[n].revision');
 const $RaftOperations_127_34 = site('RaftOperations.tla', 127, 34, 'op.ops');
-const $RaftTypes_139_37 = site('RaftTypes.tla', 139, 37, '[size: Nat, results: Seq(AnyResult)]');
 const $85_77 = site('raftkvs.tla', 85, 77, '[n \\in NodeSet |-> FALSE]');
+const $RaftTypes_139_70 = site('RaftTypes.tla', 139, 70, '[digest: STRING, ok: BOOLEAN, revision: Nat]');
 const $ModelProperties_123_44 = site('ModelProperties.tla', 123, 44, '{m \\in DOMAIN xsm.history.changes : xsm.history.changes[m].pair.key =...');
-const $RaftTypes_139_58 = site('RaftTypes.tla', 139, 58, 'Seq(AnyResult)');
 const $RaftOperations_128_15 = site('RaftOperations.tla', 128, 15, 'all[1]');
 const $ModelProperties_123_51 = site('ModelProperties.tla', 123, 51, 'DOMAIN xsm.history.changes');
 const $ModelProperties_123_58 = site('ModelProperties.tla', 123, 58, 'xsm.history');
@@ -20746,73 +20927,74 @@ const $ModelProperties_123_80c = site('ModelProperties.tla', 123, 80, 'xsm.histo
 const $ModelProperties_123_80d = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair');
 const $ModelProperties_123_80e = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key');
 const $ModelProperties_123_80f = site('ModelProperties.tla', 123, 80, 'xsm.history.changes[m].pair.key = key');
-const $RaftTypes_141_17 = site('RaftTypes.tla', 141, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftOperations_128_53 = site('RaftOperations.tla', 128, 53, 'all[1]');
 const $RaftOperations_128_53b = site('RaftOperations.tla', 128, 53, 'all[1].revision');
 const $RaftOperations_128_77 = site('RaftOperations.tla', 128, 77, 'op.ok');
+const $RaftTypes_140_37 = site('RaftTypes.tla', 140, 37, '[size: Nat, results: Seq(AnyResult)]');
 const $RaftOperations_128_96 = site('RaftOperations.tla', 128, 96, 'all[2]');
+const $RaftTypes_140_58 = site('RaftTypes.tla', 140, 58, 'Seq(AnyResult)');
 const $RaftOperations_129_8 = site('RaftOperations.tla', 129, 8, 'op.op');
 const $RaftOperations_129_8b = site('RaftOperations.tla', 129, 8, 'op.op = "compact"');
-const $RaftTypes_144_3 = site('RaftTypes.tla', 144, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
+const $RaftTypes_142_17 = site('RaftTypes.tla', 142, 17, '[count: Nat, recent: ReceiptTable, earlier: ReceiptTable]');
 const $RaftOperations_129_31 = site('RaftOperations.tla', 129, 31, '[xsm EXCEPT !.history.compacted = op.revision]');
 const $RaftOperations_129_65 = site('RaftOperations.tla', 129, 65, 'op.revision');
-const $RaftTypes_145_31 = site('RaftTypes.tla', 145, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
+const $RaftTypes_145_3 = site('RaftTypes.tla', 145, 3, '[revision: Nat, created: FiniteMap(STRING, Nat), updated: FiniteMap(S...');
 const $RaftOperations_130_8 = site('RaftOperations.tla', 130, 8, 'op.op');
 const $RaftOperations_130_8b = site('RaftOperations.tla', 130, 8, 'op.op = "history"');
 const $RaftOperations_131_8 = site('RaftOperations.tla', 131, 8, 'op.op');
 const $RaftOperations_131_8b = site('RaftOperations.tla', 131, 8, 'op.op = "grant"');
-const $RaftTypes_146_13 = site('RaftTypes.tla', 146, 13, '[changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, o...');
+const $RaftTypes_146_31 = site('RaftTypes.tla', 146, 31, '[created: Nat, modified: Nat, version: Nat, lease: STRING]');
 const $ModelEnvironment_161_16 = site('ModelEnvironment.tla', 161, 16, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftOperations_131_54 = site('RaftOperations.tla', 131, 54, 'op.id');
 const $RaftOperations_131_61 = site('RaftOperations.tla', 131, 61, 'op.ttl');
 const $RaftOperations_131_69 = site('RaftOperations.tla', 131, 69, 'op.at');
 const $ModelEnvironment_161_49 = site('ModelEnvironment.tla', 161, 49, '[InitialMembers EXCEPT !.index = 1]');
+const $RaftTypes_147_13 = site('RaftTypes.tla', 147, 13, '[changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, r...');
 const $RaftOperations_131_106 = site('RaftOperations.tla', 131, 106, 'op.id');
-const $RaftTypes_147_12 = site('RaftTypes.tla', 147, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
 const $RaftOperations_132_8 = site('RaftOperations.tla', 132, 8, 'op.op');
 const $RaftOperations_132_8b = site('RaftOperations.tla', 132, 8, 'op.op = "renew"');
-const $RaftTypes_147_53 = site('RaftTypes.tla', 147, 53, '[ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]');
 const $RaftOperations_132_54 = site('RaftOperations.tla', 132, 54, 'op.id');
 const $RaftOperations_132_61 = site('RaftOperations.tla', 132, 61, 'op.at');
-const $RaftTypes_147_91 = site('RaftTypes.tla', 147, 91, 'SUBSET STRING');
+const $89_96 = site('raftkvs.tla', 89, 96, '3 * MaxHistory');
 const $RaftOperations_132_98 = site('RaftOperations.tla', 132, 98, 'op.id');
+const $RaftTypes_148_12 = site('RaftTypes.tla', 148, 12, '[stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: N...');
 const $RaftOperations_133_8 = site('RaftOperations.tla', 133, 8, 'op.op');
 const $RaftOperations_133_8b = site('RaftOperations.tla', 133, 8, 'op.op = "revoke"');
-const $RaftTypes_149_13 = site('RaftTypes.tla', 149, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
+const $RaftTypes_148_53 = site('RaftTypes.tla', 148, 53, '[ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]');
 const $ModelEnvironment_166_3 = site('ModelEnvironment.tla', 166, 3, '[i \\in ServerSet |-> [EmptyLog EXCEPT !.entries = SubSeq(<<InternalEn...');
 const $RaftOperations_133_54 = site('RaftOperations.tla', 133, 54, 'op.id');
+const $RaftTypes_148_91 = site('RaftTypes.tla', 148, 91, 'SUBSET STRING');
 const $ModelEnvironment_167_6 = site('ModelEnvironment.tla', 167, 6, '[EmptyLog EXCEPT !.entries = SubSeq(<<InternalEntry(1, Command(Member...');
-const $93_22 = site('raftkvs.tla', 93, 22, 'Debug');
 const $RaftOperations_134_8 = site('RaftOperations.tla', 134, 8, 'op.op');
 const $RaftOperations_134_8b = site('RaftOperations.tla', 134, 8, 'op.op = "lease"');
 const $ModelEnvironment_168_9 = site('ModelEnvironment.tla', 168, 9, 'SubSeq(<<InternalEntry(1, Command(Members) @@ [members |-> [InitialMe...');
-const $RaftTypes_152_3 = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_152_3b = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_152_3c = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
-const $RaftTypes_152_3d = site('RaftTypes.tla', 152, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $93_22 = site('raftkvs.tla', 93, 22, 'Debug');
 const $ModelEnvironment_168_35 = site('ModelEnvironment.tla', 168, 35, 'Command(Members) @@ [members |-> [InitialMembers EXCEPT !.index = 1]]');
 const $RaftOperations_134_51 = site('RaftOperations.tla', 134, 51, 'op.id');
+const $RaftTypes_150_13 = site('RaftTypes.tla', 150, 13, '[size: Nat, recent: ResultTable, earlier: ResultTable]');
 const $RaftOperations_134_58 = site('RaftOperations.tla', 134, 58, 'op.withKeys');
-const $95_29 = site('raftkvs.tla', 95, 29, 'ExploreFail');
-const $95_50 = site('raftkvs.tla', 95, 50, 'netEnabled[srvId]');
 const $RaftOperations_135_8 = site('RaftOperations.tla', 135, 8, 'op.op');
 const $RaftOperations_135_8b = site('RaftOperations.tla', 135, 8, 'op.op = "leases"');
+const $95_29 = site('raftkvs.tla', 95, 29, 'ExploreFail');
 const $ModelEnvironment_168_68 = site('ModelEnvironment.tla', 168, 68, '[InitialMembers EXCEPT !.index = 1]');
-const $RaftTypes_152_67 = site('RaftTypes.tla', 152, 67, 'Seq(Any)');
-const $RaftTypes_153_8 = site('RaftTypes.tla', 153, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $95_50 = site('raftkvs.tla', 95, 50, 'netEnabled[srvId]');
+const $RaftTypes_153_3 = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_153_3b = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_153_3c = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_153_3d = site('RaftTypes.tla', 153, 3, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftOperations_136_50 = site('RaftOperations.tla', 136, 50, 'xsm.revision');
 const $ModelEnvironment_169_42 = site('ModelEnvironment.tla', 169, 42, '6 * NumServers');
 const $ModelEnvironment_169_42b = site('ModelEnvironment.tla', 169, 42, '6 * NumServers + 1');
 const $RaftOperations_136_88 = site('RaftOperations.tla', 136, 88, 'xsm.leases');
 const $RaftOperations_136_88b = site('RaftOperations.tla', 136, 88, 'xsm.leases.granted');
-const $RaftTypes_153_72 = site('RaftTypes.tla', 153, 72, 'Seq(Any)');
-const $99_7 = site('raftkvs.tla', 99, 7, 'ExploreFail');
+const $RaftTypes_153_67 = site('RaftTypes.tla', 153, 67, 'Seq(Any)');
+const $RaftTypes_154_8 = site('RaftTypes.tla', 154, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
 const $RaftOperations_139_6 = site('RaftOperations.tla', 139, 6, 'Len(results)');
 const $RaftOperations_139_6b = site('RaftOperations.tla', 139, 6, 'Len(results) = Len(ops)');
-const $RaftTypes_155_8 = site('RaftTypes.tla', 155, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $99_7 = site('raftkvs.tla', 99, 7, 'ExploreFail');
 const $RaftOperations_139_21 = site('RaftOperations.tla', 139, 21, 'Len(ops)');
+const $RaftTypes_154_72 = site('RaftTypes.tla', 154, 72, 'Seq(Any)');
 const $99_66 = site('raftkvs.tla', 99, 66, 'fd[dest]');
-const $RaftTypes_155_72 = site('RaftTypes.tla', 155, 72, 'Seq(Any)');
 const $RaftOperations_140_30 = site('RaftOperations.tla', 140, 30, 'ops[Len(results) + 1]');
 const $RaftOperations_140_34 = site('RaftOperations.tla', 140, 34, 'Len(results)');
 const $RaftOperations_140_34b = site('RaftOperations.tla', 140, 34, 'Len(results) + 1');
@@ -20821,39 +21003,39 @@ const $ModelEnvironment_172_22 = site('ModelEnvironment.tla', 172, 22, 'i = 1');
 const $ModelEnvironment_172_43 = site('ModelEnvironment.tla', 172, 43, 'i = 2');
 const $RaftOperations_141_36 = site('RaftOperations.tla', 141, 36, 'next[1]');
 const $RaftOperations_141_45 = site('RaftOperations.tla', 141, 45, 'Append(results, next[2])');
-const $RaftOperations_141_61 = site('RaftOperations.tla', 141, 61, 'next[2]');
 const $RaftTypes_156_72 = site('RaftTypes.tla', 156, 72, 'Seq(Any)');
-const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
+const $RaftOperations_141_61 = site('RaftOperations.tla', 141, 61, 'next[2]');
+const $RaftTypes_157_8 = site('RaftTypes.tla', 157, 8, '[data: FiniteMap(STRING, STRING), sessions: SessionTable, last: Seq(A...');
+const $RaftTypes_157_72 = site('RaftTypes.tla', 157, 72, 'Seq(Any)');
 const $ModelEnvironment_176_72 = site('ModelEnvironment.tla', 176, 72, '[i \\in ServerSet |-> Unknown]');
+const $105_31 = site('raftkvs.tla', 105, 31, 'plain.mdest');
 const $106_10 = site('raftkvs.tla', 106, 10, 'isLearner[srvId]');
-const $RaftTypes_162_3 = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3b = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3c = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3d = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3e = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3f = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3g = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_3h = site('RaftTypes.tla', 162, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_162_11 = site('RaftTypes.tla', 162, 11, '{RequestVoteRequest, PreVoteRequest}');
 const $ModelEnvironment_177_34 = site('ModelEnvironment.tla', 177, 34, '[i \\in ServerSet |-> NoIncarnation]');
+const $RaftTypes_163_3 = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3b = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3c = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3d = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3e = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3f = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3g = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $RaftTypes_163_3h = site('RaftTypes.tla', 163, 3, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
 const $ModelEnvironment_178_6 = site('ModelEnvironment.tla', 178, 6, '[i \\in ServerSet |-> IF i = 1 THEN EmptyLog ELSE AppendToLog(EmptyLog...');
+const $RaftTypes_163_11 = site('RaftTypes.tla', 163, 11, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftOperations_149_31 = site('RaftOperations.tla', 149, 31, 'performed[2]');
 const $ModelEnvironment_179_12 = site('ModelEnvironment.tla', 179, 12, 'i = 1');
-const $RaftTypes_164_8 = site('RaftTypes.tla', 164, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
-const $RaftTypes_164_16 = site('RaftTypes.tla', 164, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $RaftOperations_150_58 = site('RaftOperations.tla', 150, 58, 'PairWeight * (1 + work)');
 const $ModelEnvironment_179_76 = site('ModelEnvironment.tla', 179, 76, 'Command(Members) @@ [members |-> grown]');
 const $RaftOperations_150_72 = site('RaftOperations.tla', 150, 72, '1 + work');
-const $111_18 = site('raftkvs.tla', 111, 18, 'to \\in known.old');
-const $111_25 = site('raftkvs.tla', 111, 25, 'known.old');
 const $RaftOperations_151_9 = site('RaftOperations.tla', 151, 9, 'cost > MaxCost');
+const $111_18 = site('raftkvs.tla', 111, 18, 'to \\in known.old');
+const $RaftTypes_165_8 = site('RaftTypes.tla', 165, 8, '[mtype: {RequestVoteRequest, PreVoteRequest}, mterm: Nat, msource: Se...');
+const $111_25 = site('raftkvs.tla', 111, 25, 'known.old');
+const $RaftTypes_165_16 = site('RaftTypes.tla', 165, 16, '{RequestVoteRequest, PreVoteRequest}');
 const $111_38 = site('raftkvs.tla', 111, 38, 'members[srvId].index');
 const $111_38b = site('raftkvs.tla', 111, 38, 'members[srvId].index = 0');
+const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'fault # NoValue');
 const $111_66 = site('raftkvs.tla', 111, 66, 'plain.mtype');
 const $111_66b = site('raftkvs.tla', 111, 66, 'plain.mtype = AppendEntriesResponse');
-const $RaftOperations_152_14 = site('RaftOperations.tla', 152, 14, 'fault # NoValue');
-const $RaftTypes_166_8 = site('RaftTypes.tla', 166, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
-const $RaftTypes_166_16 = site('RaftTypes.tla', 166, 16, '{RequestVoteResponse}');
 const $RaftOperations_153_14 = site('RaftOperations.tla', 153, 14, 'weight > MaxResult');
 const $RaftOperations_154_13 = site('RaftOperations.tla', 154, 13, 'performed[1]');
 const $RaftOperations_154_27 = site('RaftOperations.tla', 154, 27, 'performed[2]');
@@ -20861,14 +21043,14 @@ const $RaftTypes_167_8 = site('RaftTypes.tla', 167, 8, '[mtype: {RequestVoteResp
 const $RaftTypes_167_16 = site('RaftTypes.tla', 167, 16, '{RequestVoteResponse}');
 const $RaftOperations_154_57 = site('RaftOperations.tla', 154, 57, 'PairWeight * cost');
 const $120_7 = site('raftkvs.tla', 120, 7, 'term > currentTerm[srvId]');
+const $RaftTypes_168_8 = site('RaftTypes.tla', 168, 8, '[mtype: {RequestVoteResponse}, mterm: Nat, msource: ServerId, mdest: ...');
+const $RaftTypes_168_16 = site('RaftTypes.tla', 168, 16, '{RequestVoteResponse}');
 const $121_9 = site('raftkvs.tla', 121, 9, 'state[srvId] = Leader');
 const $RaftOperations_159_8 = site('RaftOperations.tla', 159, 8, 'op.op');
 const $RaftOperations_159_8b = site('RaftOperations.tla', 159, 8, 'op.op = "put"');
 const $RaftOperations_159_25 = site('RaftOperations.tla', 159, 25, 'op.key');
 const $RaftOperations_159_25b = site('RaftOperations.tla', 159, 25, 'op.key \\in DOMAIN data');
-const $RaftTypes_169_8 = site('RaftTypes.tla', 169, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
 const $RaftOperations_159_36 = site('RaftOperations.tla', 159, 36, 'DOMAIN data');
-const $RaftTypes_169_16 = site('RaftTypes.tla', 169, 16, '{PreVoteResponse}');
 const $RaftOperations_159_51 = site('RaftOperations.tla', 159, 51, 'Len(op.value)');
 const $RaftOperations_159_51b = site('RaftOperations.tla', 159, 51, 'Len(op.value) > Len(data[op.key])');
 const $RaftOperations_159_55 = site('RaftOperations.tla', 159, 55, 'op.value');
@@ -20879,19 +21061,19 @@ const $RaftOperations_160_8 = site('RaftOperations.tla', 160, 8, 'op.op');
 const $RaftOperations_160_8b = site('RaftOperations.tla', 160, 8, 'op.op = "txn"');
 const $RaftOperations_160_36 = site('RaftOperations.tla', 160, 36, 'op.success');
 const $RaftOperations_160_36b = site('RaftOperations.tla', 160, 36, 'op.success \\o op.failure');
-const $124_42 = site('raftkvs.tla', 124, 42, 'matchIndex[srvId][srvId]');
-const $RaftOperations_160_50 = site('RaftOperations.tla', 160, 50, 'op.failure');
-const $RaftOperations_160_64 = site('RaftOperations.tla', 160, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
 const $RaftTypes_170_8 = site('RaftTypes.tla', 170, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftOperations_160_50 = site('RaftOperations.tla', 160, 50, 'op.failure');
+const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{PreVoteResponse}');
+const $RaftOperations_160_64 = site('RaftOperations.tla', 160, 64, '\\E n \\in 1..Len(ops) : MayGrow(ops[n], data)');
+const $124_42 = site('raftkvs.tla', 124, 42, 'matchIndex[srvId][srvId]');
 const $RaftOperations_160_73 = site('RaftOperations.tla', 160, 73, '1..Len(ops)');
 const $RaftOperations_160_76 = site('RaftOperations.tla', 160, 76, 'Len(ops)');
-const $RaftTypes_170_16 = site('RaftTypes.tla', 170, 16, '{PreVoteResponse}');
-const $125_13 = site('raftkvs.tla', 125, 13, 'written < LastIndex(xlog)');
 const $RaftOperations_160_95 = site('RaftOperations.tla', 160, 95, 'ops[n]');
+const $125_13 = site('raftkvs.tla', 125, 13, 'written < LastIndex(xlog)');
 const $RaftOperations_161_17 = site('RaftOperations.tla', 161, 17, 'op.op');
 const $RaftOperations_161_17b = site('RaftOperations.tla', 161, 17, 'op.op = "grant"');
-const $RaftTypes_172_8 = site('RaftTypes.tla', 172, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
-const $RaftTypes_172_16 = site('RaftTypes.tla', 172, 16, '{TimeoutNowRequest}');
+const $RaftTypes_171_8 = site('RaftTypes.tla', 171, 8, '[mtype: {PreVoteResponse}, mterm: Nat, msource: ServerId, mdest: Serv...');
+const $RaftTypes_171_16 = site('RaftTypes.tla', 171, 16, '{PreVoteResponse}');
 const $128_18 = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)}');
 const $128_18b = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
 const $128_18c = site('raftkvs.tla', 128, 18, 'waiting \\cup {reads[k] : k \\in 1..Len(reads)} \\cup {asked[k] : k \\in ...');
@@ -20902,67 +21084,69 @@ const $128_52 = site('raftkvs.tla', 128, 52, 'Len(reads)');
 const $128_69 = site('raftkvs.tla', 128, 69, '{asked[k] : k \\in 1..Len(asked)}');
 const $128_70 = site('raftkvs.tla', 128, 70, 'asked[k]');
 const $RaftTypes_173_8 = site('RaftTypes.tla', 173, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{TimeoutNowRequest}');
 const $128_87 = site('raftkvs.tla', 128, 87, '1..Len(asked)');
 const $128_90 = site('raftkvs.tla', 128, 90, 'Len(asked)');
-const $RaftTypes_173_16 = site('RaftTypes.tla', 173, 16, '{TimeoutNowRequest}');
 const $129_31 = site('raftkvs.tla', 129, 31, '{watchers[c] : c \\in DOMAIN watchers}');
 const $129_32 = site('raftkvs.tla', 129, 32, 'watchers[c]');
 const $129_52 = site('raftkvs.tla', 129, 52, 'DOMAIN watchers');
-const $RaftTypes_176_3 = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_3b = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_3c = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_3d = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_3e = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_3f = site('RaftTypes.tla', 176, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_176_11 = site('RaftTypes.tla', 176, 11, '{AppendEntriesRequest}');
-const $RaftTypes_177_53 = site('RaftTypes.tla', 177, 53, 'Seq(LogEntry)');
-const $RaftTypes_178_8 = site('RaftTypes.tla', 178, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
-const $RaftTypes_178_16 = site('RaftTypes.tla', 178, 16, '{AppendEntriesRequest}');
-const $RaftTypes_179_58 = site('RaftTypes.tla', 179, 58, 'Seq(LogEntry)');
+const $RaftTypes_174_8 = site('RaftTypes.tla', 174, 8, '[mtype: {TimeoutNowRequest}, mterm: Nat, msource: ServerId, mdest: Se...');
+const $RaftTypes_174_16 = site('RaftTypes.tla', 174, 16, '{TimeoutNowRequest}');
+const $RaftTypes_177_3 = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_3b = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_3c = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_3d = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_3e = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_3f = site('RaftTypes.tla', 177, 3, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_177_11 = site('RaftTypes.tla', 177, 11, '{AppendEntriesRequest}');
+const $RaftTypes_178_53 = site('RaftTypes.tla', 178, 53, 'Seq(LogEntry)');
+const $RaftTypes_179_8 = site('RaftTypes.tla', 179, 8, '[mtype: {AppendEntriesRequest}, mterm: Nat, msource: ServerId, mdest:...');
+const $RaftTypes_179_16 = site('RaftTypes.tla', 179, 16, '{AppendEntriesRequest}');
 const $142_10 = site('raftkvs.tla', 142, 10, 'state[srvId] # Leader');
-const $RaftTypes_181_8 = site('RaftTypes.tla', 181, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_180_58 = site('RaftTypes.tla', 180, 58, 'Seq(LogEntry)');
 const $143_7 = site('raftkvs.tla', 143, 7, 'state[srvId] = Candidate');
-const $RaftTypes_181_16 = site('RaftTypes.tla', 181, 16, '{AppendEntriesResponse}');
 const $144_7 = site('raftkvs.tla', 144, 7, 'leader[srvId] # source');
-const $RaftTypes_183_8 = site('RaftTypes.tla', 183, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
-const $RaftTypes_183_16 = site('RaftTypes.tla', 183, 16, '{AppendEntriesResponse}');
+const $RaftTypes_182_8 = site('RaftTypes.tla', 182, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
+const $RaftTypes_182_16 = site('RaftTypes.tla', 182, 16, '{AppendEntriesResponse}');
 const $ModelProperties_177_36 = site('ModelProperties.tla', 177, 36, 'key \\in xsmDomain');
+const $RaftTypes_184_8 = site('RaftTypes.tla', 184, 8, '[mtype: {AppendEntriesResponse}, mterm: Nat, msource: ServerId, mdest...');
 const $ModelProperties_177_59 = site('ModelProperties.tla', 177, 59, 'xsm.data');
 const $ModelProperties_177_59b = site('ModelProperties.tla', 177, 59, 'xsm.data[key]');
+const $RaftTypes_184_16 = site('RaftTypes.tla', 184, 16, '{AppendEntriesResponse}');
 const $150_51 = site('raftkvs.tla', 150, 51, 'currentTerm[srvId] + 1');
-const $RaftTypes_185_8 = site('RaftTypes.tla', 185, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
-const $RaftTypes_185_16 = site('RaftTypes.tla', 185, 16, '{ReadIndexRequest, ReadIndexResponse}');
 const $RaftTypes_186_8 = site('RaftTypes.tla', 186, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
 const $RaftTypes_186_16 = site('RaftTypes.tla', 186, 16, '{ReadIndexRequest, ReadIndexResponse}');
-const $RaftTypes_190_3 = site('RaftTypes.tla', 190, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_190_3b = site('RaftTypes.tla', 190, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_190_3c = site('RaftTypes.tla', 190, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_190_3d = site('RaftTypes.tla', 190, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_190_11 = site('RaftTypes.tla', 190, 11, '{InstallSnapshotRequest}');
+const $RaftTypes_187_8 = site('RaftTypes.tla', 187, 8, '[mtype: {ReadIndexRequest, ReadIndexResponse}, mterm: Nat, msource: S...');
+const $RaftTypes_187_16 = site('RaftTypes.tla', 187, 16, '{ReadIndexRequest, ReadIndexResponse}');
+const $RaftTypes_191_3 = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_191_3b = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_191_3c = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_191_3d = site('RaftTypes.tla', 191, 3, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_191_11 = site('RaftTypes.tla', 191, 11, '{InstallSnapshotRequest}');
 const $159_9 = site('raftkvs.tla', 159, 9, 'SendPulses');
 const $159_23 = site('raftkvs.tla', 159, 23, 'quorumTimeout');
-const $RaftTypes_192_8 = site('RaftTypes.tla', 192, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
-const $RaftTypes_192_16 = site('RaftTypes.tla', 192, 16, '{InstallSnapshotRequest}');
 const $160_9 = site('raftkvs.tla', 160, 9, 'netLen[srvId] = 0');
 const $161_34 = site('raftkvs.tla', 161, 34, 'heard[srvId] \\cup {srvId}');
-const $RaftTypes_195_8 = site('RaftTypes.tla', 195, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_195_16 = site('RaftTypes.tla', 195, 16, '{InstallSnapshotResponse}');
-const $RaftTypes_197_8 = site('RaftTypes.tla', 197, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
-const $RaftTypes_197_16 = site('RaftTypes.tla', 197, 16, '{InstallSnapshotResponse}');
-const $RaftTypes_201_3 = site('RaftTypes.tla', 201, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
-const $RaftTypes_201_3b = site('RaftTypes.tla', 201, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_201_3c = site('RaftTypes.tla', 201, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_201_3d = site('RaftTypes.tla', 201, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
-const $RaftTypes_201_11 = site('RaftTypes.tla', 201, 11, '{JoinRequest}');
+const $RaftTypes_193_8 = site('RaftTypes.tla', 193, 8, '[mtype: {InstallSnapshotRequest}, mterm: Nat, msource: ServerId, mdes...');
+const $RaftTypes_193_16 = site('RaftTypes.tla', 193, 16, '{InstallSnapshotRequest}');
+const $RaftTypes_196_8 = site('RaftTypes.tla', 196, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_196_16 = site('RaftTypes.tla', 196, 16, '{InstallSnapshotResponse}');
+const $RaftTypes_198_8 = site('RaftTypes.tla', 198, 8, '[mtype: {InstallSnapshotResponse}, mterm: Nat, msource: ServerId, mde...');
+const $RaftTypes_198_16 = site('RaftTypes.tla', 198, 16, '{InstallSnapshotResponse}');
 const $172_11 = site('raftkvs.tla', 172, 11, 'commitIndex[srvId] = last');
-const $RaftTypes_202_8 = site('RaftTypes.tla', 202, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_202_3 = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId]');
+const $RaftTypes_202_3b = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_202_3c = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_202_3d = site('RaftTypes.tla', 202, 3, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_202_11 = site('RaftTypes.tla', 202, 11, '{JoinRequest}');
 const $172_40 = site('raftkvs.tla', 172, 40, 'sought # last');
-const $RaftTypes_202_16 = site('RaftTypes.tla', 202, 16, '{JoinRequest}');
-const $RaftTypes_203_8 = site('RaftTypes.tla', 203, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
-const $RaftTypes_203_16 = site('RaftTypes.tla', 203, 16, '{JoinResponse}');
-const $180_8 = site('raftkvs.tla', 180, 8, 'isHandingOver[srvId]');
+const $RaftTypes_203_8 = site('RaftTypes.tla', 203, 8, '[mtype: {JoinRequest}, mterm: Nat, msource: ServerId, mdest: ServerId...');
+const $RaftTypes_203_16 = site('RaftTypes.tla', 203, 16, '{JoinRequest}');
 const $RaftTypes_204_8 = site('RaftTypes.tla', 204, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
 const $RaftTypes_204_16 = site('RaftTypes.tla', 204, 16, '{JoinResponse}');
+const $180_8 = site('raftkvs.tla', 180, 8, 'isHandingOver[srvId]');
+const $RaftTypes_205_8 = site('RaftTypes.tla', 205, 8, '[mtype: {JoinResponse}, mterm: Nat, msource: ServerId, mdest: ServerI...');
+const $RaftTypes_205_16 = site('RaftTypes.tla', 205, 16, '{JoinResponse}');
 const $182_12 = site('raftkvs.tla', 182, 12, 'm.msuccess');
 const $182_26 = site('raftkvs.tla', 182, 26, 'm.mmatchIndex');
 const $182_26b = site('raftkvs.tla', 182, 26, 'm.mmatchIndex = last');
@@ -20971,65 +21155,65 @@ const $182_79 = site('raftkvs.tla', 182, 79, 'successor \\in {Nil, j}');
 const $182_93 = site('raftkvs.tla', 182, 93, '{Nil, j}');
 const $183_12 = site('raftkvs.tla', 183, 12, 'config.index');
 const $183_12b = site('raftkvs.tla', 183, 12, 'config.index > 0');
-const $RaftTypes_210_3 = site('RaftTypes.tla', 210, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
-const $RaftTypes_210_3b = site('RaftTypes.tla', 210, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
 const $183_32 = site('raftkvs.tla', 183, 32, 'j \\in config.voters');
 const $183_38 = site('raftkvs.tla', 183, 38, 'config.voters');
 const $183_55 = site('raftkvs.tla', 183, 55, 'LearnerOf(m) = Unknown');
 const $184_12 = site('raftkvs.tla', 184, 12, 'AnnouncedLevel(versions, j, FirstLevel) >= HandOverLevel');
-const $RaftTypes_211_8 = site('RaftTypes.tla', 211, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
+const $RaftTypes_211_3 = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId]');
+const $RaftTypes_211_3b = site('RaftTypes.tla', 211, 3, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId] \\c...');
+const $RaftTypes_212_8 = site('RaftTypes.tla', 212, 8, '[mtype: Types, mcmd: Commands, msource: ClientId, mdest: ServerId, mc...');
 const $186_29 = site('raftkvs.tla', 186, 29, 'm.mterm');
-const $RaftTypes_214_3 = site('RaftTypes.tla', 214, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_214_3b = site('RaftTypes.tla', 214, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
-const $RaftTypes_214_13 = site('RaftTypes.tla', 214, 13, '{ClientPutRequest, ClientGetRequest}');
+const $RaftTypes_215_3 = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
+const $RaftTypes_215_3b = site('RaftTypes.tla', 215, 3, 'RequestOf({ClientPutRequest, ClientGetRequest}, Version1Command) \\cup...');
 const $191_45 = site('raftkvs.tla', 191, 45, 'm.mterm');
 const $191_45b = site('raftkvs.tla', 191, 45, 'm.mterm + 1');
-const $RaftTypes_215_18 = site('RaftTypes.tla', 215, 18, '{ClientCommandRequest}');
-const $RaftTypes_215_42 = site('RaftTypes.tla', 215, 42, 'Version2Command \\cup RevisionsCommand');
-const $RaftTypes_215_42b = site('RaftTypes.tla', 215, 42, 'Version2Command \\cup RevisionsCommand \\cup ChangeRequest');
-const $RaftTypes_216_18 = site('RaftTypes.tla', 216, 18, '{ClientPutRequest, ClientCommandRequest}');
+const $RaftTypes_215_13 = site('RaftTypes.tla', 215, 13, '{ClientPutRequest, ClientGetRequest}');
+const $RaftTypes_216_18 = site('RaftTypes.tla', 216, 18, '{ClientCommandRequest}');
+const $RaftTypes_216_42 = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand');
+const $RaftTypes_216_42b = site('RaftTypes.tla', 216, 42, 'Version2Command \\cup RevisionsCommand \\cup ChangeRequest');
 const $195_41 = site('raftkvs.tla', 195, 41, 'srvId \\in config.leaving');
-const $RaftTypes_218_17 = site('RaftTypes.tla', 218, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
+const $RaftTypes_217_18 = site('RaftTypes.tla', 217, 18, '{ClientPutRequest, ClientCommandRequest}');
 const $195_51 = site('raftkvs.tla', 195, 51, 'config.leaving');
 const $195_69 = site('raftkvs.tla', 195, 69, 'commitIndex[srvId] < config.index');
 const $195_90 = site('raftkvs.tla', 195, 90, 'config.index');
-const $RaftTypes_221_3 = site('RaftTypes.tla', 221, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_221_3b = site('RaftTypes.tla', 221, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
-const $RaftTypes_221_3c = site('RaftTypes.tla', 221, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_219_17 = site('RaftTypes.tla', 219, 17, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN]');
 const $197_11 = site('raftkvs.tla', 197, 11, 'LastIndex(log[srvId]) > 0');
-const $RaftTypes_222_8 = site('RaftTypes.tla', 222, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
-const $RaftTypes_223_8 = site('RaftTypes.tla', 223, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
+const $RaftTypes_222_3 = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_222_3b = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_222_3c = site('RaftTypes.tla', 222, 3, 'SimpleResult \\cup [session: Int, idx: Nat, key: STRING, value: STRING...');
+const $RaftTypes_223_8 = site('RaftTypes.tla', 223, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, ope...');
 const $199_9 = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters');
 const $199_9b = site('raftkvs.tla', 199, 9, 'Contacts \\cup config.voters = {srvId}');
 const $199_23 = site('raftkvs.tla', 199, 23, 'config.voters');
 const $199_39 = site('raftkvs.tla', 199, 39, '{srvId}');
-const $RaftTypes_223_81 = site('RaftTypes.tla', 223, 81, 'Seq(STRING \\X STRING)');
-const $RaftTypes_223_85 = site('RaftTypes.tla', 223, 85, 'STRING \\X STRING');
+const $RaftTypes_224_8 = site('RaftTypes.tla', 224, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, fou...');
 const $199_56 = site('raftkvs.tla', 199, 56, 'foundingTimeout');
-const $RaftTypes_224_8 = site('RaftTypes.tla', 224, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, res...');
 const $199_75 = site('raftkvs.tla', 199, 75, 'origins[srvId] = <<>>');
-const $RaftTypes_224_83 = site('RaftTypes.tla', 224, 83, 'Seq(AnyResult)');
-const $RaftTypes_227_3 = site('RaftTypes.tla', 227, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_227_3b = site('RaftTypes.tla', 227, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_227_70 = site('RaftTypes.tla', 227, 70, 'ServerId \\cup {Nil}');
-const $RaftTypes_228_8 = site('RaftTypes.tla', 228, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
-const $RaftTypes_228_75 = site('RaftTypes.tla', 228, 75, 'ServerId \\cup {Nil}');
-const $RaftTypes_229_31 = site('RaftTypes.tla', 229, 31, 'Seq(STRING)');
-const $RaftTypes_233_3 = site('RaftTypes.tla', 233, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
-const $RaftTypes_233_16 = site('RaftTypes.tla', 233, 16, 'ElectionMessage \\cup ReplicationMessage');
-const $RaftTypes_233_16b = site('RaftTypes.tla', 233, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
-const $RaftTypes_233_16c = site('RaftTypes.tla', 233, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_233_16d = site('RaftTypes.tla', 233, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
-const $RaftTypes_234_9 = site('RaftTypes.tla', 234, 9, 'message.msource');
-const $RaftTypes_234_9b = site('RaftTypes.tla', 234, 9, 'message.msource # message.mdest');
-const $RaftTypes_234_27 = site('RaftTypes.tla', 234, 27, 'message.mdest');
-const $RaftTypes_234_44 = site('RaftTypes.tla', 234, 44, 'message.mtype');
-const $RaftTypes_234_44b = site('RaftTypes.tla', 234, 44, 'message.mtype = RequestVoteResponse');
+const $RaftTypes_224_81 = site('RaftTypes.tla', 224, 81, 'Seq(STRING \\X STRING)');
+const $RaftTypes_224_85 = site('RaftTypes.tla', 224, 85, 'STRING \\X STRING');
+const $RaftTypes_225_8 = site('RaftTypes.tla', 225, 8, '[session: Int, idx: Nat, key: STRING, value: STRING, ok: BOOLEAN, res...');
+const $RaftTypes_225_83 = site('RaftTypes.tla', 225, 83, 'Seq(AnyResult)');
+const $RaftTypes_228_3 = site('RaftTypes.tla', 228, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_228_3b = site('RaftTypes.tla', 228, 3, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_228_70 = site('RaftTypes.tla', 228, 70, 'ServerId \\cup {Nil}');
+const $RaftTypes_229_8 = site('RaftTypes.tla', 229, 8, '[mtype: Types, msuccess: BOOLEAN, mresponse: Results, mleaderHint: Se...');
+const $RaftTypes_229_75 = site('RaftTypes.tla', 229, 75, 'ServerId \\cup {Nil}');
+const $RaftTypes_230_31 = site('RaftTypes.tla', 230, 31, 'Seq(STRING)');
+const $RaftTypes_234_3 = site('RaftTypes.tla', 234, 3, '{message \\in ElectionMessage \\cup ReplicationMessage \\cup SnapshotMes...');
+const $RaftTypes_234_16 = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage');
+const $RaftTypes_234_16b = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage');
+const $RaftTypes_234_16c = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
+const $RaftTypes_234_16d = site('RaftTypes.tla', 234, 16, 'ElectionMessage \\cup ReplicationMessage \\cup SnapshotMessage \\cup Joi...');
 const $RaftTypes_235_9 = site('RaftTypes.tla', 235, 9, 'message.msource');
-const $RaftTypes_235_9b = site('RaftTypes.tla', 235, 9, 'message.msource # ClusterClient');
-const $RaftTypes_238_3 = site('RaftTypes.tla', 238, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
-const $RaftTypes_238_14 = site('RaftTypes.tla', 238, 14, '{ClientPutResponse, ClientGetResponse}');
-const $RaftTypes_239_19 = site('RaftTypes.tla', 239, 19, '{ClientCommandResponse}');
+const $RaftTypes_235_9b = site('RaftTypes.tla', 235, 9, 'message.msource # message.mdest');
+const $RaftTypes_235_27 = site('RaftTypes.tla', 235, 27, 'message.mdest');
+const $RaftTypes_235_44 = site('RaftTypes.tla', 235, 44, 'message.mtype');
+const $RaftTypes_235_44b = site('RaftTypes.tla', 235, 44, 'message.mtype = RequestVoteResponse');
+const $RaftTypes_236_9 = site('RaftTypes.tla', 236, 9, 'message.msource');
+const $RaftTypes_236_9b = site('RaftTypes.tla', 236, 9, 'message.msource # ClusterClient');
+const $RaftTypes_239_3 = site('RaftTypes.tla', 239, 3, 'ResponseOf({ClientPutResponse, ClientGetResponse}, SimpleResult) \\cup...');
+const $RaftTypes_239_14 = site('RaftTypes.tla', 239, 14, '{ClientPutResponse, ClientGetResponse}');
+const $RaftTypes_240_19 = site('RaftTypes.tla', 240, 19, '{ClientCommandResponse}');
 const $220_9 = site('raftkvs.tla', 220, 9, 'state[srvId] = Leader');
 const $221_11 = site('raftkvs.tla', 221, 11, 'isHandingOver[srvId]');
 const $224_11 = site('raftkvs.tla', 224, 11, 'nomination[srvId] = currentTerm[srvId] + 1');
@@ -21465,354 +21649,360 @@ const $741_24 = site('raftkvs.tla', 741, 24, 'isAbandoned');
 const $741_45 = site('raftkvs.tla', 741, 45, 'fd[leader]');
 const $741_64 = site('raftkvs.tla', 741, 64, 'netLen[self] = 0');
 const $742_20 = site('raftkvs.tla', 742, 20, 'session # Nil');
-const $759_11 = site('raftkvs.tla', 759, 11, 'state[srvId] = Leader');
-const $760_82 = site('raftkvs.tla', 760, 82, 'term = ownTerm');
-const $762_15 = site('raftkvs.tla', 762, 15, 'leases.stamp');
-const $762_15b = site('raftkvs.tla', 762, 15, 'leases.stamp > known');
-const $763_39 = site('raftkvs.tla', 763, 39, 'term = ownTerm');
-const $764_36 = site('raftkvs.tla', 764, 36, 'leases.stamp');
-const $766_15 = site('raftkvs.tla', 766, 15, 'term = ownTerm');
-const $766_33 = site('raftkvs.tla', 766, 33, 'deadlines # {}');
-const $767_16 = site('raftkvs.tla', 767, 16, 'isHandingOver[srvId]');
-const $769_17 = site('raftkvs.tla', 769, 17, 'now > KeyAt(deadlines, 1)[1]');
-const $769_23 = site('raftkvs.tla', 769, 23, 'KeyAt(deadlines, 1)[1]');
-const $771_26 = site('raftkvs.tla', 771, 26, 'deadlines \\ {overdue[n] : n \\in 1..Len(overdue)}');
-const $771_38 = site('raftkvs.tla', 771, 38, '{overdue[n] : n \\in 1..Len(overdue)}');
-const $771_39 = site('raftkvs.tla', 771, 39, 'overdue[n]');
-const $771_58 = site('raftkvs.tla', 771, 58, '1..Len(overdue)');
-const $771_61 = site('raftkvs.tla', 771, 61, 'Len(overdue)');
-const $772_17 = site('raftkvs.tla', 772, 17, 'stamps # <<>>');
-const $772_49 = site('raftkvs.tla', 772, 49, 'Command(Expire) @@ [stamps |-> stamps]');
-const $792_13 = site('raftkvs.tla', 792, 13, 'config.index');
-const $792_13b = site('raftkvs.tla', 792, 13, 'config.index > 0');
-const $794_26 = site('raftkvs.tla', 794, 26, 'state[srvId] = Leader');
-const $794_53 = site('raftkvs.tla', 794, 53, 'matchIndex[srvId][srvId]');
-const $797_15 = site('raftkvs.tla', 797, 15, 'start > xlog.index');
-const $797_23 = site('raftkvs.tla', 797, 23, 'xlog.index');
-const $797_37 = site('raftkvs.tla', 797, 37, 'written >= committed');
-const $797_61 = site('raftkvs.tla', 797, 61, 'config.index');
-const $797_61b = site('raftkvs.tla', 797, 61, 'config.index <= committed');
-const $799_50 = site('raftkvs.tla', 799, 50, 'start - xlog.index');
-const $799_58 = site('raftkvs.tla', 799, 58, 'xlog.index');
-const $800_13 = site('raftkvs.tla', 800, 13, 'state[srvId] = Leader');
-const $800_38 = site('raftkvs.tla', 800, 38, 'Cardinality(DOMAIN now.sessions)');
-const $800_38b = site('raftkvs.tla', 800, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
-const $800_50 = site('raftkvs.tla', 800, 50, 'DOMAIN now.sessions');
-const $800_57 = site('raftkvs.tla', 800, 57, 'now.sessions');
-const $800_89 = site('raftkvs.tla', 800, 89, 'isHandingOver[srvId]');
-const $803_90 = site('raftkvs.tla', 803, 90, 'before.sm');
-const $813_49 = site('raftkvs.tla', 813, 49, 'last.index');
-const $814_17 = site('raftkvs.tla', 814, 17, 'last @@ [entries |-> <<>>]');
-const $815_22 = site('raftkvs.tla', 815, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
-const $817_41 = site('raftkvs.tla', 817, 41, 'DOMAIN xsm.data');
-const $817_48 = site('raftkvs.tla', 817, 48, 'xsm.data');
-const $817_81 = site('raftkvs.tla', 817, 81, 'last.index');
-const $822_66 = site('raftkvs.tla', 822, 66, 'm.mterm');
-const $822_81 = site('raftkvs.tla', 822, 81, 'm.mindex');
-const $822_91 = site('raftkvs.tla', 822, 91, 'm.mindex');
-const $822_108 = site('raftkvs.tla', 822, 108, 'm.msource');
-const $823_30 = site('raftkvs.tla', 823, 30, 'm.mindex');
-const $823_40 = site('raftkvs.tla', 823, 40, 'm.mindexTerm');
-const $825_16 = site('raftkvs.tla', 825, 16, 'm.mcontent');
-const $825_16b = site('raftkvs.tla', 825, 16, 'm.mcontent = <<>>');
-const $825_37 = site('raftkvs.tla', 825, 37, 'm.mpart');
-const $825_37b = site('raftkvs.tla', 825, 37, 'm.mpart # had.part + 1');
-const $825_47 = site('raftkvs.tla', 825, 47, 'had.part');
-const $825_47b = site('raftkvs.tla', 825, 47, 'had.part + 1');
-const $826_39 = site('raftkvs.tla', 826, 39, 'm.mterm');
-const $826_51 = site('raftkvs.tla', 826, 51, 'had.part');
-const $827_28 = site('raftkvs.tla', 827, 28, 'm.mcontent');
-const $827_28b = site('raftkvs.tla', 827, 28, 'm.mcontent[1]');
-const $827_72 = site('raftkvs.tla', 827, 72, 'm.mopened');
-const $828_36 = site('raftkvs.tla', 828, 36, 'm.mindex');
-const $828_55 = site('raftkvs.tla', 828, 55, 'm.mindexTerm');
-const $829_12 = site('raftkvs.tla', 829, 12, 'content.isLast');
-const $830_21 = site('raftkvs.tla', 830, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
-const $830_28 = site('raftkvs.tla', 830, 28, '[had EXCEPT !.part = m.mpart]');
-const $830_49 = site('raftkvs.tla', 830, 49, 'm.mpart');
-const $831_41 = site('raftkvs.tla', 831, 41, 'm.mterm');
-const $831_53 = site('raftkvs.tla', 831, 53, 'm.mpart');
-const $833_23 = site('raftkvs.tla', 833, 23, 'm.mmembers');
-const $843_13 = site('raftkvs.tla', 843, 13, 'm.msource');
-const $844_18 = site('raftkvs.tla', 844, 18, 'j \\in DOMAIN active');
-const $844_24 = site('raftkvs.tla', 844, 24, 'DOMAIN active');
-const $844_43 = site('raftkvs.tla', 844, 43, 'active[j]');
-const $845_9 = site('raftkvs.tla', 845, 9, 'nextIndex[srvId][j]');
-const $845_9b = site('raftkvs.tla', 845, 9, 'nextIndex[srvId][j] <= log[srvId].index');
-const $845_32 = site('raftkvs.tla', 845, 32, 'log[srvId].index');
-const $845_52 = site('raftkvs.tla', 845, 52, 'm.mindex');
-const $845_52b = site('raftkvs.tla', 845, 52, 'm.mindex = was.snapshot.index');
-const $845_63 = site('raftkvs.tla', 845, 63, 'was.snapshot');
-const $845_63b = site('raftkvs.tla', 845, 63, 'was.snapshot.index');
-const $845_85 = site('raftkvs.tla', 845, 85, 'm.masked');
-const $845_85b = site('raftkvs.tla', 845, 85, 'm.masked = was.part');
-const $845_96 = site('raftkvs.tla', 845, 96, 'was.part');
-const $846_39 = site('raftkvs.tla', 846, 39, 'm.mpart');
-const $846_79 = site('raftkvs.tla', 846, 79, 'acked.snapshot');
-const $846_79b = site('raftkvs.tla', 846, 79, 'acked.snapshot.sm');
-const $846_98 = site('raftkvs.tla', 846, 98, 'acked.to');
-const $848_29 = site('raftkvs.tla', 848, 29, '(j :> sent) @@ active');
-const $849_36 = site('raftkvs.tla', 849, 36, 'm.mterm');
-const $849_45 = site('raftkvs.tla', 849, 45, 'sent.snapshot');
-const $849_60 = site('raftkvs.tla', 849, 60, 'sent.part');
-const $860_9 = site('raftkvs.tla', 860, 9, 'config.index');
-const $860_9b = site('raftkvs.tla', 860, 9, 'config.index > 0');
-const $860_29 = site('raftkvs.tla', 860, 29, 'config.index');
-const $860_29b = site('raftkvs.tla', 860, 29, 'config.index <= commitIndex[srvId]');
-const $861_9 = site('raftkvs.tla', 861, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
-const $866_38 = site('raftkvs.tla', 866, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
-const $866_63 = site('raftkvs.tla', 866, 63, 'LastIndex(xlog) + 1');
-const $869_46 = site('raftkvs.tla', 869, 46, 'command @@ [members |-> indexed]');
-const $870_52 = site('raftkvs.tla', 870, 52, 'Len(indexed.servers)');
-const $870_56 = site('raftkvs.tla', 870, 56, 'indexed.servers');
-const $871_50 = site('raftkvs.tla', 871, 50, 'Len(indexed.servers)');
-const $871_54 = site('raftkvs.tla', 871, 54, 'indexed.servers');
-const $877_39 = site('raftkvs.tla', 877, 39, 'LastIndex(log[srvId]) + 1');
-const $884_61 = site('raftkvs.tla', 884, 61, 'config.index');
-const $885_29 = site('raftkvs.tla', 885, 29, 'reviewed # situation');
-const $889_11 = site('raftkvs.tla', 889, 11, 'level # logged');
-const $891_19 = site('raftkvs.tla', 891, 19, 'CommonLevel(known, config, FirstLevel) >= RevisionsLevel');
-const $907_11 = site('raftkvs.tla', 907, 11, 'state[srvId] = Leader');
-const $907_37 = site('raftkvs.tla', 907, 37, 'isHandingOver[srvId]');
-const $908_20 = site('raftkvs.tla', 908, 20, '[members[srvId] EXCEPT !.leaving = {}]');
-const $909_11 = site('raftkvs.tla', 909, 11, 'state[srvId] # Leader');
-const $910_15 = site('raftkvs.tla', 910, 15, 'changesCh[srvId].msource');
-const $910_15b = site('raftkvs.tla', 910, 15, 'changesCh[srvId].msource # Nil');
-const $911_18 = site('raftkvs.tla', 911, 18, 'config.index');
-const $911_18b = site('raftkvs.tla', 911, 18, 'config.index = 0');
-const $915_17 = site('raftkvs.tla', 915, 17, 'known.old');
-const $915_17b = site('raftkvs.tla', 915, 17, 'known.old = {}');
-const $916_15 = site('raftkvs.tla', 916, 15, 'known.new');
-const $916_15b = site('raftkvs.tla', 916, 15, 'known.new # Founders');
-const $916_45 = site('raftkvs.tla', 916, 45, 'LastIndex(log[srvId]) = 0');
-const $917_23 = site('raftkvs.tla', 917, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
-const $922_49 = site('raftkvs.tla', 922, 49, 'request.mcmd');
-const $925_53 = site('raftkvs.tla', 925, 53, 'reachable[srvId] \\cup heard[srvId]');
-const $925_53b = site('raftkvs.tla', 925, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
-const $926_43 = site('raftkvs.tla', 926, 43, 'cmd.server');
-const $926_55 = site('raftkvs.tla', 926, 55, 'cmd.value');
-const $927_25 = site('raftkvs.tla', 927, 25, 'refusal = NoValue');
-const $927_64 = site('raftkvs.tla', 927, 64, 'request.msource');
-const $927_81 = site('raftkvs.tla', 927, 81, 'sm[srvId].sessions');
-const $928_60 = site('raftkvs.tla', 928, 60, 'cmd.server');
-const $928_72 = site('raftkvs.tla', 928, 72, 'cmd.value');
-const $929_27 = site('raftkvs.tla', 929, 27, 'request.msource');
-const $929_44 = site('raftkvs.tla', 929, 44, 'cmd @@ [refusal |-> refusal]');
-const $934_21 = site('raftkvs.tla', 934, 21, 'DOMAIN joining[srvId]');
-const $934_51 = site('raftkvs.tla', 934, 51, 'joining[srvId][j]');
-const $934_51b = site('raftkvs.tla', 934, 51, 'joining[srvId][j].name');
-const $937_15 = site('raftkvs.tla', 937, 15, 'config.incarnations');
-const $937_15b = site('raftkvs.tla', 937, 15, 'config.incarnations[j]');
-const $937_15c = site('raftkvs.tla', 937, 15, 'config.incarnations[j].name');
-const $937_15d = site('raftkvs.tla', 937, 15, 'config.incarnations[j].name = name');
-const $938_19 = site('raftkvs.tla', 938, 19, 'j \\notin config.voters');
-const $938_28 = site('raftkvs.tla', 938, 28, 'config.voters');
-const $938_45 = site('raftkvs.tla', 938, 45, 'joining[srvId][j]');
-const $938_45b = site('raftkvs.tla', 938, 45, 'joining[srvId][j].since');
-const $938_45c = site('raftkvs.tla', 938, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
-const $941_54 = site('raftkvs.tla', 941, 54, 'LastIndex(log[srvId]) + 1');
-const $942_27 = site('raftkvs.tla', 942, 27, '[config EXCEPT !.incarnations[j] = accepted]');
-const $947_21 = site('raftkvs.tla', 947, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
-const $947_28 = site('raftkvs.tla', 947, 28, 'DOMAIN config.servers');
-const $947_28b = site('raftkvs.tla', 947, 28, 'DOMAIN config.servers \\ config.voters');
-const $947_35 = site('raftkvs.tla', 947, 35, 'config.servers');
-const $947_52 = site('raftkvs.tla', 947, 52, 'config.voters');
-const $949_17 = site('raftkvs.tla', 949, 17, 'j \\notin DOMAIN joining[srvId]');
-const $949_26 = site('raftkvs.tla', 949, 26, 'DOMAIN joining[srvId]');
-const $950_17 = site('raftkvs.tla', 950, 17, 'matchIndex[srvId][j]');
-const $950_17b = site('raftkvs.tla', 950, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
-const $950_49 = site('raftkvs.tla', 950, 49, 'config.index');
-const $950_63 = site('raftkvs.tla', 950, 63, 'commitIndex[srvId] - MaxAppendEntries');
-const $951_27 = site('raftkvs.tla', 951, 27, 'heard[srvId] \\cup {j}');
-const $952_25 = site('raftkvs.tla', 952, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
-const $952_51 = site('raftkvs.tla', 952, 51, '@ \\cup {j}');
-const $970_9 = site('raftkvs.tla', 970, 9, 'name # Unknown');
-const $971_11 = site('raftkvs.tla', 971, 11, 'j \\in DOMAIN learners');
-const $971_17 = site('raftkvs.tla', 971, 17, 'DOMAIN learners');
-const $971_36 = site('raftkvs.tla', 971, 36, 'learners[j]');
-const $971_36b = site('raftkvs.tla', 971, 36, 'learners[j].name');
-const $971_36c = site('raftkvs.tla', 971, 36, 'learners[j].name # name');
-const $972_27 = site('raftkvs.tla', 972, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
-const $973_30 = site('raftkvs.tla', 973, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
-const $975_16 = site('raftkvs.tla', 975, 16, 'j \\in DOMAIN learners');
-const $975_22 = site('raftkvs.tla', 975, 22, 'DOMAIN learners');
-const $975_41 = site('raftkvs.tla', 975, 41, 'm.msuccess');
-const $975_55 = site('raftkvs.tla', 975, 55, 'm.mmatchIndex');
-const $975_55b = site('raftkvs.tla', 975, 55, 'm.mmatchIndex > learners[j].since');
-const $975_71 = site('raftkvs.tla', 975, 71, 'learners[j]');
-const $975_71b = site('raftkvs.tla', 975, 71, 'learners[j].since');
-const $983_7 = site('raftkvs.tla', 983, 7, 'm.msource');
-const $983_7b = site('raftkvs.tla', 983, 7, 'm.msource \\notin DOMAIN origins[srvId]');
-const $983_24 = site('raftkvs.tla', 983, 24, 'DOMAIN origins[srvId]');
-const $983_50 = site('raftkvs.tla', 983, 50, 'origin = "data"');
-const $983_69 = site('raftkvs.tla', 983, 69, 'origins[srvId][m.msource]');
-const $983_69b = site('raftkvs.tla', 983, 69, 'origins[srvId][m.msource] # "data"');
-const $983_84 = site('raftkvs.tla', 983, 84, 'm.msource');
-const $984_23 = site('raftkvs.tla', 984, 23, '(m.msource :> origin) @@ origins[srvId]');
-const $984_24 = site('raftkvs.tla', 984, 24, 'm.msource');
-const $990_29 = site('raftkvs.tla', 990, 29, 'isLearner[srvId]');
-const $990_49 = site('raftkvs.tla', 990, 49, 'ClusterOf(m) # Unknown');
-const $994_7 = site('raftkvs.tla', 994, 7, 'isLearner[srvId]');
-const $995_9 = site('raftkvs.tla', 995, 9, 'm.msource');
-const $995_9b = site('raftkvs.tla', 995, 9, 'm.msource \\in versions.old');
-const $995_23 = site('raftkvs.tla', 995, 23, 'versions.old');
-const $995_55 = site('raftkvs.tla', 995, 55, 'm.mlastLogIndex');
-const $995_55b = site('raftkvs.tla', 995, 55, 'm.mlastLogIndex = 0');
-const $1000_7 = site('raftkvs.tla', 1000, 7, 'isLearner[srvId]');
-const $1000_27 = site('raftkvs.tla', 1000, 27, 'm.mincarnation');
-const $1000_27b = site('raftkvs.tla', 1000, 27, 'm.mincarnation = incarnation[srvId]');
-const $1001_22 = site('raftkvs.tla', 1001, 22, 'm.misEmpty');
-const $1001_53 = site('raftkvs.tla', 1001, 53, 'LearnerOf(m) = Unknown');
-const $1007_22 = site('raftkvs.tla', 1007, 22, 'silent \\ greeted');
-const $1010_16 = site('raftkvs.tla', 1010, 16, 'greeted \\cup {j}');
-const $1013_11 = site('raftkvs.tla', 1013, 11, 'greeted # {}');
-const $1013_27 = site('raftkvs.tla', 1013, 27, 'joinTimeout');
-const $1022_34 = site('raftkvs.tla', 1022, 34, 'commitIndex[srvId] + 1');
-const $1022_58 = site('raftkvs.tla', 1022, 58, 'last.index');
-const $1023_17 = site('raftkvs.tla', 1023, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
-const $1023_75 = site('raftkvs.tla', 1023, 75, '{srvId}');
-const $1024_26 = site('raftkvs.tla', 1024, 26, 'applied[1]');
-const $1025_23 = site('raftkvs.tla', 1025, 23, 'alone.cluster');
-const $1051_15 = site('raftkvs.tla', 1051, 15, 'cluster[srvId] = Unknown');
-const $1051_43 = site('raftkvs.tla', 1051, 43, 'config.cluster');
-const $1051_43b = site('raftkvs.tla', 1051, 43, 'config.cluster # Unknown');
-const $1052_15 = site('raftkvs.tla', 1052, 15, 'commitIndex[srvId] >= config.index');
-const $1052_37 = site('raftkvs.tla', 1052, 37, 'config.index');
-const $1053_27 = site('raftkvs.tla', 1053, 27, 'config.cluster');
-const $1055_15 = site('raftkvs.tla', 1055, 15, 'isLearner[srvId]');
-const $1055_35 = site('raftkvs.tla', 1055, 35, 'srvId \\in DOMAIN config.incarnations');
-const $1055_45 = site('raftkvs.tla', 1055, 45, 'DOMAIN config.incarnations');
-const $1055_52 = site('raftkvs.tla', 1055, 52, 'config.incarnations');
-const $1056_15 = site('raftkvs.tla', 1056, 15, 'config.incarnations');
-const $1056_15b = site('raftkvs.tla', 1056, 15, 'config.incarnations[srvId]');
-const $1056_15c = site('raftkvs.tla', 1056, 15, 'config.incarnations[srvId].name');
-const $1056_15d = site('raftkvs.tla', 1056, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
-const $1057_15 = site('raftkvs.tla', 1057, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
-const $1057_37 = site('raftkvs.tla', 1057, 37, 'config.incarnations');
-const $1057_37b = site('raftkvs.tla', 1057, 37, 'config.incarnations[srvId]');
-const $1057_37c = site('raftkvs.tla', 1057, 37, 'config.incarnations[srvId].index');
-const $1060_15 = site('raftkvs.tla', 1060, 15, 'isLearner[srvId]');
-const $1060_35 = site('raftkvs.tla', 1060, 35, 'isVouchedFor[srvId]');
-const $1062_15 = site('raftkvs.tla', 1062, 15, 'config.index');
-const $1062_15b = site('raftkvs.tla', 1062, 15, 'config.index = 0');
-const $1062_53 = site('raftkvs.tla', 1062, 53, '{j \\in DOMAIN known : known[j] # "new"}');
-const $1062_53b = site('raftkvs.tla', 1062, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
-const $1062_60 = site('raftkvs.tla', 1062, 60, 'DOMAIN known');
-const $1062_75 = site('raftkvs.tla', 1062, 75, 'known[j]');
-const $1062_75b = site('raftkvs.tla', 1062, 75, 'known[j] # "new"');
-const $1065_46 = site('raftkvs.tla', 1065, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1065_55 = site('raftkvs.tla', 1065, 55, 'DOMAIN known');
-const $1065_70 = site('raftkvs.tla', 1065, 70, 'known[j]');
-const $1065_70b = site('raftkvs.tla', 1065, 70, 'known[j] # "data"');
-const $1066_19 = site('raftkvs.tla', 1066, 19, 'foundingTimeout');
-const $1068_27 = site('raftkvs.tla', 1068, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
-const $1068_49 = site('raftkvs.tla', 1068, 49, 'DOMAIN known');
-const $1068_49b = site('raftkvs.tla', 1068, 49, 'DOMAIN known \\cup {srvId}');
-const $1071_15 = site('raftkvs.tla', 1071, 15, 'isLearner[srvId]');
-const $1071_35 = site('raftkvs.tla', 1071, 35, 'srvId \\in Founders');
-const $1072_15 = site('raftkvs.tla', 1072, 15, 'LastIndex(log[srvId]) = 0');
-const $1073_23 = site('raftkvs.tla', 1073, 23, '(srvId :> "new") @@ origins[srvId]');
-const $1074_17 = site('raftkvs.tla', 1074, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
-const $1074_26 = site('raftkvs.tla', 1074, 26, 'DOMAIN known');
-const $1074_41 = site('raftkvs.tla', 1074, 41, 'known[j]');
-const $1074_41b = site('raftkvs.tla', 1074, 41, 'known[j] # "data"');
-const $1075_15 = site('raftkvs.tla', 1075, 15, 'Contacts = {srvId}');
-const $1075_26 = site('raftkvs.tla', 1075, 26, '{srvId}');
-const $1076_19 = site('raftkvs.tla', 1076, 19, 'foundingTimeout');
-const $1078_22 = site('raftkvs.tla', 1078, 22, 'Contacts \\subseteq DOMAIN known');
-const $1078_41 = site('raftkvs.tla', 1078, 41, 'DOMAIN known');
-const $1081_28 = site('raftkvs.tla', 1081, 28, '{j \\in DOMAIN known : known[j] = "new"}');
-const $1081_35 = site('raftkvs.tla', 1081, 35, 'DOMAIN known');
-const $1081_50 = site('raftkvs.tla', 1081, 50, 'known[j]');
-const $1081_50b = site('raftkvs.tla', 1081, 50, 'known[j] = "new"');
-const $1082_19 = site('raftkvs.tla', 1082, 19, 'foundingTimeout');
-const $1084_27 = site('raftkvs.tla', 1084, 27, 'Contacts \\ DOMAIN known');
-const $1084_38 = site('raftkvs.tla', 1084, 38, 'DOMAIN known');
-const $1094_7 = site('raftkvs.tla', 1094, 7, 'm.mterm');
-const $1094_7b = site('raftkvs.tla', 1094, 7, 'm.mterm < currentTerm[srvId]');
-const $1096_75 = site('raftkvs.tla', 1096, 75, 'm.msource');
-const $1098_18 = site('raftkvs.tla', 1098, 18, 'm.msource');
-const $1099_9 = site('raftkvs.tla', 1099, 9, 'm.mtype');
-const $1099_9b = site('raftkvs.tla', 1099, 9, 'm.mtype = AppendEntriesRequest');
-const $1100_14 = site('raftkvs.tla', 1100, 14, 'm.mtype');
-const $1100_14b = site('raftkvs.tla', 1100, 14, 'm.mtype = ReadIndexRequest');
-const $1100_70 = site('raftkvs.tla', 1100, 70, 'm.mterm');
-const $1100_79 = site('raftkvs.tla', 1100, 79, 'm.mround');
-const $1100_96 = site('raftkvs.tla', 1100, 96, 'm.msource');
-const $1101_14 = site('raftkvs.tla', 1101, 14, 'm.mtype');
-const $1101_14b = site('raftkvs.tla', 1101, 14, 'm.mtype = TimeoutNowRequest');
-const $1108_7 = site('raftkvs.tla', 1108, 7, 'm.mterm');
-const $1108_7b = site('raftkvs.tla', 1108, 7, 'm.mterm = currentTerm[srvId]');
-const $1108_39 = site('raftkvs.tla', 1108, 39, 'state[srvId] = Leader');
-const $1108_64 = site('raftkvs.tla', 1108, 64, 'm.msource');
-const $1108_64b = site('raftkvs.tla', 1108, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
-const $1108_78 = site('raftkvs.tla', 1108, 78, 'DOMAIN matchIndex[srvId]');
-const $1109_9 = site('raftkvs.tla', 1109, 9, 'm.mtype');
-const $1109_9b = site('raftkvs.tla', 1109, 9, 'm.mtype = AppendEntriesResponse');
-const $1110_11 = site('raftkvs.tla', 1110, 11, 'm.mmatchIndex');
-const $1110_11b = site('raftkvs.tla', 1110, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
-const $1111_22 = site('raftkvs.tla', 1111, 22, 'm.msource');
-const $1111_72 = site('raftkvs.tla', 1111, 72, 'm.msource');
-const $1114_14 = site('raftkvs.tla', 1114, 14, 'm.mtype');
-const $1114_14b = site('raftkvs.tla', 1114, 14, 'm.mtype = InstallSnapshotResponse');
-const $1115_14 = site('raftkvs.tla', 1115, 14, 'm.mround');
-const $1115_14b = site('raftkvs.tla', 1115, 14, 'm.mround = 0');
-const $1115_46 = site('raftkvs.tla', 1115, 46, 'heard[srvId] \\cup {m.msource}');
-const $1115_65 = site('raftkvs.tla', 1115, 65, 'm.msource');
-const $1116_14 = site('raftkvs.tla', 1116, 14, 'm.mround');
-const $1116_14b = site('raftkvs.tla', 1116, 14, 'm.mround = round');
-const $1116_34 = site('raftkvs.tla', 1116, 34, 'LearnerOf(m) = Unknown');
-const $1116_73 = site('raftkvs.tla', 1116, 73, 'confirmed \\cup {m.msource}');
-const $1116_89 = site('raftkvs.tla', 1116, 89, 'm.msource');
-const $1121_7 = site('raftkvs.tla', 1121, 7, 'm.mtype');
-const $1121_7b = site('raftkvs.tla', 1121, 7, 'm.mtype # PreVoteRequest');
-const $1121_46 = site('raftkvs.tla', 1121, 46, 'm.mterm');
-const $1122_7 = site('raftkvs.tla', 1122, 7, 'm.mtype');
-const $1122_7b = site('raftkvs.tla', 1122, 7, 'm.mtype \\in FollowerResponses');
-const $1123_12 = site('raftkvs.tla', 1123, 12, 'm.mtype');
-const $1123_12b = site('raftkvs.tla', 1123, 12, 'm.mtype \\in LeaderRequests');
-const $1124_12 = site('raftkvs.tla', 1124, 12, 'm.mtype');
-const $1124_12b = site('raftkvs.tla', 1124, 12, 'm.mtype = RequestVoteRequest');
-const $1125_12 = site('raftkvs.tla', 1125, 12, 'm.mtype');
-const $1125_12b = site('raftkvs.tla', 1125, 12, 'm.mtype = RequestVoteResponse');
-const $1126_12 = site('raftkvs.tla', 1126, 12, 'm.mtype');
-const $1126_12b = site('raftkvs.tla', 1126, 12, 'm.mtype = PreVoteRequest');
-const $1127_12 = site('raftkvs.tla', 1127, 12, 'm.mtype');
-const $1127_12b = site('raftkvs.tla', 1127, 12, 'm.mtype = PreVoteResponse');
-const $1128_12 = site('raftkvs.tla', 1128, 12, 'm.mtype');
-const $1128_12b = site('raftkvs.tla', 1128, 12, 'm.mtype = JoinRequest');
-const $1129_60 = site('raftkvs.tla', 1129, 60, 'LastIndex(log[srvId]) = 0');
-const $1129_94 = site('raftkvs.tla', 1129, 94, 'm.msource');
-const $1133_7 = site('raftkvs.tla', 1133, 7, 'Len(reply)');
-const $1133_7b = site('raftkvs.tla', 1133, 7, 'Len(reply) > 0');
-const $1133_36 = site('raftkvs.tla', 1133, 36, 'reply[1]');
-const $1163_11 = site('raftkvs.tla', 1163, 11, 'm.mtype');
-const $1163_11b = site('raftkvs.tla', 1163, 11, 'm.mtype \\in ClientRequests');
-const $1171_11 = site('raftkvs.tla', 1171, 11, 'asked = <<>>');
-const $1172_15 = site('raftkvs.tla', 1172, 15, 'reads # <<>>');
-const $1173_48 = site('raftkvs.tla', 1173, 48, 'arrived = 0');
-const $1173_63 = site('raftkvs.tla', 1173, 63, 'Len(reads)');
-const $1173_63b = site('raftkvs.tla', 1173, 63, 'Len(reads) >= MaxAppendEntries');
-const $1174_51 = site('raftkvs.tla', 1174, 51, 'round + 1');
-const $1175_22 = site('raftkvs.tla', 1175, 22, '{srvId}');
-const $1176_13 = site('raftkvs.tla', 1176, 13, 'unasked # {}');
-const $1178_15 = site('raftkvs.tla', 1178, 15, 'unasked # {}');
-const $1179_15 = site('raftkvs.tla', 1179, 15, 'askTimeout');
-const $1184_14 = site('raftkvs.tla', 1184, 14, 'next <= Len(matchIndex[srvId])');
-const $1184_22 = site('raftkvs.tla', 1184, 22, 'Len(matchIndex[srvId])');
-const $1186_13 = site('raftkvs.tla', 1186, 13, 'next # srvId');
-const $1186_29 = site('raftkvs.tla', 1186, 29, 'next \\in members[srvId].voters');
-const $1186_38 = site('raftkvs.tla', 1186, 38, 'members[srvId].voters');
-const $1186_63 = site('raftkvs.tla', 1186, 63, 'next \\notin unasked');
-const $1189_17 = site('raftkvs.tla', 1189, 17, 'next + 1');
-const $1193_13 = site('raftkvs.tla', 1193, 13, 'asked # <<>>');
-const $1195_11 = site('raftkvs.tla', 1195, 11, 'Thrifty');
-const $1195_33 = site('raftkvs.tla', 1195, 33, 'members[srvId].voters');
-const $1195_33b = site('raftkvs.tla', 1195, 33, 'members[srvId].voters \\ confirmed');
-const $1197_14 = site('raftkvs.tla', 1197, 14, 'asked # <<>>');
-const $1199_25 = site('raftkvs.tla', 1199, 25, 'Head(asked)');
-const $1200_15 = site('raftkvs.tla', 1200, 15, 'request.msource');
-const $1200_48 = site('raftkvs.tla', 1200, 48, 'request.mcmd');
-const $1200_97 = site('raftkvs.tla', 1200, 97, 'request.msource');
-const $1202_18 = site('raftkvs.tla', 1202, 18, 'Tail(asked)');
+const $761_11 = site('raftkvs.tla', 761, 11, 'state[srvId] = Leader');
+const $762_82 = site('raftkvs.tla', 762, 82, 'term = ownTerm');
+const $764_15 = site('raftkvs.tla', 764, 15, 'leases.stamp');
+const $764_15b = site('raftkvs.tla', 764, 15, 'leases.stamp > known');
+const $765_39 = site('raftkvs.tla', 765, 39, 'term = ownTerm');
+const $766_36 = site('raftkvs.tla', 766, 36, 'leases.stamp');
+const $768_15 = site('raftkvs.tla', 768, 15, 'term = ownTerm');
+const $768_33 = site('raftkvs.tla', 768, 33, 'deadlines # {}');
+const $769_16 = site('raftkvs.tla', 769, 16, 'isHandingOver[srvId]');
+const $771_17 = site('raftkvs.tla', 771, 17, 'now > KeyAt(deadlines, 1)[1]');
+const $771_23 = site('raftkvs.tla', 771, 23, 'KeyAt(deadlines, 1)[1]');
+const $773_26 = site('raftkvs.tla', 773, 26, 'deadlines \\ {overdue[n] : n \\in 1..Len(overdue)}');
+const $773_38 = site('raftkvs.tla', 773, 38, '{overdue[n] : n \\in 1..Len(overdue)}');
+const $773_39 = site('raftkvs.tla', 773, 39, 'overdue[n]');
+const $773_58 = site('raftkvs.tla', 773, 58, '1..Len(overdue)');
+const $773_61 = site('raftkvs.tla', 773, 61, 'Len(overdue)');
+const $774_17 = site('raftkvs.tla', 774, 17, 'stamps # <<>>');
+const $774_49 = site('raftkvs.tla', 774, 49, 'Command(Expire) @@ [stamps |-> stamps]');
+const $778_15 = site('raftkvs.tla', 778, 15, 'resized # ownTerm');
+const $778_57 = site('raftkvs.tla', 778, 57, 'xsm.history');
+const $778_57b = site('raftkvs.tla', 778, 57, 'xsm.history.room');
+const $778_57c = site('raftkvs.tla', 778, 57, 'xsm.history.room # room');
+const $779_16 = site('raftkvs.tla', 779, 16, 'isHandingOver[srvId]');
+const $780_24 = site('raftkvs.tla', 780, 24, 'Command(Resize) @@ [room |-> room]');
+const $799_13 = site('raftkvs.tla', 799, 13, 'config.index');
+const $799_13b = site('raftkvs.tla', 799, 13, 'config.index > 0');
+const $801_26 = site('raftkvs.tla', 801, 26, 'state[srvId] = Leader');
+const $801_53 = site('raftkvs.tla', 801, 53, 'matchIndex[srvId][srvId]');
+const $804_15 = site('raftkvs.tla', 804, 15, 'start > xlog.index');
+const $804_23 = site('raftkvs.tla', 804, 23, 'xlog.index');
+const $804_37 = site('raftkvs.tla', 804, 37, 'written >= committed');
+const $804_61 = site('raftkvs.tla', 804, 61, 'config.index');
+const $804_61b = site('raftkvs.tla', 804, 61, 'config.index <= committed');
+const $806_50 = site('raftkvs.tla', 806, 50, 'start - xlog.index');
+const $806_58 = site('raftkvs.tla', 806, 58, 'xlog.index');
+const $807_13 = site('raftkvs.tla', 807, 13, 'state[srvId] = Leader');
+const $807_38 = site('raftkvs.tla', 807, 38, 'Cardinality(DOMAIN now.sessions)');
+const $807_38b = site('raftkvs.tla', 807, 38, 'Cardinality(DOMAIN now.sessions) > MaxSessions');
+const $807_50 = site('raftkvs.tla', 807, 50, 'DOMAIN now.sessions');
+const $807_57 = site('raftkvs.tla', 807, 57, 'now.sessions');
+const $807_89 = site('raftkvs.tla', 807, 89, 'isHandingOver[srvId]');
+const $810_90 = site('raftkvs.tla', 810, 90, 'before.sm');
+const $820_49 = site('raftkvs.tla', 820, 49, 'last.index');
+const $821_17 = site('raftkvs.tla', 821, 17, 'last @@ [entries |-> <<>>]');
+const $822_22 = site('raftkvs.tla', 822, 22, 'last @@ [start |-> last, members |-> config, sm |-> xsm]');
+const $824_41 = site('raftkvs.tla', 824, 41, 'DOMAIN xsm.data');
+const $824_48 = site('raftkvs.tla', 824, 48, 'xsm.data');
+const $824_81 = site('raftkvs.tla', 824, 81, 'last.index');
+const $829_66 = site('raftkvs.tla', 829, 66, 'm.mterm');
+const $829_81 = site('raftkvs.tla', 829, 81, 'm.mindex');
+const $829_91 = site('raftkvs.tla', 829, 91, 'm.mindex');
+const $829_108 = site('raftkvs.tla', 829, 108, 'm.msource');
+const $830_30 = site('raftkvs.tla', 830, 30, 'm.mindex');
+const $830_40 = site('raftkvs.tla', 830, 40, 'm.mindexTerm');
+const $832_16 = site('raftkvs.tla', 832, 16, 'm.mcontent');
+const $832_16b = site('raftkvs.tla', 832, 16, 'm.mcontent = <<>>');
+const $832_37 = site('raftkvs.tla', 832, 37, 'm.mpart');
+const $832_37b = site('raftkvs.tla', 832, 37, 'm.mpart # had.part + 1');
+const $832_47 = site('raftkvs.tla', 832, 47, 'had.part');
+const $832_47b = site('raftkvs.tla', 832, 47, 'had.part + 1');
+const $833_39 = site('raftkvs.tla', 833, 39, 'm.mterm');
+const $833_51 = site('raftkvs.tla', 833, 51, 'had.part');
+const $834_28 = site('raftkvs.tla', 834, 28, 'm.mcontent');
+const $834_28b = site('raftkvs.tla', 834, 28, 'm.mcontent[1]');
+const $834_72 = site('raftkvs.tla', 834, 72, 'm.mopened');
+const $835_36 = site('raftkvs.tla', 835, 36, 'm.mindex');
+const $835_55 = site('raftkvs.tla', 835, 55, 'm.mindexTerm');
+const $836_12 = site('raftkvs.tla', 836, 12, 'content.isLast');
+const $837_21 = site('raftkvs.tla', 837, 21, 'new @@ [had EXCEPT !.part = m.mpart]');
+const $837_28 = site('raftkvs.tla', 837, 28, '[had EXCEPT !.part = m.mpart]');
+const $837_49 = site('raftkvs.tla', 837, 49, 'm.mpart');
+const $838_41 = site('raftkvs.tla', 838, 41, 'm.mterm');
+const $838_53 = site('raftkvs.tla', 838, 53, 'm.mpart');
+const $840_23 = site('raftkvs.tla', 840, 23, 'm.mmembers');
+const $850_13 = site('raftkvs.tla', 850, 13, 'm.msource');
+const $851_18 = site('raftkvs.tla', 851, 18, 'j \\in DOMAIN active');
+const $851_24 = site('raftkvs.tla', 851, 24, 'DOMAIN active');
+const $851_43 = site('raftkvs.tla', 851, 43, 'active[j]');
+const $852_9 = site('raftkvs.tla', 852, 9, 'nextIndex[srvId][j]');
+const $852_9b = site('raftkvs.tla', 852, 9, 'nextIndex[srvId][j] <= log[srvId].index');
+const $852_32 = site('raftkvs.tla', 852, 32, 'log[srvId].index');
+const $852_52 = site('raftkvs.tla', 852, 52, 'm.mindex');
+const $852_52b = site('raftkvs.tla', 852, 52, 'm.mindex = was.snapshot.index');
+const $852_63 = site('raftkvs.tla', 852, 63, 'was.snapshot');
+const $852_63b = site('raftkvs.tla', 852, 63, 'was.snapshot.index');
+const $852_85 = site('raftkvs.tla', 852, 85, 'm.masked');
+const $852_85b = site('raftkvs.tla', 852, 85, 'm.masked = was.part');
+const $852_96 = site('raftkvs.tla', 852, 96, 'was.part');
+const $853_39 = site('raftkvs.tla', 853, 39, 'm.mpart');
+const $853_79 = site('raftkvs.tla', 853, 79, 'acked.snapshot');
+const $853_79b = site('raftkvs.tla', 853, 79, 'acked.snapshot.sm');
+const $853_98 = site('raftkvs.tla', 853, 98, 'acked.to');
+const $855_29 = site('raftkvs.tla', 855, 29, '(j :> sent) @@ active');
+const $856_36 = site('raftkvs.tla', 856, 36, 'm.mterm');
+const $856_45 = site('raftkvs.tla', 856, 45, 'sent.snapshot');
+const $856_60 = site('raftkvs.tla', 856, 60, 'sent.part');
+const $867_9 = site('raftkvs.tla', 867, 9, 'config.index');
+const $867_9b = site('raftkvs.tla', 867, 9, 'config.index > 0');
+const $867_29 = site('raftkvs.tla', 867, 29, 'config.index');
+const $867_29b = site('raftkvs.tla', 867, 29, 'config.index <= commitIndex[srvId]');
+const $868_9 = site('raftkvs.tla', 868, 9, 'TermAt(log[srvId], commitIndex[srvId]) = currentTerm[srvId]');
+const $873_38 = site('raftkvs.tla', 873, 38, '[config EXCEPT !.index = LastIndex(xlog) + 1]');
+const $873_63 = site('raftkvs.tla', 873, 63, 'LastIndex(xlog) + 1');
+const $876_46 = site('raftkvs.tla', 876, 46, 'command @@ [members |-> indexed]');
+const $877_52 = site('raftkvs.tla', 877, 52, 'Len(indexed.servers)');
+const $877_56 = site('raftkvs.tla', 877, 56, 'indexed.servers');
+const $878_50 = site('raftkvs.tla', 878, 50, 'Len(indexed.servers)');
+const $878_54 = site('raftkvs.tla', 878, 54, 'indexed.servers');
+const $884_39 = site('raftkvs.tla', 884, 39, 'LastIndex(log[srvId]) + 1');
+const $891_61 = site('raftkvs.tla', 891, 61, 'config.index');
+const $892_29 = site('raftkvs.tla', 892, 29, 'reviewed # situation');
+const $896_11 = site('raftkvs.tla', 896, 11, 'level # logged');
+const $898_19 = site('raftkvs.tla', 898, 19, 'CommonLevel(known, config, FirstLevel) >= RevisionsLevel');
+const $914_11 = site('raftkvs.tla', 914, 11, 'state[srvId] = Leader');
+const $914_37 = site('raftkvs.tla', 914, 37, 'isHandingOver[srvId]');
+const $915_20 = site('raftkvs.tla', 915, 20, '[members[srvId] EXCEPT !.leaving = {}]');
+const $916_11 = site('raftkvs.tla', 916, 11, 'state[srvId] # Leader');
+const $917_15 = site('raftkvs.tla', 917, 15, 'changesCh[srvId].msource');
+const $917_15b = site('raftkvs.tla', 917, 15, 'changesCh[srvId].msource # Nil');
+const $918_18 = site('raftkvs.tla', 918, 18, 'config.index');
+const $918_18b = site('raftkvs.tla', 918, 18, 'config.index = 0');
+const $922_17 = site('raftkvs.tla', 922, 17, 'known.old');
+const $922_17b = site('raftkvs.tla', 922, 17, 'known.old = {}');
+const $923_15 = site('raftkvs.tla', 923, 15, 'known.new');
+const $923_15b = site('raftkvs.tla', 923, 15, 'known.new # Founders');
+const $923_45 = site('raftkvs.tla', 923, 45, 'LastIndex(log[srvId]) = 0');
+const $924_23 = site('raftkvs.tla', 924, 23, '[config EXCEPT !.cluster = incarnation[srvId]]');
+const $929_49 = site('raftkvs.tla', 929, 49, 'request.mcmd');
+const $932_53 = site('raftkvs.tla', 932, 53, 'reachable[srvId] \\cup heard[srvId]');
+const $932_53b = site('raftkvs.tla', 932, 53, 'reachable[srvId] \\cup heard[srvId] \\cup {srvId}');
+const $933_43 = site('raftkvs.tla', 933, 43, 'cmd.server');
+const $933_55 = site('raftkvs.tla', 933, 55, 'cmd.value');
+const $934_25 = site('raftkvs.tla', 934, 25, 'refusal = NoValue');
+const $934_64 = site('raftkvs.tla', 934, 64, 'request.msource');
+const $934_81 = site('raftkvs.tla', 934, 81, 'sm[srvId].sessions');
+const $935_60 = site('raftkvs.tla', 935, 60, 'cmd.server');
+const $935_72 = site('raftkvs.tla', 935, 72, 'cmd.value');
+const $936_27 = site('raftkvs.tla', 936, 27, 'request.msource');
+const $936_44 = site('raftkvs.tla', 936, 44, 'cmd @@ [refusal |-> refusal]');
+const $941_21 = site('raftkvs.tla', 941, 21, 'DOMAIN joining[srvId]');
+const $941_51 = site('raftkvs.tla', 941, 51, 'joining[srvId][j]');
+const $941_51b = site('raftkvs.tla', 941, 51, 'joining[srvId][j].name');
+const $944_15 = site('raftkvs.tla', 944, 15, 'config.incarnations');
+const $944_15b = site('raftkvs.tla', 944, 15, 'config.incarnations[j]');
+const $944_15c = site('raftkvs.tla', 944, 15, 'config.incarnations[j].name');
+const $944_15d = site('raftkvs.tla', 944, 15, 'config.incarnations[j].name = name');
+const $945_19 = site('raftkvs.tla', 945, 19, 'j \\notin config.voters');
+const $945_28 = site('raftkvs.tla', 945, 28, 'config.voters');
+const $945_45 = site('raftkvs.tla', 945, 45, 'joining[srvId][j]');
+const $945_45b = site('raftkvs.tla', 945, 45, 'joining[srvId][j].since');
+const $945_45c = site('raftkvs.tla', 945, 45, 'joining[srvId][j].since = LastIndex(log[srvId])');
+const $948_54 = site('raftkvs.tla', 948, 54, 'LastIndex(log[srvId]) + 1');
+const $949_27 = site('raftkvs.tla', 949, 27, '[config EXCEPT !.incarnations[j] = accepted]');
+const $954_21 = site('raftkvs.tla', 954, 21, '{k \\in DOMAIN config.servers \\ config.voters : IsMember(config, k)}');
+const $954_28 = site('raftkvs.tla', 954, 28, 'DOMAIN config.servers');
+const $954_28b = site('raftkvs.tla', 954, 28, 'DOMAIN config.servers \\ config.voters');
+const $954_35 = site('raftkvs.tla', 954, 35, 'config.servers');
+const $954_52 = site('raftkvs.tla', 954, 52, 'config.voters');
+const $956_17 = site('raftkvs.tla', 956, 17, 'j \\notin DOMAIN joining[srvId]');
+const $956_26 = site('raftkvs.tla', 956, 26, 'DOMAIN joining[srvId]');
+const $957_17 = site('raftkvs.tla', 957, 17, 'matchIndex[srvId][j]');
+const $957_17b = site('raftkvs.tla', 957, 17, 'matchIndex[srvId][j] >= Greater(config.index, commitIndex[srvId] - Ma...');
+const $957_49 = site('raftkvs.tla', 957, 49, 'config.index');
+const $957_63 = site('raftkvs.tla', 957, 63, 'commitIndex[srvId] - MaxAppendEntries');
+const $958_27 = site('raftkvs.tla', 958, 27, 'heard[srvId] \\cup {j}');
+const $959_25 = site('raftkvs.tla', 959, 25, '[config EXCEPT !.voters = @ \\cup {j}]');
+const $959_51 = site('raftkvs.tla', 959, 51, '@ \\cup {j}');
+const $977_9 = site('raftkvs.tla', 977, 9, 'name # Unknown');
+const $978_11 = site('raftkvs.tla', 978, 11, 'j \\in DOMAIN learners');
+const $978_17 = site('raftkvs.tla', 978, 17, 'DOMAIN learners');
+const $978_36 = site('raftkvs.tla', 978, 36, 'learners[j]');
+const $978_36b = site('raftkvs.tla', 978, 36, 'learners[j].name');
+const $978_36c = site('raftkvs.tla', 978, 36, 'learners[j].name # name');
+const $979_27 = site('raftkvs.tla', 979, 27, '(j :> [name |-> name, since |-> LastIndex(log[srvId])]) @@ learners');
+const $980_30 = site('raftkvs.tla', 980, 30, '[matchIndex[srvId] EXCEPT ![j] = 0]');
+const $982_16 = site('raftkvs.tla', 982, 16, 'j \\in DOMAIN learners');
+const $982_22 = site('raftkvs.tla', 982, 22, 'DOMAIN learners');
+const $982_41 = site('raftkvs.tla', 982, 41, 'm.msuccess');
+const $982_55 = site('raftkvs.tla', 982, 55, 'm.mmatchIndex');
+const $982_55b = site('raftkvs.tla', 982, 55, 'm.mmatchIndex > learners[j].since');
+const $982_71 = site('raftkvs.tla', 982, 71, 'learners[j]');
+const $982_71b = site('raftkvs.tla', 982, 71, 'learners[j].since');
+const $990_7 = site('raftkvs.tla', 990, 7, 'm.msource');
+const $990_7b = site('raftkvs.tla', 990, 7, 'm.msource \\notin DOMAIN origins[srvId]');
+const $990_24 = site('raftkvs.tla', 990, 24, 'DOMAIN origins[srvId]');
+const $990_50 = site('raftkvs.tla', 990, 50, 'origin = "data"');
+const $990_69 = site('raftkvs.tla', 990, 69, 'origins[srvId][m.msource]');
+const $990_69b = site('raftkvs.tla', 990, 69, 'origins[srvId][m.msource] # "data"');
+const $990_84 = site('raftkvs.tla', 990, 84, 'm.msource');
+const $991_23 = site('raftkvs.tla', 991, 23, '(m.msource :> origin) @@ origins[srvId]');
+const $991_24 = site('raftkvs.tla', 991, 24, 'm.msource');
+const $997_29 = site('raftkvs.tla', 997, 29, 'isLearner[srvId]');
+const $997_49 = site('raftkvs.tla', 997, 49, 'ClusterOf(m) # Unknown');
+const $1001_7 = site('raftkvs.tla', 1001, 7, 'isLearner[srvId]');
+const $1002_9 = site('raftkvs.tla', 1002, 9, 'm.msource');
+const $1002_9b = site('raftkvs.tla', 1002, 9, 'm.msource \\in versions.old');
+const $1002_23 = site('raftkvs.tla', 1002, 23, 'versions.old');
+const $1002_55 = site('raftkvs.tla', 1002, 55, 'm.mlastLogIndex');
+const $1002_55b = site('raftkvs.tla', 1002, 55, 'm.mlastLogIndex = 0');
+const $1007_7 = site('raftkvs.tla', 1007, 7, 'isLearner[srvId]');
+const $1007_27 = site('raftkvs.tla', 1007, 27, 'm.mincarnation');
+const $1007_27b = site('raftkvs.tla', 1007, 27, 'm.mincarnation = incarnation[srvId]');
+const $1008_22 = site('raftkvs.tla', 1008, 22, 'm.misEmpty');
+const $1008_53 = site('raftkvs.tla', 1008, 53, 'LearnerOf(m) = Unknown');
+const $1014_22 = site('raftkvs.tla', 1014, 22, 'silent \\ greeted');
+const $1017_16 = site('raftkvs.tla', 1017, 16, 'greeted \\cup {j}');
+const $1020_11 = site('raftkvs.tla', 1020, 11, 'greeted # {}');
+const $1020_27 = site('raftkvs.tla', 1020, 27, 'joinTimeout');
+const $1029_34 = site('raftkvs.tla', 1029, 34, 'commitIndex[srvId] + 1');
+const $1029_58 = site('raftkvs.tla', 1029, 58, 'last.index');
+const $1030_17 = site('raftkvs.tla', 1030, 17, '[config EXCEPT !.cluster = incarnation[srvId], !.voters = {srvId}, !....');
+const $1030_75 = site('raftkvs.tla', 1030, 75, '{srvId}');
+const $1031_26 = site('raftkvs.tla', 1031, 26, 'applied[1]');
+const $1032_23 = site('raftkvs.tla', 1032, 23, 'alone.cluster');
+const $1058_15 = site('raftkvs.tla', 1058, 15, 'cluster[srvId] = Unknown');
+const $1058_43 = site('raftkvs.tla', 1058, 43, 'config.cluster');
+const $1058_43b = site('raftkvs.tla', 1058, 43, 'config.cluster # Unknown');
+const $1059_15 = site('raftkvs.tla', 1059, 15, 'commitIndex[srvId] >= config.index');
+const $1059_37 = site('raftkvs.tla', 1059, 37, 'config.index');
+const $1060_27 = site('raftkvs.tla', 1060, 27, 'config.cluster');
+const $1062_15 = site('raftkvs.tla', 1062, 15, 'isLearner[srvId]');
+const $1062_35 = site('raftkvs.tla', 1062, 35, 'srvId \\in DOMAIN config.incarnations');
+const $1062_45 = site('raftkvs.tla', 1062, 45, 'DOMAIN config.incarnations');
+const $1062_52 = site('raftkvs.tla', 1062, 52, 'config.incarnations');
+const $1063_15 = site('raftkvs.tla', 1063, 15, 'config.incarnations');
+const $1063_15b = site('raftkvs.tla', 1063, 15, 'config.incarnations[srvId]');
+const $1063_15c = site('raftkvs.tla', 1063, 15, 'config.incarnations[srvId].name');
+const $1063_15d = site('raftkvs.tla', 1063, 15, 'config.incarnations[srvId].name = incarnation[srvId]');
+const $1064_15 = site('raftkvs.tla', 1064, 15, 'commitIndex[srvId] >= config.incarnations[srvId].index');
+const $1064_37 = site('raftkvs.tla', 1064, 37, 'config.incarnations');
+const $1064_37b = site('raftkvs.tla', 1064, 37, 'config.incarnations[srvId]');
+const $1064_37c = site('raftkvs.tla', 1064, 37, 'config.incarnations[srvId].index');
+const $1067_15 = site('raftkvs.tla', 1067, 15, 'isLearner[srvId]');
+const $1067_35 = site('raftkvs.tla', 1067, 35, 'isVouchedFor[srvId]');
+const $1069_15 = site('raftkvs.tla', 1069, 15, 'config.index');
+const $1069_15b = site('raftkvs.tla', 1069, 15, 'config.index = 0');
+const $1069_53 = site('raftkvs.tla', 1069, 53, '{j \\in DOMAIN known : known[j] # "new"}');
+const $1069_53b = site('raftkvs.tla', 1069, 53, '{j \\in DOMAIN known : known[j] # "new"} \\cup {srvId}');
+const $1069_60 = site('raftkvs.tla', 1069, 60, 'DOMAIN known');
+const $1069_75 = site('raftkvs.tla', 1069, 75, 'known[j]');
+const $1069_75b = site('raftkvs.tla', 1069, 75, 'known[j] # "new"');
+const $1072_46 = site('raftkvs.tla', 1072, 46, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1072_55 = site('raftkvs.tla', 1072, 55, 'DOMAIN known');
+const $1072_70 = site('raftkvs.tla', 1072, 70, 'known[j]');
+const $1072_70b = site('raftkvs.tla', 1072, 70, 'known[j] # "data"');
+const $1073_19 = site('raftkvs.tla', 1073, 19, 'foundingTimeout');
+const $1075_27 = site('raftkvs.tla', 1075, 27, 'Electorate(config) \\ (DOMAIN known \\cup {srvId})');
+const $1075_49 = site('raftkvs.tla', 1075, 49, 'DOMAIN known');
+const $1075_49b = site('raftkvs.tla', 1075, 49, 'DOMAIN known \\cup {srvId}');
+const $1078_15 = site('raftkvs.tla', 1078, 15, 'isLearner[srvId]');
+const $1078_35 = site('raftkvs.tla', 1078, 35, 'srvId \\in Founders');
+const $1079_15 = site('raftkvs.tla', 1079, 15, 'LastIndex(log[srvId]) = 0');
+const $1080_23 = site('raftkvs.tla', 1080, 23, '(srvId :> "new") @@ origins[srvId]');
+const $1081_17 = site('raftkvs.tla', 1081, 17, '\\A j \\in DOMAIN known : known[j] # "data"');
+const $1081_26 = site('raftkvs.tla', 1081, 26, 'DOMAIN known');
+const $1081_41 = site('raftkvs.tla', 1081, 41, 'known[j]');
+const $1081_41b = site('raftkvs.tla', 1081, 41, 'known[j] # "data"');
+const $1082_15 = site('raftkvs.tla', 1082, 15, 'Contacts = {srvId}');
+const $1082_26 = site('raftkvs.tla', 1082, 26, '{srvId}');
+const $1083_19 = site('raftkvs.tla', 1083, 19, 'foundingTimeout');
+const $1085_22 = site('raftkvs.tla', 1085, 22, 'Contacts \\subseteq DOMAIN known');
+const $1085_41 = site('raftkvs.tla', 1085, 41, 'DOMAIN known');
+const $1088_28 = site('raftkvs.tla', 1088, 28, '{j \\in DOMAIN known : known[j] = "new"}');
+const $1088_35 = site('raftkvs.tla', 1088, 35, 'DOMAIN known');
+const $1088_50 = site('raftkvs.tla', 1088, 50, 'known[j]');
+const $1088_50b = site('raftkvs.tla', 1088, 50, 'known[j] = "new"');
+const $1089_19 = site('raftkvs.tla', 1089, 19, 'foundingTimeout');
+const $1091_27 = site('raftkvs.tla', 1091, 27, 'Contacts \\ DOMAIN known');
+const $1091_38 = site('raftkvs.tla', 1091, 38, 'DOMAIN known');
+const $1101_7 = site('raftkvs.tla', 1101, 7, 'm.mterm');
+const $1101_7b = site('raftkvs.tla', 1101, 7, 'm.mterm < currentTerm[srvId]');
+const $1103_75 = site('raftkvs.tla', 1103, 75, 'm.msource');
+const $1105_18 = site('raftkvs.tla', 1105, 18, 'm.msource');
+const $1106_9 = site('raftkvs.tla', 1106, 9, 'm.mtype');
+const $1106_9b = site('raftkvs.tla', 1106, 9, 'm.mtype = AppendEntriesRequest');
+const $1107_14 = site('raftkvs.tla', 1107, 14, 'm.mtype');
+const $1107_14b = site('raftkvs.tla', 1107, 14, 'm.mtype = ReadIndexRequest');
+const $1107_70 = site('raftkvs.tla', 1107, 70, 'm.mterm');
+const $1107_79 = site('raftkvs.tla', 1107, 79, 'm.mround');
+const $1107_96 = site('raftkvs.tla', 1107, 96, 'm.msource');
+const $1108_14 = site('raftkvs.tla', 1108, 14, 'm.mtype');
+const $1108_14b = site('raftkvs.tla', 1108, 14, 'm.mtype = TimeoutNowRequest');
+const $1115_7 = site('raftkvs.tla', 1115, 7, 'm.mterm');
+const $1115_7b = site('raftkvs.tla', 1115, 7, 'm.mterm = currentTerm[srvId]');
+const $1115_39 = site('raftkvs.tla', 1115, 39, 'state[srvId] = Leader');
+const $1115_64 = site('raftkvs.tla', 1115, 64, 'm.msource');
+const $1115_64b = site('raftkvs.tla', 1115, 64, 'm.msource \\in DOMAIN matchIndex[srvId]');
+const $1115_78 = site('raftkvs.tla', 1115, 78, 'DOMAIN matchIndex[srvId]');
+const $1116_9 = site('raftkvs.tla', 1116, 9, 'm.mtype');
+const $1116_9b = site('raftkvs.tla', 1116, 9, 'm.mtype = AppendEntriesResponse');
+const $1117_11 = site('raftkvs.tla', 1117, 11, 'm.mmatchIndex');
+const $1117_11b = site('raftkvs.tla', 1117, 11, 'm.mmatchIndex <= LastIndex(log[srvId])');
+const $1118_22 = site('raftkvs.tla', 1118, 22, 'm.msource');
+const $1118_72 = site('raftkvs.tla', 1118, 72, 'm.msource');
+const $1121_14 = site('raftkvs.tla', 1121, 14, 'm.mtype');
+const $1121_14b = site('raftkvs.tla', 1121, 14, 'm.mtype = InstallSnapshotResponse');
+const $1122_14 = site('raftkvs.tla', 1122, 14, 'm.mround');
+const $1122_14b = site('raftkvs.tla', 1122, 14, 'm.mround = 0');
+const $1122_46 = site('raftkvs.tla', 1122, 46, 'heard[srvId] \\cup {m.msource}');
+const $1122_65 = site('raftkvs.tla', 1122, 65, 'm.msource');
+const $1123_14 = site('raftkvs.tla', 1123, 14, 'm.mround');
+const $1123_14b = site('raftkvs.tla', 1123, 14, 'm.mround = round');
+const $1123_34 = site('raftkvs.tla', 1123, 34, 'LearnerOf(m) = Unknown');
+const $1123_73 = site('raftkvs.tla', 1123, 73, 'confirmed \\cup {m.msource}');
+const $1123_89 = site('raftkvs.tla', 1123, 89, 'm.msource');
+const $1128_7 = site('raftkvs.tla', 1128, 7, 'm.mtype');
+const $1128_7b = site('raftkvs.tla', 1128, 7, 'm.mtype # PreVoteRequest');
+const $1128_46 = site('raftkvs.tla', 1128, 46, 'm.mterm');
+const $1129_7 = site('raftkvs.tla', 1129, 7, 'm.mtype');
+const $1129_7b = site('raftkvs.tla', 1129, 7, 'm.mtype \\in FollowerResponses');
+const $1130_12 = site('raftkvs.tla', 1130, 12, 'm.mtype');
+const $1130_12b = site('raftkvs.tla', 1130, 12, 'm.mtype \\in LeaderRequests');
+const $1131_12 = site('raftkvs.tla', 1131, 12, 'm.mtype');
+const $1131_12b = site('raftkvs.tla', 1131, 12, 'm.mtype = RequestVoteRequest');
+const $1132_12 = site('raftkvs.tla', 1132, 12, 'm.mtype');
+const $1132_12b = site('raftkvs.tla', 1132, 12, 'm.mtype = RequestVoteResponse');
+const $1133_12 = site('raftkvs.tla', 1133, 12, 'm.mtype');
+const $1133_12b = site('raftkvs.tla', 1133, 12, 'm.mtype = PreVoteRequest');
+const $1134_12 = site('raftkvs.tla', 1134, 12, 'm.mtype');
+const $1134_12b = site('raftkvs.tla', 1134, 12, 'm.mtype = PreVoteResponse');
+const $1135_12 = site('raftkvs.tla', 1135, 12, 'm.mtype');
+const $1135_12b = site('raftkvs.tla', 1135, 12, 'm.mtype = JoinRequest');
+const $1136_60 = site('raftkvs.tla', 1136, 60, 'LastIndex(log[srvId]) = 0');
+const $1136_94 = site('raftkvs.tla', 1136, 94, 'm.msource');
+const $1140_7 = site('raftkvs.tla', 1140, 7, 'Len(reply)');
+const $1140_7b = site('raftkvs.tla', 1140, 7, 'Len(reply) > 0');
+const $1140_36 = site('raftkvs.tla', 1140, 36, 'reply[1]');
+const $1170_11 = site('raftkvs.tla', 1170, 11, 'm.mtype');
+const $1170_11b = site('raftkvs.tla', 1170, 11, 'm.mtype \\in ClientRequests');
+const $1178_11 = site('raftkvs.tla', 1178, 11, 'asked = <<>>');
+const $1179_15 = site('raftkvs.tla', 1179, 15, 'reads # <<>>');
+const $1180_48 = site('raftkvs.tla', 1180, 48, 'arrived = 0');
+const $1180_63 = site('raftkvs.tla', 1180, 63, 'Len(reads)');
+const $1180_63b = site('raftkvs.tla', 1180, 63, 'Len(reads) >= MaxAppendEntries');
+const $1181_51 = site('raftkvs.tla', 1181, 51, 'round + 1');
+const $1182_22 = site('raftkvs.tla', 1182, 22, '{srvId}');
+const $1183_13 = site('raftkvs.tla', 1183, 13, 'unasked # {}');
+const $1185_15 = site('raftkvs.tla', 1185, 15, 'unasked # {}');
+const $1186_15 = site('raftkvs.tla', 1186, 15, 'askTimeout');
+const $1191_14 = site('raftkvs.tla', 1191, 14, 'next <= Len(matchIndex[srvId])');
+const $1191_22 = site('raftkvs.tla', 1191, 22, 'Len(matchIndex[srvId])');
+const $1193_13 = site('raftkvs.tla', 1193, 13, 'next # srvId');
+const $1193_29 = site('raftkvs.tla', 1193, 29, 'next \\in members[srvId].voters');
+const $1193_38 = site('raftkvs.tla', 1193, 38, 'members[srvId].voters');
+const $1193_63 = site('raftkvs.tla', 1193, 63, 'next \\notin unasked');
+const $1196_17 = site('raftkvs.tla', 1196, 17, 'next + 1');
+const $1200_13 = site('raftkvs.tla', 1200, 13, 'asked # <<>>');
+const $1202_11 = site('raftkvs.tla', 1202, 11, 'Thrifty');
+const $1202_33 = site('raftkvs.tla', 1202, 33, 'members[srvId].voters');
+const $1202_33b = site('raftkvs.tla', 1202, 33, 'members[srvId].voters \\ confirmed');
+const $1204_14 = site('raftkvs.tla', 1204, 14, 'asked # <<>>');
+const $1206_25 = site('raftkvs.tla', 1206, 25, 'Head(asked)');
+const $1207_15 = site('raftkvs.tla', 1207, 15, 'request.msource');
+const $1207_48 = site('raftkvs.tla', 1207, 48, 'request.mcmd');
+const $1207_97 = site('raftkvs.tla', 1207, 97, 'request.msource');
+const $1209_18 = site('raftkvs.tla', 1209, 18, 'Tail(asked)');
 //# sourceMappingURL=raftkvs.ts.map

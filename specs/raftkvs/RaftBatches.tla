@@ -10,7 +10,7 @@ EXTENDS RaftOperations
 MaxAnswer == 1048576
 
 \* Results outlast this weight of other clients' results.
-MaxKeptResults == 8388608
+KeptResults(xsm) == xsm.history.room \div 4
 
 \* Returns <<the state machine, the results, their weight>>.
 RECURSIVE ExecutedFrom(_, _, _, _, _)
@@ -25,7 +25,7 @@ WithResults(xsm, client, results, weight) ==
   LET had    == xsm.results
       others == had.size - IF client \in DOMAIN had.recent THEN had.recent[client].size ELSE 0
       own    == client :> [size |-> weight, results |-> results]
-  IN [xsm EXCEPT !.results = IF others < MaxKeptResults
+  IN [xsm EXCEPT !.results = IF others < KeptResults(xsm)
                              THEN [had EXCEPT !.size = others + weight, !.recent = own @@ @]
                              ELSE [size |-> weight, recent |-> own, earlier |-> had.recent]]
 

@@ -7,7 +7,8 @@
    created    the revision of each key's creation. A key from the time before revisions has none, and counts as 1.
    updated    [created, modified, version, lease] of the keys that were written again, or have a lease
    history    the latest changes, as a function on first..next-1. It has all changes from revision `oldest` on. `size`
-              is the weight of all changes that it has ever had. Users have given up the revisions below `compacted`.
+              is the weight of all changes that it has ever had, and `room` the most that it keeps. Users have given
+              up the revisions below `compacted`.
    leases     see RaftLeases
    results    see RaftBatches *)
 EXTENDS RaftConstants
@@ -16,7 +17,11 @@ NoLease == NoValue
 
 \* Weights estimate memory in bytes. Every server must trim its history alike, so they do not depend on the host.
 MaxHistory   == 33554432
+MinHistory   == 8388608
 ChangeWeight == 500
+
+\* The room that a leader with this quota logs. A small quota stands for a small heap.
+RoomFor(quota) == Lesser(MaxHistory, Greater(MinHistory, quota \div 3))
 
 HasRevisions(xsm) == "revision" \in DOMAIN xsm
 
@@ -26,8 +31,8 @@ NoLeases == [stamp |-> 0, granted |-> <<>>, renewals |-> <<>>]
 WithRevisions(xsm) ==
   IF HasRevisions(xsm) THEN xsm
   ELSE [revision |-> 1, created |-> <<>>, updated |-> <<>>, leases |-> NoLeases,
-        history |-> [changes |-> <<>>, first |-> 0, next |-> 0, size |-> 0, compacted |-> -1,
-                     oldest |-> IF DOMAIN xsm.data = {} THEN 1 ELSE 2],
+        history |-> [changes |-> <<>>, first |-> 0, next |-> 0, size |-> 0, room |-> MaxHistory,
+                     compacted |-> -1, oldest |-> IF DOMAIN xsm.data = {} THEN 1 ELSE 2],
         results |-> [size |-> 0, recent |-> <<>>, earlier |-> <<>>]] @@ xsm
 
 (* Pairs. The version counts the writes since the key's creation, so it is 0 if the key has no value. *)
@@ -51,9 +56,11 @@ RECURSIVE Trimmed(_)
 Trimmed(history) ==
   IF history.first = history.next THEN history
   ELSE LET change == history.changes[history.first]
-       IN IF history.size - change.offset <= MaxHistory THEN history
+       IN IF history.size - change.offset <= history.room THEN history
           ELSE Trimmed([history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @ + 1,
                                        !.oldest = change.revision + 1])
+
+WithRoom(xsm, room) == [xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]
 
 WithChange(history, before, pair) ==
   LET change == [offset |-> history.size, revision |-> pair.modified, before |-> before, pair |-> pair]
@@ -105,7 +112,7 @@ Deleted(xsm, keys, revision) ==
   LET gone       == {keys[n] : n \in 1..Len(keys)}
       Rest(f)    == [key \in DOMAIN f \ gone |-> f[key]]
       granted    == xsm.leases.granted
-  IN IF Len(keys) * ChangeWeight <= MaxHistory THEN DeletedFrom(xsm, keys, 1, revision)
+  IN IF Len(keys) * ChangeWeight <= xsm.history.room THEN DeletedFrom(xsm, keys, 1, revision)
      ELSE [xsm EXCEPT !.revision = revision, !.data = Rest(@), !.created = Rest(@), !.updated = Rest(@),
                       !.leases.granted = [id \in DOMAIN granted |-> [granted[id] EXCEPT !.keys = @ \ gone]],
                       !.history = [@ EXCEPT !.changes = <<>>, !.first = xsm.history.next, !.oldest = revision + 1]]

@@ -85,6 +85,7 @@ AfterEntry(xentry, xsm) ==
   IN IF xentry.client = Nil
      THEN CASE cmd.type = EndSessions -> WithoutSessions(cmd.unused, xsm)
             [] cmd.type = Expire -> Expired(xsm, cmd.stamps)
+            [] cmd.type = Resize -> WithRoom(xsm, cmd.room)
             [] OTHER -> xsm
      ELSE IF cmd.type = OpenSession THEN WithSession(cmd, xentry.client, xsm)
      ELSE IF ~IsNewRequest(cmd, xentry.client, xsm.sessions) THEN xsm

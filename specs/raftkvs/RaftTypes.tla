@@ -125,6 +125,7 @@ ChangeRequest == [type: {ChangeServer}, session: Int, idx: Nat, key: STRING, val
 LeaderCommand ==
   SimpleCommand({NoOperation, Revisions})
   \cup [type: {Expire}, session: Int, idx: Nat, key: STRING, value: STRING, stamps: Seq(Nat)]
+  \cup [type: {Resize}, session: Int, idx: Nat, key: STRING, value: STRING, room: Nat]
   \cup [type: {Members}, session: Int, idx: Nat, key: STRING, value: STRING, members: Configuration]
   \cup [type: {ChangeServer}, session: Int, idx: Nat, key: STRING, value: STRING, server: Nat, refusal: STRING,
         members: Configuration]
@@ -143,7 +144,7 @@ ReceiptsPart == [count: Nat, recent: ReceiptTable, earlier: ReceiptTable]
 StorePart ==
   [revision: Nat, created: FiniteMap(STRING, Nat),
    updated: FiniteMap(STRING, [created: Nat, modified: Nat, version: Nat, lease: STRING]),
-   history: [changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, oldest: Nat, compacted: Int],
+   history: [changes: FiniteMap(Nat, Change), first: Nat, next: Nat, size: Nat, room: Nat, oldest: Nat, compacted: Int],
    leases: [stamp: Nat, granted: FiniteMap(LeaseId, [ttl: Nat, at: Nat, stamp: Nat, keys: SUBSET STRING]),
             renewals: FiniteMap(Nat, LeaseId)],
    results: [size: Nat, recent: ResultTable, earlier: ResultTable]]

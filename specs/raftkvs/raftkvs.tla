@@ -86,7 +86,7 @@ variables
   elections = 0;  leaseTimeout = TRUE;  quorumTimeout = TRUE;  bulkTimeout = TRUE;  joinTimeout = TRUE;
   askTimeout = TRUE;  foundingTimeout = TRUE;  compaction = PerServer(CompactUpTo);  isVouchedFor = PerServer(FALSE);
   isFull = PerServer(RequestsMayFail);  versions = InitialVersions;  knownServers = InitialKnownServers;  clock = 0;
-  requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;
+  requests = 0;  responses = {};  clientTimeouts = 0;  isAbandoned = RequestsMayFail;  quota = 3 * MaxHistory;
 
 \* ============================================ 2. Messages and terms =============================================
 
@@ -747,11 +747,13 @@ clientLoop:
 }
 
 \* The leader ends the leases that were not renewed in time (RaftLeases). A new leader gives each its whole time again.
-\* `clock` must never run fast. Its origin does not matter.
+\* `clock` must never run fast. Its origin does not matter. The leader also fits the history to its `quota`.
 archetype AServerExpireLeases(
   srvId, ref netEnabled[_], ref state[_], ref currentTerm[_], ref log[_], ref sm[_], ref appendEntriesCh[_],
-  ref isHandingOver[_], ref clock)
-variables term = 0, timed = 0, deadlines = {};  \* in this term, the stamps up to `timed` have had deadlines
+  ref isHandingOver[_], ref clock, ref quota)
+variables
+  term = 0, timed = 0, deadlines = {},  \* in this term, the stamps up to `timed` have had deadlines
+  resized = 0;                          \* the last term in which it logged the history's room
 {
 serverExpireLeasesLoop:
   while (TRUE) {
@@ -772,6 +774,11 @@ serverExpireLeasesLoop:
             if (stamps # <<>>) { AppendInternal(Command(Expire) @@ [stamps |-> stamps]); };
           };
         };
+      } or with (xsm = sm[srvId], room = RoomFor(quota)) {
+        await resized # ownTerm /\ HasRevisions(xsm) /\ xsm.history.room # room;
+        await ~isHandingOver[srvId];
+        AppendInternal(Command(Resize) @@ [room |-> room]);
+        resized := ownTerm;
       };
     };
   };
@@ -1381,7 +1388,7 @@ fair process (serverTakeSnapshot \in ServerTakeSnapshotSet) == instance AServerT
 
 fair process (serverExpireLeases \in ServerExpireLeasesSet) == instance AServerExpireLeases(
   -serverExpireLeases - 3 * NumServers, ref network[_], ref state[_], ref currentTerm[_], ref log[_], ref sm[_],
-  ref appendEntriesCh[_], ref isHandingOver[_], ref clock)
+  ref appendEntriesCh[_], ref isHandingOver[_], ref clock, ref quota)
   mapping network[_] via NetworkToggle  mapping appendEntriesCh[_] via Channel  mapping clock via Stopwatch;
 
 process (crasher \in ServerCrasherSet) == instance AServerCrasher(crasher - 5 * NumServers, ref network[_], ref fd[_])

@@ -120,9 +120,16 @@ LogExpiry(stamps) ==
   /\ ref' = IF \E n \in DOMAIN stamps : stamps[n] = ref.renewals THEN WithoutLease(ref) ELSE ref
   /\ UNCHANGED expected
 
+\* A leader with a smaller quota takes one change less.
+LogResize ==
+  /\ ref' = [ref EXCEPT !.room = MaxHistory - ChangeWeight]
+  /\ sm' = Apply(Nil, Command(Resize) @@ [room |-> ref'.room])
+  /\ UNCHANGED expected
+
 Init ==
   /\ sm = WithRevisions(EmptyStateMachine)
-  /\ ref = [stores |-> <<[k \in Keys |-> Absent]>>, hasLease |-> FALSE, renewals |-> 0, compacted |-> -1]
+  /\ ref = [stores |-> <<[k \in Keys |-> Absent]>>, hasLease |-> FALSE, renewals |-> 0, compacted |-> -1,
+            room |-> MaxHistory]
   /\ entries = 0 /\ expected = <<>>
   /\ time = [now |-> 0, renewed |-> 0, skew |-> 0, timed |-> 0, deadlines |-> {}, logged |-> {}]
 
@@ -130,6 +137,7 @@ Next ==
   /\ entries < MostEntries /\ entries' = entries + 1 /\ UNCHANGED time
   /\ \/ \E n \in 1..LongestBatch : \E ops \in [1..n -> Ops] : LogBatch(ops)
      \/ LogPut
+     \/ ref.room = MaxHistory /\ LogResize
      \/ \E stamp \in 1..ref.renewals : LogExpiry(<<stamp>>)
 
 Spec == Init /\ [][Next]_vars
@@ -180,7 +188,7 @@ StoreOK == sm.revision = Len(ref.stores) /\ \A range \in Ranges : Read(range, 0)
 
 \* A change weighs at most this much here.
 Heaviest == ChangeWeight + 4
-IsBeyondHistory(start) == Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > MaxHistory
+IsBeyondHistory(start) == Cardinality(Changed(Everything, start, Len(ref.stores))) * Heaviest > ref.room
 
 PastOK == \A range \in Ranges, revision \in 1..(Len(ref.stores) + 1) :
   LET result == Read(range, revision)
@@ -189,7 +197,7 @@ PastOK == \A range \in Ranges, revision \in 1..(Len(ref.stores) + 1) :
      THEN result.error = "compacted" /\ (revision < ref.compacted \/ IsBeyondHistory(revision + 1))
      ELSE revision >= ref.compacted /\ result.pairs = PairsOf(ref.stores[revision], range)
 
-HistoryBounded == Cardinality(DOMAIN sm.history.changes) * ChangeWeight <= MaxHistory
+HistoryBounded == Cardinality(DOMAIN sm.history.changes) * ChangeWeight <= ref.room
 
 ResultsOK ==
   LET results == ResultsFor(Client, sm)

@@ -30,6 +30,7 @@ import type { ServerStorage } from './storage.ts';
 
 interface Parts extends Record<'bulkTimeout' | 'compaction' | 'isFull' | 'isHandingOver', Resource> {
   readonly constants: spec.Constants;
+  readonly quotaBytes: number;
   readonly variables: ServerVariables;
   readonly network: ServerNetwork;
   readonly storage: ServerStorage;
@@ -86,6 +87,7 @@ export async function runArchetypes(
     joinTimeout: node.timer(heartbeat),
     foundingTimeout: node.timer(foundingMilliseconds(config.leaderElection, circumstances)),
     clock: newClock({ environment: withoutTimeOfDay(environment) }),
+    quota: newImmutableResource(Math.floor(parts.quotaBytes)),
   };
   // A busy leader signals constantly, but only a heartbeat repairs a follower that lost a message.
   const appendEntriesCh = newCustomInChan(signals, heartbeat, { environment, signalsRestartInterval: false });

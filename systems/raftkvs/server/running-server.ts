@@ -163,6 +163,7 @@ export class Server implements RunningServer {
       variables: this.variables,
       network: this.network,
       isFull: this.quota,
+      quotaBytes: this.quota.limitBytes,
       isHandingOver: this.succession,
       ...{ storage, bulkTimeout, compaction, circumstances, interpose },
     });

@@ -38,7 +38,7 @@ export const raftstoreMutants: readonly SpecMutant[] = [
   {
     name: 'never_trimmed',
     defect: 'the history keeps every change',
-    edits: [['change.offset <= MaxHistory', 'change.offset >= 0']],
+    edits: [['change.offset <= history.room', 'change.offset >= 0']],
     model: 'MC.cfg',
     properties: 'INVARIANT HistoryBounded',
     isSlow: true,

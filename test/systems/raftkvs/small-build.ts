@@ -33,7 +33,7 @@ const smallLimits = [
   ['MaxReceipts == 100000', `MaxReceipts == ${receiptsPerGeneration}`],
   ['MaxHistory   == 33554432', 'MaxHistory   == 8000'],
   ['MaxAnswer == 1048576', 'MaxAnswer == 1200'],
-  ['MaxKeptResults == 8388608', 'MaxKeptResults == 600'],
+  ['KeptResults(xsm) == xsm.history.room \\div 4', 'KeptResults(xsm) == 600'],
   ['MaxWatchLag == 5000', 'MaxWatchLag == 5'],
 ] as const;
 

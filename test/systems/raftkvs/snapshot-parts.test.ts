@@ -32,7 +32,7 @@ it('each table of a snapshot can be cut into parts, which add up to the state ma
     revision: 2,
     created: table(named, 2),
     updated: table(named, { created: 2, modified: 2, version: 2, lease: '' }),
-    history: { changes, first: 100, next: 112, size: 9, oldest: 2, compacted: -1 },
+    history: { changes, first: 100, next: 112, size: 9, room: 9_000, oldest: 2, compacted: -1 },
     leases: {
       stamp: 112,
       granted: table(String, { ttl: 1, at: 0, stamp: 1, keys: new Set([long]) }),
