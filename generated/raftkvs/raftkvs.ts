@@ -22,7 +22,7 @@ import type {
 /** Metadata shared by the archetypes of raftkvs. */
 export const mpcalModule: MPCalModule = {
   name: 'raftkvs',
-  digest: 'c031ad89',
+  digest: '4e0c688d',
   constantNames: [
     'NumServers',
     'NumClients',
@@ -270,7 +270,6 @@ export interface AServerAdvanceCommitIndexBindings<Data$ = Value> {
     | 'MaxApply'
     | 'Thrifty'
     | 'ExploreFail'
-    | 'Fitting'
     | 'Listing'
     | 'WithoutKey'
     | 'Rank'
@@ -5226,7 +5225,7 @@ export function isPending(
 
 /**
  * IsLong, RaftReplication.tla:20
- * Checking IsPending costs less than logging a retry of this command.
+ * This command takes long to apply, and checking IsPending costs less than logging a retry of it.
  */
 export function isLong(iface: ArchetypeInterface, cmd: Value): boolean {
   const IsLongWrite = (write: Value): boolean => greaterOrEqual(
@@ -5262,21 +5261,26 @@ export function isLong(iface: ArchetypeInterface, cmd: Value): boolean {
         IsLongWrite(applyFunction(fieldOf(cmd, 'ops', $RaftReplication_23_94), 1, $RaftReplication_23_94b)));
 }
 
-/**
- * Affordable, RaftReplication.tla:26
- * The last index up to `last` that one step should apply after index `from`. Batches make some entries much slower.
- */
+/** Affordable, RaftReplication.tla:28 */
 export function affordable(iface: ArchetypeInterface, xlog: Value, from_: Value, last: Value): Value {
-  return lessThan(from_, last, $RaftReplication_26_36)
-    ? add(
-      from_,
-      fitting(iface, entriesFrom(iface, xlog, add(from_, 1, $RaftReplication_26_86), last)),
-      $RaftReplication_26_53
-    )
-    : last;
+  let next_from_ = from_;
+  for (;;) {
+    const from_ = next_from_;
+    if (greaterOrEqual(add(from_, 1, $RaftReplication_29_6), last, $RaftReplication_29_6b)) {
+      return last;
+    }
+    if (isLong(
+      iface,
+      fieldOf(entryAt(iface, xlog, add(from_, 1, $RaftReplication_30_32)), 'cmd', $RaftReplication_30_18)
+    )) {
+      return add(from_, 1, $RaftReplication_30_52);
+    }
+    next_from_ = add(from_, 1, $RaftReplication_30_83);
+    continue;
+  }
 }
 
-/** LastMatchingIndex, RaftReplication.tla:31 */
+/** LastMatchingIndex, RaftReplication.tla:35 */
 export function lastMatchingIndex(
   iface: ArchetypeInterface,
   xlog: Value,
@@ -5287,142 +5291,142 @@ export function lastMatchingIndex(
   let next_known = known;
   for (;;) {
     const known = next_known;
-    if (equals(known, len(entries, $RaftReplication_32_14), $RaftReplication_32_6)) {
-      return add(prev, known, $RaftReplication_32_32);
+    if (equals(known, len(entries, $RaftReplication_36_14), $RaftReplication_36_6)) {
+      return add(prev, known, $RaftReplication_36_32);
     }
-    if (equals(add(prev, known, $RaftReplication_33_11), lastIndex(iface, xlog), $RaftReplication_33_11b)) {
-      return add(prev, known, $RaftReplication_33_47);
+    if (equals(add(prev, known, $RaftReplication_37_11), lastIndex(iface, xlog), $RaftReplication_37_11b)) {
+      return add(prev, known, $RaftReplication_37_47);
     }
     if (greaterOrEqual(
-      add(prev, known, $RaftReplication_34_11),
-      fieldOf(xlog, 'index', $RaftReplication_34_27),
-      $RaftReplication_34_11b
+      add(prev, known, $RaftReplication_38_11),
+      fieldOf(xlog, 'index', $RaftReplication_38_27),
+      $RaftReplication_38_11b
     ) &&
       notEquals(
         fieldOf(
-          entryAt(iface, xlog, add(add(prev, known, $RaftReplication_34_55), 1, $RaftReplication_34_55b)),
+          entryAt(iface, xlog, add(add(prev, known, $RaftReplication_38_55), 1, $RaftReplication_38_55b)),
           'term',
-          $RaftReplication_34_41
+          $RaftReplication_38_41
         ),
         fieldOf(
-          applyFunction(entries, add(known, 1, $RaftReplication_34_88), $RaftReplication_34_80),
+          applyFunction(entries, add(known, 1, $RaftReplication_38_88), $RaftReplication_38_80),
           'term',
-          $RaftReplication_34_80b
+          $RaftReplication_38_80b
         ),
-        $RaftReplication_34_41b
+        $RaftReplication_38_41b
       )) {
-      return add(prev, known, $RaftReplication_35_8);
+      return add(prev, known, $RaftReplication_39_8);
     }
-    next_known = add(known, 1, $RaftReplication_36_47);
+    next_known = add(known, 1, $RaftReplication_40_47);
     continue;
   }
 }
 
-/** LastOfOtherTerm, RaftReplication.tla:40 */
+/** LastOfOtherTerm, RaftReplication.tla:44 */
 export function lastOfOtherTerm(iface: ArchetypeInterface, xlog: Value, index: Value, term: Value, low: Value): Value {
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $RaftReplication_41_6)) {
+    if (lessOrEqual(index, low, $RaftReplication_45_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog, index), term, $RaftReplication_42_11)) {
+    if (notEquals(termAt(iface, xlog, index), term, $RaftReplication_46_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $RaftReplication_43_30);
+    next_index = subtract(index, 1, $RaftReplication_47_30);
     continue;
   }
 }
 
 /**
- * RejectHint, RaftReplication.tla:47
+ * RejectHint, RaftReplication.tla:51
  * The last index at which a log may match the leader's, after the consistency check failed at `prev`. It skips the
  * whole conflicting term (end of section 5.3). The entries up to `low` are committed, so they match.
  */
 export function rejectHint(iface: ArchetypeInterface, xlog: Value, prev: Value, low: Value): Value {
-  return greaterThan(prev, lastIndex(iface, xlog), $RaftReplication_48_6)
+  return greaterThan(prev, lastIndex(iface, xlog), $RaftReplication_52_6)
     ? lastIndex(iface, xlog)
     : lastOfOtherTerm$lazy(iface, () => xlog, prev, lazy(() => termAt(iface, xlog, prev)), low);
 }
 
 /**
- * IsQuorum, RaftReplication.tla:51
+ * IsQuorum, RaftReplication.tla:55
  * s maps each server to a Boolean, and a majority are TRUE.
  */
 export function isQuorum(_iface: ArchetypeInterface, s: Value): boolean {
   return greaterThan(
     multiply(
       countWhere(
-        domain(s, $RaftReplication_51_35),
-        (k) => applyFunction(s, k, $RaftReplication_51_46),
-        $RaftReplication_51_28,
-        $RaftReplication_51_16
+        domain(s, $RaftReplication_55_35),
+        (k) => applyFunction(s, k, $RaftReplication_55_46),
+        $RaftReplication_55_28,
+        $RaftReplication_55_16
       ),
       2,
-      $RaftReplication_51_16b
+      $RaftReplication_55_16b
     ),
-    cardinality(domain(s, $RaftReplication_51_71), $RaftReplication_51_59),
-    $RaftReplication_51_16c
+    cardinality(domain(s, $RaftReplication_55_71), $RaftReplication_55_59),
+    $RaftReplication_55_16c
   );
 }
 
 /**
- * Spare, RaftReplication.tla:55
+ * Spare, RaftReplication.tla:59
  * The voters that lack the entries up to index `agreed`. Those in `before` stay spare if the rest are a majority.
  * Otherwise a leader that reads two replies at once would need both followers again.
  */
 export function spare(iface: ArchetypeInterface, before: Value, matched: Value, agreed: Value): Value {
   const isNeeded = lazy(
     () => makeFunction(
-      domain(matched, $RaftReplication_56_26),
+      domain(matched, $RaftReplication_60_26),
       (k) => greaterOrEqual(
-        applyFunction(matched, k, $RaftReplication_56_45),
+        applyFunction(matched, k, $RaftReplication_60_45),
         agreed,
-        $RaftReplication_56_45b
+        $RaftReplication_60_45b
       ) &&
-        notMemberOf(k, before, $RaftReplication_56_69),
-      $RaftReplication_56_19
+        notMemberOf(k, before, $RaftReplication_60_69),
+      $RaftReplication_60_19
     )
   );
-  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_56_26, $RaftReplication_56_19)
-    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_56_45), agreed, $RaftReplication_56_45b) &&
-      notMemberOf(k, before, $RaftReplication_56_69)
-    : applyFunction(isNeeded(), k, $RaftReplication_56_19);
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_60_26, $RaftReplication_60_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_60_45), agreed, $RaftReplication_60_45b) &&
+      notMemberOf(k, before, $RaftReplication_60_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_60_19);
   const stay = lazy(() => isQuorum(iface, isNeeded()));
   return setFilter(
-    domain(matched, $RaftReplication_58_13),
+    domain(matched, $RaftReplication_62_13),
     (k) => stay()
-      ? !asBoolean(isNeeded_2(k), $RaftReplication_58_44)
-      : lessThan(applyFunction(matched, k, $RaftReplication_58_61), agreed, $RaftReplication_58_61b),
-    $RaftReplication_58_6
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_62_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_62_61), agreed, $RaftReplication_62_61b),
+    $RaftReplication_62_6
   );
 }
 
 /**
- * VoterMatchIndex, RaftReplication.tla:61
+ * VoterMatchIndex, RaftReplication.tla:65
  * The matchIndex of each voter, as it counts for commits. A learner counts only for entries that all voters have.
  */
 export function voterMatchIndex(iface: ArchetypeInterface, voters: Value, matched: Value, joining: Value): Value {
   return equals(
-    len(matched, $RaftReplication_62_6),
-    cardinality(voters, $RaftReplication_62_21),
-    $RaftReplication_62_6b
+    len(matched, $RaftReplication_66_6),
+    cardinality(voters, $RaftReplication_66_21),
+    $RaftReplication_66_6b
   ) &&
-    equals(joining, emptyTuple, $RaftReplication_62_44)
+    equals(joining, emptyTuple, $RaftReplication_66_44)
     ? matched
     : makeFunction(
       voters,
-      (k) => inDomain(k, joining, $RaftReplication_63_35, $RaftReplication_63_29)
+      (k) => inDomain(k, joining, $RaftReplication_67_35, $RaftReplication_67_29)
         ? min(
           iface,
-          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_63_60), $RaftReplication_63_59)
+          setMap(voters, (j) => applyFunction(matched, j, $RaftReplication_67_60), $RaftReplication_67_59)
         )
-        : applyFunction(matched, k, $RaftReplication_63_93),
-      $RaftReplication_63_8
+        : applyFunction(matched, k, $RaftReplication_67_93),
+      $RaftReplication_67_8
     );
 }
 
-/** FindMaxAgreeIndexRec, RaftReplication.tla:67 */
+/** FindMaxAgreeIndexRec, RaftReplication.tla:71 */
 export function findMaxAgreeIndexRec(
   iface: ArchetypeInterface,
   _logLocal: Value,
@@ -5433,34 +5437,34 @@ export function findMaxAgreeIndexRec(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (equals(index, 0, $RaftReplication_68_6)) {
+    if (equals(index, 0, $RaftReplication_72_6)) {
       return nil(iface);
     }
     if (isQuorum(
       iface,
       makeFunction(
-        domain(matchIndex, $RaftReplication_69_27),
+        domain(matchIndex, $RaftReplication_73_27),
         (k) => greaterOrEqual(
-          applyFunction(matchIndex, k, $RaftReplication_69_49),
+          applyFunction(matchIndex, k, $RaftReplication_73_49),
           index,
-          $RaftReplication_69_49b
+          $RaftReplication_73_49b
         ),
-        $RaftReplication_69_20
+        $RaftReplication_73_20
       )
     )) {
       return index;
     }
     const ends = setMap(
-      domain(matchIndex, $RaftReplication_70_43),
-      (k) => applyFunction(matchIndex, k, $RaftReplication_70_21),
-      $RaftReplication_70_20
+      domain(matchIndex, $RaftReplication_74_43),
+      (k) => applyFunction(matchIndex, k, $RaftReplication_74_21),
+      $RaftReplication_74_20
     );
     next_index = max(
       iface,
       union(
         literal$2,
-        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_71_84), $RaftReplication_71_70),
-        $RaftReplication_71_61
+        setFilter(ends, (e) => lessThan(e, index, $RaftReplication_75_84), $RaftReplication_75_70),
+        $RaftReplication_75_61
       )
     );
     continue;
@@ -5468,7 +5472,7 @@ export function findMaxAgreeIndexRec(
 }
 
 /**
- * FindMaxAgreeIndex, RaftReplication.tla:75
+ * FindMaxAgreeIndex, RaftReplication.tla:79
  * The largest index that leader i knows to be on the disks of a majority, or Nil. The leader's own disk counts like
  * any other (thesis 10.2.1).
  */
@@ -11646,13 +11650,13 @@ function lastOfOtherTerm$lazy(
   let next_index = index;
   for (;;) {
     const index = next_index;
-    if (lessOrEqual(index, low, $RaftReplication_41_6)) {
+    if (lessOrEqual(index, low, $RaftReplication_45_6)) {
       return low;
     }
-    if (notEquals(termAt(iface, xlog(), index), term(), $RaftReplication_42_11)) {
+    if (notEquals(termAt(iface, xlog(), index), term(), $RaftReplication_46_11)) {
       return index;
     }
-    next_index = subtract(index, 1, $RaftReplication_43_30);
+    next_index = subtract(index, 1, $RaftReplication_47_30);
     continue;
   }
 }
@@ -12581,27 +12585,27 @@ function winsElection$lazy(
 function spare$lazy(iface: ArchetypeInterface, before: () => Value, matched: Value, agreed: () => Value): Value {
   const isNeeded = lazy(
     () => makeFunction(
-      domain(matched, $RaftReplication_56_26),
+      domain(matched, $RaftReplication_60_26),
       (k) => greaterOrEqual(
-        applyFunction(matched, k, $RaftReplication_56_45),
+        applyFunction(matched, k, $RaftReplication_60_45),
         agreed(),
-        $RaftReplication_56_45b
+        $RaftReplication_60_45b
       ) &&
-        notMemberOf(k, before(), $RaftReplication_56_69),
-      $RaftReplication_56_19
+        notMemberOf(k, before(), $RaftReplication_60_69),
+      $RaftReplication_60_19
     )
   );
-  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_56_26, $RaftReplication_56_19)
-    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_56_45), agreed(), $RaftReplication_56_45b) &&
-      notMemberOf(k, before(), $RaftReplication_56_69)
-    : applyFunction(isNeeded(), k, $RaftReplication_56_19);
+  const isNeeded_2 = (k: Value): Value => inDomain(k, matched, $RaftReplication_60_26, $RaftReplication_60_19)
+    ? greaterOrEqual(applyFunction(matched, k, $RaftReplication_60_45), agreed(), $RaftReplication_60_45b) &&
+      notMemberOf(k, before(), $RaftReplication_60_69)
+    : applyFunction(isNeeded(), k, $RaftReplication_60_19);
   const stay = lazy(() => isQuorum(iface, isNeeded()));
   return setFilter(
-    domain(matched, $RaftReplication_58_13),
+    domain(matched, $RaftReplication_62_13),
     (k) => stay()
-      ? !asBoolean(isNeeded_2(k), $RaftReplication_58_44)
-      : lessThan(applyFunction(matched, k, $RaftReplication_58_61), agreed(), $RaftReplication_58_61b),
-    $RaftReplication_58_6
+      ? !asBoolean(isNeeded_2(k), $RaftReplication_62_44)
+      : lessThan(applyFunction(matched, k, $RaftReplication_62_61), agreed(), $RaftReplication_62_61b),
+    $RaftReplication_62_6
   );
 }
 
@@ -18589,6 +18593,7 @@ export const AServerAdvanceCommitIndex: MPCalArchetype = {
     'MaxCommitIndex',
     'MaxNodeFail',
     'BufferSize',
+    'Fitting',
     'SnapshotPart'
   ],
   jumpTable,
@@ -19244,20 +19249,18 @@ const $RaftWatches_18_30 = site('RaftWatches.tla', 18, 30, 'history.next');
 const $RaftRanges_23_95 = site('RaftRanges.tla', 23, 95, 'skipped + n');
 const $RaftBase_33_48 = site('RaftBase.tla', 33, 48, 'f[k]');
 const $RaftReceipts_21_47 = site('RaftReceipts.tla', 21, 47, 'receipts.recent');
-const $RaftReplication_21_29 = site('RaftReplication.tla', 21, 29, 'Len(write.value)');
 const $RaftReceipts_21_47b = site('RaftReceipts.tla', 21, 47, 'receipts.recent[key]');
-const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftOperations_25_55 = site('RaftOperations.tla', 25, 55, 'xsm.revision');
-const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
 const $RaftWatches_18_48 = site('RaftWatches.tla', 18, 48, 'xsm.revision');
 const $RaftBatches_20_29 = site('RaftBatches.tla', 20, 29, 'next[1]');
 const $RaftBatches_20_38 = site('RaftBatches.tla', 20, 38, 'Append(results, next[2])');
+const $RaftReplication_21_29 = site('RaftReplication.tla', 21, 29, 'Len(write.value)');
+const $RaftReplication_21_29b = site('RaftReplication.tla', 21, 29, 'Len(write.value) >= 10000');
 const $RaftWatches_18_66 = site('RaftWatches.tla', 18, 66, 'history.changes');
 const $RaftWatches_18_66b = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1]');
 const $RaftWatches_18_66c = site('RaftWatches.tla', 18, 66, 'history.changes[beyond - 1].revision');
 const $RaftMembership_22_24 = site('RaftMembership.tla', 22, 24, '\\E k \\in 1..Len(entries) : IsMembersEntry(entries[k])');
-const $RaftReplication_22_9 = site('RaftReplication.tla', 22, 9, 'cmd.type');
-const $RaftReplication_22_9b = site('RaftReplication.tla', 22, 9, 'cmd.type # Batch');
+const $RaftReplication_21_33 = site('RaftReplication.tla', 21, 33, 'write.value');
 const $RaftRanges_25_23 = site('RaftRanges.tla', 25, 23, '[n \\in 1..Len(keys) |-> PairAt(xsm, keys[n])]');
 const $RaftReceipts_22_14 = site('RaftReceipts.tla', 22, 14, 'key \\in DOMAIN receipts.earlier');
 const $RaftBatches_20_54 = site('RaftBatches.tla', 20, 54, 'next[2]');
@@ -19270,6 +19273,8 @@ const $RaftWatches_18_82 = site('RaftWatches.tla', 18, 82, 'beyond - 1');
 const $RaftBatches_20_64 = site('RaftBatches.tla', 20, 64, 'weight + next[3]');
 const $RaftReceipts_22_29 = site('RaftReceipts.tla', 22, 29, 'receipts.earlier');
 const $RaftBatches_20_73 = site('RaftBatches.tla', 20, 73, 'next[3]');
+const $RaftReplication_22_9 = site('RaftReplication.tla', 22, 9, 'cmd.type');
+const $RaftReplication_22_9b = site('RaftReplication.tla', 22, 9, 'cmd.type # Batch');
 const $RaftBase_36_25 = site('RaftBase.tla', 36, 25, '[k \\in 1..Greater(n, Len(s)) |-> IF k <= Len(s) THEN s[k] ELSE filler]');
 const $RaftRanges_25_59 = site('RaftRanges.tla', 25, 59, 'keys[n]');
 const $RaftLevels_21_20 = site('RaftLevels.tla', 21, 20, 'ClusterClient \\in DOMAIN xsm.sessions');
@@ -19279,10 +19284,7 @@ const $RaftWatches_19_9 = site('RaftWatches.tla', 19, 9, 'cmd.start');
 const $RaftReceipts_22_53 = site('RaftReceipts.tla', 22, 53, 'receipts.earlier');
 const $RaftReceipts_22_53b = site('RaftReceipts.tla', 22, 53, 'receipts.earlier[key]');
 const $RaftWatches_19_9b = site('RaftWatches.tla', 19, 9, 'cmd.start < history.oldest');
-const $RaftReplication_23_11 = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops)');
-const $RaftReplication_23_11b = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops) > 1');
 const $RaftBase_36_46 = site('RaftBase.tla', 36, 46, 'Len(s)');
-const $RaftReplication_23_15 = site('RaftReplication.tla', 23, 15, 'cmd.ops');
 const $RaftWatches_19_21 = site('RaftWatches.tla', 19, 21, 'history.oldest');
 const $RaftLevels_21_38 = site('RaftLevels.tla', 21, 38, 'DOMAIN xsm.sessions');
 const $RaftLeases_23_15 = site('RaftLeases.tla', 23, 15, '{<<granted[id].at \\div 1000 + granted[id].ttl, granted[id].at % 1000,...');
@@ -19295,23 +19297,22 @@ const $RaftLeases_23_18d = site('RaftLeases.tla', 23, 18, 'granted[id].at \\div 
 const $RaftSnapshots_21_15 = site('RaftSnapshots.tla', 21, 15, '[EmptyLog EXCEPT !.index = 1, !.term = 1]');
 const $RaftBase_36_61 = site('RaftBase.tla', 36, 61, 'k <= Len(s)');
 const $RaftOperations_28_35 = site('RaftOperations.tla', 28, 35, 'xsm.revision');
+const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
+const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
+const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
+const $RaftReplication_23_11 = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops)');
+const $RaftReplication_23_11b = site('RaftReplication.tla', 23, 11, 'Len(cmd.ops) > 1');
+const $RaftLevels_21_63 = site('RaftLevels.tla', 21, 63, 'xsm.sessions');
+const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient]');
+const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
+const $RaftReplication_23_15 = site('RaftReplication.tla', 23, 15, 'cmd.ops');
+const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
+const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'granted[id]');
+const $RaftLeases_23_45b = site('RaftLeases.tla', 23, 45, 'granted[id].ttl');
 const $RaftReplication_23_31 = site('RaftReplication.tla', 23, 31, 'cmd.ops');
 const $RaftReplication_23_31b = site('RaftReplication.tla', 23, 31, 'cmd.ops[1]');
 const $RaftReplication_23_31c = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op');
 const $RaftReplication_23_31d = site('RaftReplication.tla', 23, 31, 'cmd.ops[1].op = "txn"');
-const $RaftBase_36_66 = site('RaftBase.tla', 36, 66, 'Len(s)');
-const $RaftTypes_27_3 = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
-const $RaftTypes_27_3b = site('RaftTypes.tla', 27, 3, '[key: STRING, end: RangeEnd, field: Counter, relation: Relation, oper...');
-const $RaftLevels_21_63 = site('RaftLevels.tla', 21, 63, 'xsm.sessions');
-const $RaftLevels_21_63b = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient]');
-const $RaftLevels_21_63c = site('RaftLevels.tla', 21, 63, 'xsm.sessions[ClusterClient].idx');
-const $RaftBase_36_78 = site('RaftBase.tla', 36, 78, 's[k]');
-const $RaftLeases_23_45 = site('RaftLeases.tla', 23, 45, 'granted[id]');
-const $RaftLeases_23_45b = site('RaftLeases.tla', 23, 45, 'granted[id].ttl');
-const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
-const $RaftReplication_23_57b = site('RaftReplication.tla', 23, 57, 'cmd.ops[1]');
-const $RaftReplication_23_57c = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op');
-const $RaftReplication_23_57d = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op = "put"');
 const $RaftBatches_22_58 = site('RaftBatches.tla', 22, 58, 'xsm.history');
 const $RaftBatches_22_58b = site('RaftBatches.tla', 22, 58, 'xsm.history.size');
 const $RaftBatches_22_58c = site('RaftBatches.tla', 22, 58, 'xsm.history.size + MaxAnswer');
@@ -19321,11 +19322,13 @@ const $RaftLeases_23_62c = site('RaftLeases.tla', 23, 62, 'granted[id].at % 1000
 const $RaftReceipts_24_41 = site('RaftReceipts.tla', 24, 41, 'ReceiptFor(cmd, xsm) # <<>>');
 const $RaftRevisions_24_58 = site('RaftRevisions.tla', 24, 58, 'quota \\div 3');
 const $RaftStateMachine_24_18 = site('RaftStateMachine.tla', 24, 18, 'client \\in DOMAIN xsm.sessions');
+const $RaftReplication_23_57 = site('RaftReplication.tla', 23, 57, 'cmd.ops');
+const $RaftReplication_23_57b = site('RaftReplication.tla', 23, 57, 'cmd.ops[1]');
+const $RaftReplication_23_57c = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op');
+const $RaftReplication_23_57d = site('RaftReplication.tla', 23, 57, 'cmd.ops[1].op = "put"');
 const $RaftSnapshots_22_15 = site('RaftSnapshots.tla', 22, 15, '[InitialMembers EXCEPT !.index = 1, !.cluster = name]');
 const $RaftLeases_23_85 = site('RaftLeases.tla', 23, 85, 'granted[id]');
 const $RaftLeases_23_85b = site('RaftLeases.tla', 23, 85, 'granted[id].stamp');
-const $RaftReplication_23_94 = site('RaftReplication.tla', 23, 94, 'cmd.ops');
-const $RaftReplication_23_94b = site('RaftReplication.tla', 23, 94, 'cmd.ops[1]');
 const $RaftStateMachine_24_29 = site('RaftStateMachine.tla', 24, 29, 'DOMAIN xsm.sessions');
 const $RaftClients_26_8 = site('RaftClients.tla', 26, 8, 'type = Put');
 const $RaftStateMachine_24_36 = site('RaftStateMachine.tla', 24, 36, 'xsm.sessions');
@@ -19333,6 +19336,8 @@ const $RaftRevisions_26_22 = site('RaftRevisions.tla', 26, 22, '"revision" \\in 
 const $RaftMembership_26_16 = site('RaftMembership.tla', 26, 16, 'SelectSeq(xlog.entries, IsMembersEntry)');
 const $RaftOperations_30_28 = site('RaftOperations.tla', 30, 28, 'pair.version');
 const $RaftOperations_30_28b = site('RaftOperations.tla', 30, 28, 'pair.version = 0');
+const $RaftReplication_23_94 = site('RaftReplication.tla', 23, 94, 'cmd.ops');
+const $RaftReplication_23_94b = site('RaftReplication.tla', 23, 94, 'cmd.ops[1]');
 const $RaftTypes_28_8 = site('RaftTypes.tla', 28, 8, '[key: STRING, end: RangeEnd, field: {"value", "lease"}, relation: Rel...');
 const $RaftMembership_26_26 = site('RaftMembership.tla', 26, 26, 'xlog.entries');
 const $RaftRevisions_26_37 = site('RaftRevisions.tla', 26, 37, 'DOMAIN xsm');
@@ -19401,19 +19406,16 @@ const $RaftOperations_33_16b = site('RaftOperations.tla', 33, 16, 'xsm.leases.gr
 const $RaftOperations_33_16c = site('RaftOperations.tla', 33, 16, 'xsm.leases.granted[id]');
 const $RaftMembership_28_31 = site('RaftMembership.tla', 28, 31, 'server \\in DOMAIN members.servers');
 const $RaftWatches_22_100 = site('RaftWatches.tla', 22, 100, 'xsm.revision');
-const $RaftReplication_26_36 = site('RaftReplication.tla', 26, 36, 'from < last');
 const $RaftTypes_32_8 = site('RaftTypes.tla', 32, 8, '[op: {"range"}, key: STRING, end: RangeEnd, revision: Nat, limit: Nat...');
 const $RaftMembership_28_42 = site('RaftMembership.tla', 28, 42, 'DOMAIN members.servers');
 const $RaftRanges_30_94 = site('RaftRanges.tla', 30, 94, 'skipped + n');
 const $RaftMembership_28_49 = site('RaftMembership.tla', 28, 49, 'members.servers');
-const $RaftReplication_26_53 = site('RaftReplication.tla', 26, 53, 'from + Fitting(EntriesFrom(xlog, from + 1, last))');
 const $RaftMessages_37_63 = site('RaftMessages.tla', 37, 63, 'message @@ [mcluster |-> cluster, mlearner |-> learner]');
 const $RaftRanges_31_6 = site('RaftRanges.tla', 31, 6, 'SelectSeq(all, LAMBDA change : IsInRange(change.pair.key, range))');
 const $RaftMembership_28_68 = site('RaftMembership.tla', 28, 68, 'members.servers');
 const $RaftMembership_28_68b = site('RaftMembership.tla', 28, 68, 'members.servers[server]');
 const $RaftMembership_28_68c = site('RaftMembership.tla', 28, 68, 'members.servers[server] # Removed');
 const $RaftLog_28_17 = site('RaftLog.tla', 28, 17, '"once" \\in DOMAIN cmd');
-const $RaftReplication_26_86 = site('RaftReplication.tla', 26, 86, 'from + 1');
 const $RaftOperations_34_38 = site('RaftOperations.tla', 34, 38, 'xsm.revision');
 const $RaftLog_28_28 = site('RaftLog.tla', 28, 28, 'DOMAIN cmd');
 const $RaftLeases_29_16 = site('RaftLeases.tla', 29, 16, 'xsm.leases');
@@ -19438,6 +19440,8 @@ const $RaftRevisions_33_8 = site('RaftRevisions.tla', 33, 8, '[revision |-> 1, c
 const $RaftWatches_25_23 = site('RaftWatches.tla', 25, 23, 'cmd.value');
 const $RaftWatches_25_23b = site('RaftWatches.tla', 25, 23, 'cmd.value = "urgent"');
 const $RaftMembership_29_42 = site('RaftMembership.tla', 29, 42, 'DOMAIN members.servers');
+const $RaftReplication_29_6 = site('RaftReplication.tla', 29, 6, 'from + 1');
+const $RaftReplication_29_6b = site('RaftReplication.tla', 29, 6, 'from + 1 >= last');
 const $RaftMembership_29_49 = site('RaftMembership.tla', 29, 49, 'members.servers');
 const $RaftLog_30_45 = site('RaftLog.tla', 30, 45, 'cmd.type');
 const $RaftLog_30_45b = site('RaftLog.tla', 30, 45, 'cmd.type = List');
@@ -19461,13 +19465,16 @@ const $RaftStateMachine_29_11 = site('RaftStateMachine.tla', 29, 11, '[xsm EXCEP
 const $RaftLog_30_84 = site('RaftLog.tla', 30, 84, 'cmd.type');
 const $RaftLog_30_84b = site('RaftLog.tla', 30, 84, 'cmd.type = Watch');
 const $RaftLevels_27_26 = site('RaftLevels.tla', 27, 26, '"levels" \\in DOMAIN versions');
+const $RaftReplication_30_18 = site('RaftReplication.tla', 30, 18, 'EntryAt(xlog, from + 1).cmd');
 const $RaftBatches_29_35 = site('RaftBatches.tla', 29, 35, '[had EXCEPT !.size = others + weight, !.recent = own @@ @]');
 const $RaftLevels_27_39 = site('RaftLevels.tla', 27, 39, 'DOMAIN versions');
+const $RaftReplication_30_32 = site('RaftReplication.tla', 30, 32, 'from + 1');
 const $RaftStateMachine_29_36 = site('RaftStateMachine.tla', 29, 36, '(client :> session) @@ @');
 const $RaftBatches_29_56 = site('RaftBatches.tla', 29, 56, 'others + weight');
 const $RaftMessages_40_26 = site('RaftMessages.tla', 40, 26, '"mlearner" \\in DOMAIN message');
 const $RaftLeases_30_101 = site('RaftLeases.tla', 30, 101, '@.granted');
 const $RaftLevels_27_60 = site('RaftLevels.tla', 27, 60, 'versions.levels');
+const $RaftReplication_30_52 = site('RaftReplication.tla', 30, 52, 'from + 1');
 const $RaftClients_31_31 = site('RaftClients.tla', 31, 31, 'cmd.session');
 const $RaftMessages_40_41 = site('RaftMessages.tla', 40, 41, 'DOMAIN message');
 const $RaftLog_31_27 = site('RaftLog.tla', 31, 27, 'cmd.type');
@@ -19481,6 +19488,7 @@ const $RaftStateMachine_29_73 = site('RaftStateMachine.tla', 29, 73, '@ + 1');
 const $RaftMessages_40_61 = site('RaftMessages.tla', 40, 61, 'message.mlearner');
 const $RaftClients_31_52 = site('RaftClients.tla', 31, 52, 'cmd.idx');
 const $RaftLevels_27_88 = site('RaftLevels.tla', 27, 88, 'versions.current');
+const $RaftReplication_30_83 = site('RaftReplication.tla', 30, 83, 'from + 1');
 const $RaftClients_31_69 = site('RaftClients.tla', 31, 69, 'cmd.key');
 const $RaftReceipts_34_65 = site('RaftReceipts.tla', 34, 65, 'xsm.revision');
 const $RaftLeases_31_43 = site('RaftLeases.tla', 31, 43, '(stamp :> id) @@ WithoutKey(@.renewals, lease.stamp)');
@@ -19523,23 +19531,18 @@ const $RaftLevels_30_48 = site('RaftLevels.tla', 30, 48, 'LevelsIn(versions)[ser
 const $RaftReceipts_36_28 = site('RaftReceipts.tla', 36, 28, '"revision" \\in DOMAIN receipt');
 const $RaftStateMachine_33_17 = site('RaftStateMachine.tla', 33, 17, '{c \\in DOMAIN before.sessions \\cap DOMAIN now.sessions : now.sessions...');
 const $RaftReceipts_36_43 = site('RaftReceipts.tla', 36, 43, 'DOMAIN receipt');
-const $RaftReplication_32_6 = site('RaftReplication.tla', 32, 6, 'known = Len(entries)');
 const $RaftStateMachine_33_24 = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions');
 const $RaftStateMachine_33_24b = site('RaftStateMachine.tla', 33, 24, 'DOMAIN before.sessions \\cap DOMAIN now.sessions');
 const $RaftStateMachine_33_31 = site('RaftStateMachine.tla', 33, 31, 'before.sessions');
-const $RaftReplication_32_14 = site('RaftReplication.tla', 32, 14, 'Len(entries)');
 const $RaftRanges_40_11 = site('RaftRanges.tla', 40, 11, 'field = "key"');
 const $RaftReceipts_36_63 = site('RaftReceipts.tla', 36, 63, 'receipt.revision');
-const $RaftReplication_32_32 = site('RaftReplication.tla', 32, 32, 'prev + known');
 const $RaftRanges_40_28 = site('RaftRanges.tla', 40, 28, 'field = "value"');
 const $RaftStateMachine_33_52 = site('RaftStateMachine.tla', 33, 52, 'DOMAIN now.sessions');
 const $RaftStateMachine_33_59 = site('RaftStateMachine.tla', 33, 59, 'now.sessions');
 const $RaftSnapshots_32_6 = site('RaftSnapshots.tla', 32, 6, 'part >= transfer.part');
 const $RaftRanges_40_47 = site('RaftRanges.tla', 40, 47, 'field = "lease"');
 const $RaftOperations_42_32 = site('RaftOperations.tla', 42, 32, 'n > Len(numbers)');
-const $RaftReplication_33_11 = site('RaftReplication.tla', 33, 11, 'prev + known');
 const $RaftOperations_42_36 = site('RaftOperations.tla', 42, 36, 'Len(numbers)');
-const $RaftReplication_33_11b = site('RaftReplication.tla', 33, 11, 'prev + known = LastIndex(xlog)');
 const $RaftBatches_34_6 = site('RaftBatches.tla', 34, 6, 'client \\in DOMAIN xsm.results.recent');
 const $RaftSnapshots_32_14 = site('RaftSnapshots.tla', 32, 14, 'transfer.part');
 const $RaftMessages_46_3 = site('RaftMessages.tla', 46, 3, '"mcluster" \\in DOMAIN message');
@@ -19558,7 +19561,6 @@ const $RaftLeases_35_43b = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted');
 const $RaftLeases_35_43c = site('RaftLeases.tla', 35, 43, 'xsm.leases.granted[id]');
 const $RaftMembership_35_24 = site('RaftMembership.tla', 35, 24, 'members.voters');
 const $RaftMembership_35_24b = site('RaftMembership.tla', 35, 24, 'members.voters \\cup {j \\in Contacts : ~IsRemoved(members, j)}');
-const $RaftReplication_33_47 = site('RaftReplication.tla', 33, 47, 'prev + known');
 const $RaftMessages_46_36 = site('RaftMessages.tla', 46, 36, 'message.mcluster');
 const $RaftMessages_46_36b = site('RaftMessages.tla', 46, 36, 'message.mcluster # cluster');
 const $RaftRanges_40_88 = site('RaftRanges.tla', 40, 88, 'a < b');
@@ -19574,8 +19576,6 @@ const $RaftOperations_42_87 = site('RaftOperations.tla', 42, 87, 'sum + numbers[
 const $RaftStateMachine_34_51c = site('RaftStateMachine.tla', 34, 51, 'now.sessions[c] = before.sessions[c]');
 const $RaftMembership_35_44 = site('RaftMembership.tla', 35, 44, '{j \\in Contacts : ~IsRemoved(members, j)}');
 const $RaftOperations_42_93 = site('RaftOperations.tla', 42, 93, 'numbers[n]');
-const $RaftReplication_34_11 = site('RaftReplication.tla', 34, 11, 'prev + known');
-const $RaftReplication_34_11b = site('RaftReplication.tla', 34, 11, 'prev + known >= xlog.index');
 const $RaftSnapshots_33_11 = site('RaftSnapshots.tla', 33, 11, 'part = transfer.part - 1');
 const $RaftMessages_46_66 = site('RaftMessages.tla', 46, 66, 'Unknown \\notin {message.mcluster, cluster}');
 const $RaftSnapshots_33_18 = site('RaftSnapshots.tla', 33, 18, 'transfer.part');
@@ -19585,37 +19585,32 @@ const $RaftStateMachine_34_69 = site('RaftStateMachine.tla', 34, 69, 'before.ses
 const $RaftStateMachine_34_69b = site('RaftStateMachine.tla', 34, 69, 'before.sessions[c]');
 const $RaftRanges_43_8 = site('RaftRanges.tla', 43, 8, 'test.relation');
 const $RaftRanges_43_8b = site('RaftRanges.tla', 43, 8, 'test.relation = "="');
-const $RaftReplication_34_27 = site('RaftReplication.tla', 34, 27, 'xlog.index');
 const $RaftClients_37_3 = site('RaftClients.tla', 37, 3, '[ClientResponse(cmd, TRUE, NoValue, TRUE, source, source, dest) EXCEP...');
 const $RaftMessages_46_81 = site('RaftMessages.tla', 46, 81, '{message.mcluster, cluster}');
 const $RaftMessages_46_82 = site('RaftMessages.tla', 46, 82, 'message.mcluster');
 const $RaftWatches_32_21 = site('RaftWatches.tla', 32, 21, 'xsm.history');
 const $RaftBatches_35_11 = site('RaftBatches.tla', 35, 11, 'client \\in DOMAIN xsm.results.earlier');
 const $RaftSnapshots_33_39 = site('RaftSnapshots.tla', 33, 39, 'part > 0');
-const $RaftReplication_34_41 = site('RaftReplication.tla', 34, 41, 'EntryAt(xlog, prev + known + 1).term');
-const $RaftReplication_34_41b = site('RaftReplication.tla', 34, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftStateMachine_35_6 = site('RaftStateMachine.tla', 35, 6, 'Command(EndSessions) @@ [unused |-> [c \\in unused |-> now.sessions[c]...');
 const $RaftRanges_43_32 = site('RaftRanges.tla', 43, 32, 'pair[test.field]');
 const $RaftRanges_43_32b = site('RaftRanges.tla', 43, 32, 'pair[test.field] = test.operand');
 const $RaftBatches_35_22 = site('RaftBatches.tla', 35, 22, 'DOMAIN xsm.results.earlier');
 const $RaftRanges_43_37 = site('RaftRanges.tla', 43, 37, 'test.field');
 const $RaftSnapshots_33_53 = site('RaftSnapshots.tla', 33, 53, '[transfer EXCEPT !.part = part, !.to = transfer.from]');
-const $RaftReplication_34_55 = site('RaftReplication.tla', 34, 55, 'prev + known');
-const $RaftReplication_34_55b = site('RaftReplication.tla', 34, 55, 'prev + known + 1');
 const $RaftOperations_44_34 = site('RaftOperations.tla', 44, 34, '[n \\in 1..Len(items) |-> Of(items[n])]');
 const $RaftLevels_34_7 = site('RaftLevels.tla', 34, 7, '{AnnouncedLevel(versions, j, assumed) : j \\in {k \\in DOMAIN members.s...');
 const $RaftBatches_35_29 = site('RaftBatches.tla', 35, 29, 'xsm.results');
 const $RaftBatches_35_29b = site('RaftBatches.tla', 35, 29, 'xsm.results.earlier');
 const $RaftOperations_44_41 = site('RaftOperations.tla', 44, 41, '1..Len(items)');
 const $RaftOperations_44_44 = site('RaftOperations.tla', 44, 44, 'Len(items)');
+const $RaftReplication_36_6 = site('RaftReplication.tla', 36, 6, 'known = Len(entries)');
 const $RaftRanges_43_51 = site('RaftRanges.tla', 43, 51, 'test.operand');
 const $RaftWatches_33_21 = site('RaftWatches.tla', 33, 21, '{history.changes[n].pair.key : n \\in PositionOf(history, watched + 1)...');
 const $RaftWatches_33_22 = site('RaftWatches.tla', 33, 22, 'history.changes');
 const $RaftWatches_33_22b = site('RaftWatches.tla', 33, 22, 'history.changes[n]');
 const $RaftWatches_33_22c = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair');
 const $RaftWatches_33_22d = site('RaftWatches.tla', 33, 22, 'history.changes[n].pair.key');
-const $RaftReplication_34_80 = site('RaftReplication.tla', 34, 80, 'entries[known + 1]');
-const $RaftReplication_34_80b = site('RaftReplication.tla', 34, 80, 'entries[known + 1].term');
+const $RaftReplication_36_14 = site('RaftReplication.tla', 36, 14, 'Len(entries)');
 const $RaftTypes_41_14 = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN]');
 const $RaftTypes_41_14b = site('RaftTypes.tla', 41, 14, '[op: {"lease"}, id: STRING, withKeys: BOOLEAN] \\cup [op: {"leases"}]');
 const $RaftBatches_35_54 = site('RaftBatches.tla', 35, 54, 'xsm.results');
@@ -19624,9 +19619,9 @@ const $RaftBatches_35_54c = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier
 const $RaftBatches_35_54d = site('RaftBatches.tla', 35, 54, 'xsm.results.earlier[client].results');
 const $RaftStateMachine_35_42 = site('RaftStateMachine.tla', 35, 42, '[c \\in unused |-> now.sessions[c].idx]');
 const $RaftOperations_44_62 = site('RaftOperations.tla', 44, 62, 'items[n]');
-const $RaftReplication_34_88 = site('RaftReplication.tla', 34, 88, 'known + 1');
 const $RaftRanges_44_8 = site('RaftRanges.tla', 44, 8, 'test.relation');
 const $RaftRanges_44_8b = site('RaftRanges.tla', 44, 8, 'test.relation = "!="');
+const $RaftReplication_36_32 = site('RaftReplication.tla', 36, 32, 'prev + known');
 const $RaftSnapshots_33_92 = site('RaftSnapshots.tla', 33, 92, 'transfer.from');
 const $RaftLeases_39_16 = site('RaftLeases.tla', 39, 16, 'xsm.leases');
 const $RaftLeases_39_16b = site('RaftLeases.tla', 39, 16, 'xsm.leases.granted');
@@ -19637,9 +19632,10 @@ const $RaftStateMachine_35_60c = site('RaftStateMachine.tla', 35, 60, 'now.sessi
 const $RaftLevels_34_53 = site('RaftLevels.tla', 34, 53, '{k \\in DOMAIN members.servers : IsMember(members, k)}');
 const $RaftWatches_33_58 = site('RaftWatches.tla', 33, 58, 'PositionOf(history, watched + 1)..(history.next - 1)');
 const $RaftLevels_34_60 = site('RaftLevels.tla', 34, 60, 'DOMAIN members.servers');
-const $RaftReplication_35_8 = site('RaftReplication.tla', 35, 8, 'prev + known');
 const $RaftRanges_44_32 = site('RaftRanges.tla', 44, 32, 'pair[test.field]');
 const $RaftRanges_44_32b = site('RaftRanges.tla', 44, 32, 'pair[test.field] # test.operand');
+const $RaftReplication_37_11 = site('RaftReplication.tla', 37, 11, 'prev + known');
+const $RaftReplication_37_11b = site('RaftReplication.tla', 37, 11, 'prev + known = LastIndex(xlog)');
 const $RaftClients_37_88 = site('RaftClients.tla', 37, 88, '@ @@ [results |-> results]');
 const $RaftLevels_34_67 = site('RaftLevels.tla', 34, 67, 'members.servers');
 const $RaftRanges_44_37 = site('RaftRanges.tla', 44, 37, 'test.field');
@@ -19653,6 +19649,7 @@ const $RaftWatches_33_93 = site('RaftWatches.tla', 33, 93, 'history.next');
 const $RaftWatches_33_93b = site('RaftWatches.tla', 33, 93, 'history.next - 1');
 const $RaftOperations_48_3 = site('RaftOperations.tla', 48, 3, 'PairWeight + CASE result.kind = "done" -> 0 [] result.kind = "pairs" ...');
 const $RaftLeases_40_28 = site('RaftLeases.tla', 40, 28, 'lease.keys');
+const $RaftReplication_37_47 = site('RaftReplication.tla', 37, 47, 'prev + known');
 const $RaftRanges_45_8 = site('RaftRanges.tla', 45, 8, 'test.relation');
 const $RaftRanges_45_8b = site('RaftRanges.tla', 45, 8, 'test.relation = "<"');
 const $RaftSnapshots_37_3 = site('RaftSnapshots.tla', 37, 3, '[transfer EXCEPT !.part = @ + 1, !.from = transfer.to, !.to = content...');
@@ -19663,19 +19660,25 @@ const $RaftOperations_48_21b = site('RaftOperations.tla', 48, 21, 'result.kind =
 const $RaftTypes_44_3 = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat]');
 const $RaftTypes_44_3b = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
 const $RaftTypes_44_3c = site('RaftTypes.tla', 44, 3, '[op: {"grant"}, id: LeaseId, ttl: Nat, at: Nat] \\cup [op: {"renew"}, ...');
-const $RaftReplication_36_47 = site('RaftReplication.tla', 36, 47, 'known + 1');
+const $RaftReplication_38_11 = site('RaftReplication.tla', 38, 11, 'prev + known');
+const $RaftReplication_38_11b = site('RaftReplication.tla', 38, 11, 'prev + known >= xlog.index');
 const $RaftRanges_45_39 = site('RaftRanges.tla', 45, 39, 'test.field');
 const $RaftSnapshots_37_29 = site('RaftSnapshots.tla', 37, 29, '@ + 1');
 const $RaftWatches_34_24 = site('RaftWatches.tla', 34, 24, 'cmd.start');
 const $RaftWatches_34_24b = site('RaftWatches.tla', 34, 24, 'cmd.start <= xsm.revision');
+const $RaftReplication_38_27 = site('RaftReplication.tla', 38, 27, 'xlog.index');
 const $RaftRanges_45_51 = site('RaftRanges.tla', 45, 51, 'pair[test.field]');
 const $RaftWatches_34_37 = site('RaftWatches.tla', 34, 37, 'xsm.revision');
 const $RaftRanges_45_56 = site('RaftRanges.tla', 45, 56, 'test.field');
 const $RaftSnapshots_37_45 = site('RaftSnapshots.tla', 37, 45, 'transfer.to');
 const $RaftReceipts_41_102 = site('RaftReceipts.tla', 41, 102, 'had.recent');
+const $RaftReplication_38_41 = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term');
+const $RaftReplication_38_41b = site('RaftReplication.tla', 38, 41, 'EntryAt(xlog, prev + known + 1).term # entries[known + 1].term');
 const $RaftOperations_49_21 = site('RaftOperations.tla', 49, 21, 'result.kind');
 const $RaftRanges_45_69 = site('RaftRanges.tla', 45, 69, 'test.operand');
 const $RaftOperations_49_21b = site('RaftOperations.tla', 49, 21, 'result.kind = "pairs"');
+const $RaftReplication_38_55 = site('RaftReplication.tla', 38, 55, 'prev + known');
+const $RaftReplication_38_55b = site('RaftReplication.tla', 38, 55, 'prev + known + 1');
 const $RaftTypes_44_56 = site('RaftTypes.tla', 44, 56, '[op: {"renew"}, id: STRING, at: Nat]');
 const $RaftSnapshots_37_65 = site('RaftSnapshots.tla', 37, 65, 'content.last');
 const $RaftMembership_39_22 = site('RaftMembership.tla', 39, 22, 'granted \\ learners');
@@ -19684,12 +19687,15 @@ const $RaftRanges_46_8 = site('RaftRanges.tla', 46, 8, 'test.relation');
 const $RaftRanges_46_8b = site('RaftRanges.tla', 46, 8, 'test.relation = ">"');
 const $RaftWatches_35_27 = site('RaftWatches.tla', 35, 27, 'watched + 1');
 const $RaftWatches_35_27b = site('RaftWatches.tla', 35, 27, 'watched + 1 < history.oldest');
+const $RaftReplication_38_80 = site('RaftReplication.tla', 38, 80, 'entries[known + 1]');
+const $RaftReplication_38_80b = site('RaftReplication.tla', 38, 80, 'entries[known + 1].term');
 const $RaftReceipts_42_30 = site('RaftReceipts.tla', 42, 30, 'cmd.once');
 const $RaftReceipts_42_30b = site('RaftReceipts.tla', 42, 30, 'cmd.once.digest');
 const $RaftOperations_49_55 = site('RaftOperations.tla', 49, 55, 'result.pairs');
 const $RaftSnapshots_37_90 = site('RaftSnapshots.tla', 37, 90, 'content.isLast');
 const $ModelEnvironment_68_26 = site('ModelEnvironment.tla', 68, 26, '[i \\in ServerSet |-> [dropped |-> InitialLogs[i].index, entries |-> I...');
 const $RaftMembership_39_45 = site('RaftMembership.tla', 39, 45, 'Electorate(members) \\subseteq granted');
+const $RaftReplication_38_88 = site('RaftReplication.tla', 38, 88, 'known + 1');
 const $RaftWatches_35_41 = site('RaftWatches.tla', 35, 41, 'history.oldest');
 const $RaftStateMachine_39_15 = site('RaftStateMachine.tla', 39, 15, '{c \\in DOMAIN xsm.sessions : c \\in DOMAIN unused => xsm.sessions[c].i...');
 const $RaftStateMachine_39_22 = site('RaftStateMachine.tla', 39, 22, 'DOMAIN xsm.sessions');
@@ -19701,6 +19707,7 @@ const $RaftLeases_41_88 = site('RaftLeases.tla', 41, 88, 'lease.stamp');
 const $RaftStateMachine_39_29 = site('RaftStateMachine.tla', 39, 29, 'xsm.sessions');
 const $RaftOperations_49_80 = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key)');
 const $RaftOperations_49_80b = site('RaftOperations.tla', 49, 80, 'PairWeight + Len(p.key) + Len(p.value)');
+const $RaftReplication_39_8 = site('RaftReplication.tla', 39, 8, 'prev + known');
 const $RaftRanges_46_51 = site('RaftRanges.tla', 46, 51, 'test.operand');
 const $RaftClients_41_37 = site('RaftClients.tla', 41, 37, 'cmd.key');
 const $RaftClients_41_37b = site('RaftClients.tla', 41, 37, 'cmd.key \\in DOMAIN xsm.data');
@@ -19731,6 +19738,7 @@ const $RaftStateMachine_39_89 = site('RaftStateMachine.tla', 39, 89, 'unused[c]'
 const $RaftOperations_50_21 = site('RaftOperations.tla', 50, 21, 'result.kind');
 const $RaftReceipts_43_61 = site('RaftReceipts.tla', 43, 61, 'xsm.revision');
 const $RaftOperations_50_21b = site('RaftOperations.tla', 50, 21, 'result.kind = "txn"');
+const $RaftReplication_40_47 = site('RaftReplication.tla', 40, 47, 'known + 1');
 const $RaftRevisions_46_6 = site('RaftRevisions.tla', 46, 6, 'key \\notin DOMAIN xsm.data');
 const $RaftTypes_47_46 = site('RaftTypes.tla', 47, 46, 'Seq(Comparison)');
 const $RaftStateMachine_40_6 = site('RaftStateMachine.tla', 40, 6, '[xsm EXCEPT !.sessions = [c \\in kept |-> xsm.sessions[c]]]');
@@ -19745,7 +19753,6 @@ const $RaftClients_42_59 = site('RaftClients.tla', 42, 59, 'xsm.data');
 const $RaftClients_42_59b = site('RaftClients.tla', 42, 59, 'xsm.data[cmd.key]');
 const $RaftTypes_47_72 = site('RaftTypes.tla', 47, 72, 'Seq(Ops)');
 const $RaftLog_44_37 = site('RaftLog.tla', 44, 37, 'xlog.entries');
-const $RaftReplication_41_6 = site('RaftReplication.tla', 41, 6, 'index <= low');
 const $RaftOperations_50_55 = site('RaftOperations.tla', 50, 55, 'result.results');
 const $ModelEnvironment_69_26 = site('ModelEnvironment.tla', 69, 26, '[i \\in ServerSet |-> LastMembers(InitialLogs[i], InitialMembers)]');
 const $RaftStateMachine_40_31 = site('RaftStateMachine.tla', 40, 31, '[c \\in kept |-> xsm.sessions[c]]');
@@ -19759,7 +19766,6 @@ const $RaftRevisions_47_19 = site('RaftRevisions.tla', 47, 19, 'DOMAIN xsm.updat
 const $RaftWatches_38_6 = site('RaftWatches.tla', 38, 6, '{client \\in DOMAIN watchers : IsDue(watchers[client].mcmd)}');
 const $RaftRevisions_47_26 = site('RaftRevisions.tla', 47, 26, 'xsm.updated');
 const $RaftReceipts_44_43 = site('RaftReceipts.tla', 44, 43, '@ + 1');
-const $RaftReplication_42_11 = site('RaftReplication.tla', 42, 11, 'TermAt(xlog, index) # term');
 const $ModelEnvironment_69_59 = site('ModelEnvironment.tla', 69, 59, 'InitialLogs[i]');
 const $RaftLeases_46_6 = site('RaftLeases.tla', 46, 6, 'stamps = <<>>');
 const $RaftWatches_38_18 = site('RaftWatches.tla', 38, 18, 'DOMAIN watchers');
@@ -19785,7 +19791,6 @@ const $RaftConstants_42_32 = site('RaftConstants.tla', 42, 32, '1..NumServers');
 const $ModelEnvironment_70_26 = site('ModelEnvironment.tla', 70, 26, '[i \\in ServerSet |-> "directory" \\o ToString(i)]');
 const $RaftRevisions_48_50 = site('RaftRevisions.tla', 48, 50, 'xsm.data');
 const $RaftRevisions_48_50b = site('RaftRevisions.tla', 48, 50, 'xsm.data[key]');
-const $RaftReplication_43_30 = site('RaftReplication.tla', 43, 30, 'index - 1');
 const $RaftLog_48_27 = site('RaftLog.tla', 48, 27, 'index = xlog.index');
 const $RaftOperations_51_55 = site('RaftOperations.tla', 51, 55, 'result.keys');
 const $RaftLog_48_35 = site('RaftLog.tla', 48, 35, 'xlog.index');
@@ -19814,6 +19819,7 @@ const $RaftRevisions_48_108 = site('RaftRevisions.tla', 48, 108, 'last.lease');
 const $RaftLog_48_79 = site('RaftLog.tla', 48, 79, 'index - xlog.index');
 const $RaftConstants_43_55 = site('RaftConstants.tla', 43, 55, '2 * NumServers');
 const $RaftLog_48_87 = site('RaftLog.tla', 48, 87, 'xlog.index');
+const $RaftReplication_45_6 = site('RaftReplication.tla', 45, 6, 'index <= low');
 const $ModelEnvironment_71_26 = site('ModelEnvironment.tla', 71, 26, '[i \\in ServerSet |-> IF i \\in OutdatedServers THEN FirstLevel ELSE Ne...');
 const $RaftClients_44_14 = site('RaftClients.tla', 44, 14, 'cmd.type');
 const $RaftClients_44_14b = site('RaftClients.tla', 44, 14, 'cmd.type = Watch');
@@ -19831,6 +19837,7 @@ const $RaftRevisions_49_26 = site('RaftRevisions.tla', 49, 26, 'key \\in DOMAIN 
 const $ModelEnvironment_71_50 = site('ModelEnvironment.tla', 71, 50, 'i \\in OutdatedServers');
 const $RaftMembership_44_20 = site('RaftMembership.tla', 44, 20, 'members.voters');
 const $RaftMembership_44_20b = site('RaftMembership.tla', 44, 20, 'members.voters \\cup members.leaving');
+const $RaftReplication_46_11 = site('RaftReplication.tla', 46, 11, 'TermAt(xlog, index) # term');
 const $RaftRevisions_49_34 = site('RaftRevisions.tla', 49, 34, 'DOMAIN xsm.created');
 const $RaftOperations_52_47 = site('RaftOperations.tla', 52, 47, 'PairWeight * Len(result.ids)');
 const $RaftRevisions_49_41 = site('RaftRevisions.tla', 49, 41, 'xsm.created');
@@ -19857,6 +19864,7 @@ const $RaftStateMachine_46_57c = site('RaftStateMachine.tla', 46, 57, 'xsm.sessi
 const $RaftSnapshots_46_6 = site('RaftSnapshots.tla', 46, 6, 'incoming.index');
 const $RaftSnapshots_46_6b = site('RaftSnapshots.tla', 46, 6, 'incoming.index = request.mindex');
 const $RaftMembership_44_84 = site('RaftMembership.tla', 44, 84, 'isLearner');
+const $RaftReplication_47_30 = site('RaftReplication.tla', 47, 30, 'index - 1');
 const $RaftRevisions_50_21 = site('RaftRevisions.tla', 50, 21, 'xsm.data');
 const $RaftRevisions_50_21b = site('RaftRevisions.tla', 50, 21, 'xsm.data[key]');
 const $RaftClients_45_14 = site('RaftClients.tla', 45, 14, 'cmd.type');
@@ -19897,7 +19905,6 @@ const $RaftLog_53_76 = site('RaftLog.tla', 53, 76, 'last - xlog.index');
 const $RaftRanges_57_29 = site('RaftRanges.tla', 57, 29, '(key :> before) @@ view.pairs');
 const $RaftStateMachine_48_6 = site('RaftStateMachine.tla', 48, 6, '[xsm EXCEPT !.sessions = (client :> session) @@ @]');
 const $RaftLog_53_83 = site('RaftLog.tla', 53, 83, 'xlog.index');
-const $RaftReplication_48_6 = site('RaftReplication.tla', 48, 6, 'prev > LastIndex(xlog)');
 const $RaftTypes_56_12 = site('RaftTypes.tla', 56, 12, 'KeyOperation \\cup TransactionOf(Nested5)');
 const $RaftRanges_57_48 = site('RaftRanges.tla', 57, 48, 'view.pairs');
 const $RaftStateMachine_48_31 = site('RaftStateMachine.tla', 48, 31, '(client :> session) @@ @');
@@ -19934,27 +19941,22 @@ const $RaftRevisions_57_22 = site('RaftRevisions.tla', 57, 22, 'history.next');
 const $RaftConstants_48_55 = site('RaftConstants.tla', 48, 55, '6 * NumServers');
 const $RaftMembership_48_30 = site('RaftMembership.tla', 48, 30, 'new \\cap Founders');
 const $RaftConstants_48_55b = site('RaftConstants.tla', 48, 55, '6 * NumServers + NumClients');
+const $RaftReplication_52_6 = site('RaftReplication.tla', 52, 6, 'prev > LastIndex(xlog)');
 const $RaftLeases_55_58 = site('RaftLeases.tla', 55, 58, 'timed + 1');
 const $RaftTypes_59_74 = site('RaftTypes.tla', 59, 74, '[op: {"history"}]');
 const $RaftRanges_61_28 = site('RaftRanges.tla', 61, 28, 'DOMAIN xsm.data');
-const $RaftReplication_51_16 = site('RaftReplication.tla', 51, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
-const $RaftReplication_51_16b = site('RaftReplication.tla', 51, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
-const $RaftReplication_51_16c = site('RaftReplication.tla', 51, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftLeases_55_75 = site('RaftLeases.tla', 55, 75, 'Cardinality(stamps)');
 const $RaftRanges_61_35 = site('RaftRanges.tla', 61, 35, 'xsm.data');
 const $RaftStateMachine_53_17 = site('RaftStateMachine.tla', 53, 17, 'xentry.cmd');
 const $RaftMembership_48_55 = site('RaftMembership.tla', 48, 55, 'Cardinality(Contacts)');
 const $RaftOperations_60_9 = site('RaftOperations.tla', 60, 9, 'keys = <<>>');
 const $RaftLog_58_43 = site('RaftLog.tla', 58, 43, '[xlog EXCEPT !.entries = SubSeq(@, 1, last - xlog.index) \\o entries]');
-const $RaftReplication_51_28 = site('RaftReplication.tla', 51, 28, '{k \\in DOMAIN s : s[k]}');
 const $RaftSnapshots_50_99 = site('RaftSnapshots.tla', 50, 99, 'xsm[field]');
-const $RaftReplication_51_35 = site('RaftReplication.tla', 51, 35, 'DOMAIN s');
 const $RaftOperations_60_26 = site('RaftOperations.tla', 60, 26, 'comparison.field');
 const $RaftOperations_60_26b = site('RaftOperations.tla', 60, 26, 'comparison.field # "value"');
 const $RaftRevisions_58_22 = site('RaftRevisions.tla', 58, 22, 'history.changes');
 const $RaftRevisions_58_22b = site('RaftRevisions.tla', 58, 22, 'history.changes[history.first]');
 const $ModelEnvironment_80_11 = site('ModelEnvironment.tla', 80, 11, '{Key1, Key2}');
-const $RaftReplication_51_46 = site('RaftReplication.tla', 51, 46, 's[k]');
 const $RaftStateMachine_53_44 = site('RaftStateMachine.tla', 53, 44, 'xentry.cmd');
 const $RaftLog_58_68 = site('RaftLog.tla', 58, 68, 'SubSeq(@, 1, last - xlog.index)');
 const $RaftTypes_62_3 = site('RaftTypes.tla', 62, 3, 'KeyOperation \\cup TransactionOf(Nested7)');
@@ -19968,12 +19970,10 @@ const $RaftRevisions_58_38 = site('RaftRevisions.tla', 58, 38, 'history.first');
 const $RaftConstants_49_33 = site('RaftConstants.tla', 49, 33, '6 * NumServers');
 const $RaftConstants_49_33b = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients');
 const $RaftConstants_49_33c = site('RaftConstants.tla', 49, 33, '6 * NumServers + NumClients + 1');
-const $RaftReplication_51_59 = site('RaftReplication.tla', 51, 59, 'Cardinality(DOMAIN s)');
 const $RaftLeases_56_21 = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines)');
 const $RaftLeases_56_21b = site('RaftLeases.tla', 56, 21, 'Cardinality(deadlines) > 2 * Cardinality(stamps)');
 const $RaftLog_58_81 = site('RaftLog.tla', 58, 81, 'last - xlog.index');
 const $RaftLog_58_88 = site('RaftLog.tla', 58, 88, 'xlog.index');
-const $RaftReplication_51_71 = site('RaftReplication.tla', 51, 71, 'DOMAIN s');
 const $RaftRanges_62_28 = site('RaftRanges.tla', 62, 28, 'xsm.history');
 const $RaftClients_50_88 = site('RaftClients.tla', 50, 88, '@ @@ [opened |-> session]');
 const $RaftSnapshots_53_3 = site('RaftSnapshots.tla', 53, 3, '[store EXCEPT !.created = old.created @@ @, !.updated = old.updated @...');
@@ -20007,15 +20007,21 @@ const $RaftTypes_63_8 = site('RaftTypes.tla', 63, 8, '[op: {"compact"}, revision
 const $RaftConstants_50_32 = site('RaftConstants.tla', 50, 32, '(-NumServers)..(-1)');
 const $RaftConstants_50_33 = site('RaftConstants.tla', 50, 33, '-NumServers');
 const $RaftRevisions_60_24 = site('RaftRevisions.tla', 60, 24, '[history EXCEPT !.changes = WithoutKey(@, history.first), !.first = @...');
+const $RaftReplication_55_16 = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]})');
+const $RaftReplication_55_16b = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2');
+const $RaftReplication_55_16c = site('RaftReplication.tla', 55, 16, 'Cardinality({k \\in DOMAIN s : s[k]}) * 2 > Cardinality(DOMAIN s)');
 const $RaftRanges_63_65 = site('RaftRanges.tla', 63, 65, 'Len(changes)');
 const $RaftSnapshots_54_37 = site('RaftSnapshots.tla', 54, 37, 'old.history');
 const $RaftSnapshots_54_37b = site('RaftSnapshots.tla', 54, 37, 'old.history.changes');
 const $RaftSnapshots_54_37c = site('RaftSnapshots.tla', 54, 37, 'old.history.changes @@ @');
 const $RaftLeases_58_6 = site('RaftLeases.tla', 58, 6, 'current \\cup {<<now + TicksPerSecond * leases.granted[leases.renewals...');
 const $RaftMembership_52_6 = site('RaftMembership.tla', 52, 6, 'address = Removed');
+const $RaftReplication_55_28 = site('RaftReplication.tla', 55, 28, '{k \\in DOMAIN s : s[k]}');
+const $RaftReplication_55_35 = site('RaftReplication.tla', 55, 35, 'DOMAIN s');
 const $RaftLeases_58_19 = site('RaftLeases.tla', 58, 19, '{<<now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl, s>>...');
 const $RaftLeases_58_22 = site('RaftLeases.tla', 58, 22, 'now + TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftRevisions_60_66 = site('RaftRevisions.tla', 60, 66, 'history.first');
+const $RaftReplication_55_46 = site('RaftReplication.tla', 55, 46, 's[k]');
 const $RaftLeases_58_28 = site('RaftLeases.tla', 58, 28, 'TicksPerSecond * leases.granted[leases.renewals[s]].ttl');
 const $RaftMembership_53_8 = site('RaftMembership.tla', 53, 8, '[members EXCEPT !.servers[server] = Removed, !.voters = @ \\ {server},...');
 const $RaftConstants_51_32 = site('RaftConstants.tla', 51, 32, '(-2 * NumServers)..(-NumServers - 1)');
@@ -20024,10 +20030,12 @@ const $RaftConstants_51_34 = site('RaftConstants.tla', 51, 34, '2 * NumServers')
 const $RaftRanges_65_21 = site('RaftRanges.tla', 65, 21, 'op.order');
 const $RaftRanges_65_21b = site('RaftRanges.tla', 65, 21, 'op.order = "key"');
 const $RaftTypes_67_15 = site('RaftTypes.tla', 67, 15, '[key: STRING, value: STRING, created: Nat, modified: Nat, version: Na...');
+const $RaftReplication_55_59 = site('RaftReplication.tla', 55, 59, 'Cardinality(DOMAIN s)');
 const $RaftLeases_58_45 = site('RaftLeases.tla', 58, 45, 'leases.granted');
 const $RaftLeases_58_45b = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]]');
 const $RaftLeases_58_45c = site('RaftLeases.tla', 58, 45, 'leases.granted[leases.renewals[s]].ttl');
 const $RaftRevisions_60_92 = site('RaftRevisions.tla', 60, 92, '@ + 1');
+const $RaftReplication_55_71 = site('RaftReplication.tla', 55, 71, 'DOMAIN s');
 const $RaftConstants_51_52 = site('RaftConstants.tla', 51, 52, '-NumServers');
 const $RaftConstants_51_52b = site('RaftConstants.tla', 51, 52, '-NumServers - 1');
 const $RaftLog_62_81 = site('RaftLog.tla', 62, 81, 'index + 1');
@@ -20061,9 +20069,7 @@ const $RaftTypes_68_15 = site('RaftTypes.tla', 68, 15, '[offset: Nat, revision: 
 const $ModelEnvironment_86_32 = site('ModelEnvironment.tla', 86, 32, 'type \\in {Put, CompareAndSet}');
 const $ModelEnvironment_86_41 = site('ModelEnvironment.tla', 86, 41, '{Put, CompareAndSet}');
 const $RaftOperations_67_20 = site('RaftOperations.tla', 67, 20, '\\A n \\in 1..Len(op.compare) : Holds(op.compare[n], xsm)');
-const $RaftReplication_56_19 = site('RaftReplication.tla', 56, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
 const $RaftRevisions_63_24 = site('RaftRevisions.tla', 63, 24, '[xsm EXCEPT !.history = Trimmed([@ EXCEPT !.room = room])]');
-const $RaftReplication_56_26 = site('RaftReplication.tla', 56, 26, 'DOMAIN matched');
 const $RaftOperations_67_29 = site('RaftOperations.tla', 67, 29, '1..Len(op.compare)');
 const $RaftOperations_67_32 = site('RaftOperations.tla', 67, 32, 'Len(op.compare)');
 const $RaftMembership_54_41 = site('RaftMembership.tla', 54, 41, '[Padded(@, server, Removed) EXCEPT ![server] = address]');
@@ -20075,8 +20081,6 @@ const $RaftConstants_53_32 = site('RaftConstants.tla', 53, 32, '(-4 * NumServers
 const $RaftConstants_53_33 = site('RaftConstants.tla', 53, 33, '-4 * NumServers');
 const $RaftConstants_53_34 = site('RaftConstants.tla', 53, 34, '4 * NumServers');
 const $ModelEnvironment_86_67 = site('ModelEnvironment.tla', 86, 67, 'Value1 \\o ToString(n)');
-const $RaftReplication_56_45 = site('RaftReplication.tla', 56, 45, 'matched[k]');
-const $RaftReplication_56_45b = site('RaftReplication.tla', 56, 45, 'matched[k] >= agreed');
 const $RaftRevisions_63_56 = site('RaftRevisions.tla', 63, 56, '[@ EXCEPT !.room = room]');
 const $RaftOperations_67_56 = site('RaftOperations.tla', 67, 56, 'op.compare');
 const $RaftClients_57_9 = site('RaftClients.tla', 57, 9, 'client = Nil');
@@ -20084,7 +20088,6 @@ const $RaftOperations_67_56b = site('RaftOperations.tla', 67, 56, 'op.compare[n]
 const $RaftConstants_53_52 = site('RaftConstants.tla', 53, 52, '-3 * NumServers');
 const $RaftConstants_53_52b = site('RaftConstants.tla', 53, 52, '-3 * NumServers - 1');
 const $RaftConstants_53_53 = site('RaftConstants.tla', 53, 53, '3 * NumServers');
-const $RaftReplication_56_69 = site('RaftReplication.tla', 56, 69, 'k \\notin before');
 const $RaftClients_57_25 = site('RaftClients.tla', 57, 25, 'client = ClusterClient');
 const $RaftSnapshots_56_81 = site('RaftSnapshots.tla', 56, 81, 'old.results');
 const $RaftSnapshots_56_81b = site('RaftSnapshots.tla', 56, 81, 'old.results.earlier');
@@ -20099,15 +20102,12 @@ const $RaftOperations_68_31 = site('RaftOperations.tla', 68, 31, 'op.success');
 const $ModelEnvironment_87_35 = site('ModelEnvironment.tla', 87, 35, 'request @@ [expected |-> <<>>]');
 const $RaftOperations_68_47 = site('RaftOperations.tla', 68, 47, 'op.failure');
 const $RaftTypes_72_8 = site('RaftTypes.tla', 72, 8, '[kind: {"pairs"}, revision: Nat, count: Nat, pairs: Seq(StoredPair), ...');
-const $RaftReplication_58_6 = site('RaftReplication.tla', 58, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
 const $RaftLog_67_6 = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm');
 const $RaftLog_67_6b = site('RaftLog.tla', 67, 6, 'request.mlastLogTerm = LastTerm(xlog)');
-const $RaftReplication_58_13 = site('RaftReplication.tla', 58, 13, 'DOMAIN matched');
 const $RaftStateMachine_60_31 = site('RaftStateMachine.tla', 60, 31, 'executed[1]');
 const $RaftRevisions_66_29 = site('RaftRevisions.tla', 66, 29, 'history.size');
 const $ModelEnvironment_88_11 = site('ModelEnvironment.tla', 88, 11, 'type = List');
 const $RaftStateMachine_60_44 = site('RaftStateMachine.tla', 60, 44, 'xentry.client');
-const $RaftReplication_58_44 = site('RaftReplication.tla', 58, 44, 'isNeeded[k]');
 const $ModelEnvironment_88_26 = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue]');
 const $ModelEnvironment_88_26b = site('ModelEnvironment.tla', 88, 26, '[request EXCEPT !.key = NoValue] @@ [from |-> NoValue, limit |-> 2]');
 const $RaftRanges_70_36 = site('RaftRanges.tla', 70, 36, 'op.revision');
@@ -20117,18 +20117,21 @@ const $RaftLog_67_47 = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex');
 const $RaftLog_67_47b = site('RaftLog.tla', 67, 47, 'request.mlastLogIndex >= LastIndex(xlog)');
 const $RaftOperations_69_46 = site('RaftOperations.tla', 69, 46, '[n \\in 1..Len(list) |-> Decided(list[n], xsm)]');
 const $RaftTypes_72_60 = site('RaftTypes.tla', 72, 60, 'Seq(StoredPair)');
+const $RaftReplication_60_19 = site('RaftReplication.tla', 60, 19, '[k \\in DOMAIN matched |-> matched[k] >= agreed /\\ k \\notin before]');
 const $RaftStateMachine_60_72 = site('RaftStateMachine.tla', 60, 72, 'executed[3]');
 const $RaftOperations_69_53 = site('RaftOperations.tla', 69, 53, '1..Len(list)');
-const $RaftReplication_58_61 = site('RaftReplication.tla', 58, 61, 'matched[k]');
-const $RaftReplication_58_61b = site('RaftReplication.tla', 58, 61, 'matched[k] < agreed');
 const $RaftOperations_69_56 = site('RaftOperations.tla', 69, 56, 'Len(list)');
+const $RaftReplication_60_26 = site('RaftReplication.tla', 60, 26, 'DOMAIN matched');
 const $RaftClients_59_14 = site('RaftClients.tla', 59, 14, 'client \\notin DOMAIN xsm.sessions');
 const $RaftOperations_69_78 = site('RaftOperations.tla', 69, 78, 'list[n]');
+const $RaftReplication_60_45 = site('RaftReplication.tla', 60, 45, 'matched[k]');
+const $RaftReplication_60_45b = site('RaftReplication.tla', 60, 45, 'matched[k] >= agreed');
 const $RaftRanges_71_28 = site('RaftRanges.tla', 71, 28, 'view.keys');
 const $RaftStateMachine_61_19 = site('RaftStateMachine.tla', 61, 19, 'executed[2]');
 const $RaftStateMachine_61_19b = site('RaftStateMachine.tla', 61, 19, 'executed[2][1]');
 const $RaftClients_59_28 = site('RaftClients.tla', 59, 28, 'DOMAIN xsm.sessions');
 const $RaftClients_59_35 = site('RaftClients.tla', 59, 35, 'xsm.sessions');
+const $RaftReplication_60_69 = site('RaftReplication.tla', 60, 69, 'k \\notin before');
 const $RaftLeases_64_6 = site('RaftLeases.tla', 64, 6, 'Len(found)');
 const $RaftLeases_64_6b = site('RaftLeases.tla', 64, 6, 'Len(found) = Lesser(MaxApply, Cardinality(deadlines))');
 const $RaftRevisions_67_17 = site('RaftRevisions.tla', 67, 17, 'ChangeWeight + Len(pair.key)');
@@ -20159,8 +20162,10 @@ const $RaftSnapshots_60_36 = site('RaftSnapshots.tla', 60, 36, 'content.data');
 const $RaftRevisions_67_66 = site('RaftRevisions.tla', 67, 66, 'Len(before.value)');
 const $RaftMembership_59_17 = site('RaftMembership.tla', 59, 17, 'j \\in DOMAIN learners');
 const $RaftRevisions_67_70 = site('RaftRevisions.tla', 67, 70, 'before.value');
+const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, '{k \\in DOMAIN matched : IF stay THEN ~isNeeded[k] ELSE matched[k] < a...');
 const $RaftMembership_59_23 = site('RaftMembership.tla', 59, 23, 'DOMAIN learners');
 const $RaftTypes_74_86 = site('RaftTypes.tla', 74, 86, 'Seq(Results)');
+const $RaftReplication_62_13 = site('RaftReplication.tla', 62, 13, 'DOMAIN matched');
 const $RaftRanges_73_37 = site('RaftRanges.tla', 73, 37, 'view.keys');
 const $RaftStateMachine_63_24 = site('RaftStateMachine.tla', 63, 24, 'result.kind');
 const $RaftStateMachine_63_24b = site('RaftStateMachine.tla', 63, 24, 'result.kind = "pairs"');
@@ -20172,6 +20177,7 @@ const $RaftMembership_59_42b = site('RaftMembership.tla', 59, 42, 'learners[j].n
 const $RaftMembership_59_42c = site('RaftMembership.tla', 59, 42, 'learners[j].name = members.incarnations[j].name');
 const $RaftRevisions_68_14 = site('RaftRevisions.tla', 68, 14, '[history EXCEPT !.changes = (history.next :> change) @@ @, !.next = @...');
 const $RaftSnapshots_60_79 = site('RaftSnapshots.tla', 60, 79, 'content.sessions');
+const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'isNeeded[k]');
 const $RaftTypes_76_18 = site('RaftTypes.tla', 76, 18, 'KeyResult \\cup TransactionResultOf(KeyResult)');
 const $RaftStateMachine_63_49 = site('RaftStateMachine.tla', 63, 49, 'cmd.ops');
 const $RaftStateMachine_63_49b = site('RaftStateMachine.tla', 63, 49, 'cmd.ops[1]');
@@ -20182,6 +20188,8 @@ const $RaftMembership_59_61b = site('RaftMembership.tla', 59, 61, 'members.incar
 const $RaftMembership_59_61c = site('RaftMembership.tla', 59, 61, 'members.incarnations[j].name');
 const $RaftLeases_65_37 = site('RaftLeases.tla', 65, 37, 'Len(found)');
 const $RaftLeases_65_37b = site('RaftLeases.tla', 65, 37, 'Len(found) + 1');
+const $RaftReplication_62_61 = site('RaftReplication.tla', 62, 61, 'matched[k]');
+const $RaftReplication_62_61b = site('RaftReplication.tla', 62, 61, 'matched[k] < agreed');
 const $RaftRevisions_68_42 = site('RaftRevisions.tla', 68, 42, '(history.next :> change) @@ @');
 const $RaftRevisions_68_43 = site('RaftRevisions.tla', 68, 43, 'history.next');
 const $RaftConstants_62_16 = site('RaftConstants.tla', 62, 16, '6 * NumServers');
@@ -20193,8 +20201,6 @@ const $RaftRanges_74_34 = site('RaftRanges.tla', 74, 34, 'DOMAIN view.pairs');
 const $RaftLeases_66_14 = site('RaftLeases.tla', 66, 14, 'now > next[1]');
 const $RaftRanges_74_41 = site('RaftRanges.tla', 74, 41, 'view.pairs');
 const $RaftLeases_66_20 = site('RaftLeases.tla', 66, 20, 'next[1]');
-const $RaftReplication_62_6 = site('RaftReplication.tla', 62, 6, 'Len(matched)');
-const $RaftReplication_62_6b = site('RaftReplication.tla', 62, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftOperations_74_8 = site('RaftOperations.tla', 74, 8, 'op.op');
 const $RaftClients_62_27 = site('RaftClients.tla', 62, 27, 'cmd.type');
 const $RaftOperations_74_8b = site('RaftOperations.tla', 74, 8, 'op.op = "put"');
@@ -20203,7 +20209,6 @@ const $RaftSnapshots_61_20 = site('RaftSnapshots.tla', 61, 20, '"store" \\in DOM
 const $RaftRanges_74_57 = site('RaftRanges.tla', 74, 57, 'view.pairs');
 const $RaftRanges_74_57b = site('RaftRanges.tla', 74, 57, 'view.pairs[key]');
 const $RaftRevisions_68_82 = site('RaftRevisions.tla', 68, 82, '@ + 1');
-const $RaftReplication_62_21 = site('RaftReplication.tla', 62, 21, 'Cardinality(voters)');
 const $RaftOperations_74_25 = site('RaftOperations.tla', 74, 25, 'op.op');
 const $RaftOperations_74_25b = site('RaftOperations.tla', 74, 25, 'op.op = "get"');
 const $RaftTypes_77_18 = site('RaftTypes.tla', 77, 18, 'KeyResult \\cup TransactionResultOf(NestedResult1)');
@@ -20212,7 +20217,6 @@ const $RaftRevisions_68_98 = site('RaftRevisions.tla', 68, 98, '@ + weight');
 const $RaftStateMachine_64_25 = site('RaftStateMachine.tla', 64, 25, 'result.kind');
 const $RaftStateMachine_64_25b = site('RaftStateMachine.tla', 64, 25, 'result.kind # "error"');
 const $RaftClients_62_56 = site('RaftClients.tla', 62, 56, 'cmd.refusal');
-const $RaftReplication_62_44 = site('RaftReplication.tla', 62, 44, 'joining = <<>>');
 const $RaftLog_71_32 = site('RaftLog.tla', 71, 32, 'index <= LastIndex(xlog)');
 const $RaftLeases_66_62 = site('RaftLeases.tla', 66, 62, 'Append(found, next)');
 const $RaftConstants_65_12 = site('RaftConstants.tla', 65, 12, 'ServerSet \\cup ClientSet');
@@ -20221,7 +20225,6 @@ const $RaftOperations_75_8 = site('RaftOperations.tla', 75, 8, 'op.op');
 const $RaftOperations_75_8b = site('RaftOperations.tla', 75, 8, 'op.op = "range"');
 const $RaftLog_71_61 = site('RaftLog.tla', 71, 61, 'index < xlog.index');
 const $ModelEnvironment_91_39 = site('ModelEnvironment.tla', 91, 39, '[value |-> Removed, server |-> 1] @@ request');
-const $RaftReplication_63_8 = site('RaftReplication.tla', 63, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftSnapshots_61_83 = site('RaftSnapshots.tla', 61, 83, 'content.store');
 const $RaftRanges_75_25 = site('RaftRanges.tla', 75, 25, 'op.isDescending');
 const $RaftClients_63_32 = site('RaftClients.tla', 63, 32, 'last.nonce');
@@ -20229,19 +20232,15 @@ const $RaftClients_63_32b = site('RaftClients.tla', 63, 32, 'last.nonce = Nil');
 const $RaftLog_71_69 = site('RaftLog.tla', 71, 69, 'xlog.index');
 const $RaftTypes_78_18 = site('RaftTypes.tla', 78, 18, 'KeyResult \\cup TransactionResultOf(NestedResult2)');
 const $RaftLog_71_83 = site('RaftLog.tla', 71, 83, 'TermAt(xlog, index) = term');
-const $RaftReplication_63_29 = site('RaftReplication.tla', 63, 29, 'k \\in DOMAIN joining');
 const $RaftClients_63_52 = site('RaftClients.tla', 63, 52, 'cmd.session');
 const $RaftClients_63_52b = site('RaftClients.tla', 63, 52, 'cmd.session > xsm.opened');
 const $RaftOperations_76_8 = site('RaftOperations.tla', 76, 8, 'op.op');
 const $RaftOperations_76_8b = site('RaftOperations.tla', 76, 8, 'op.op = "delete"');
-const $RaftReplication_63_35 = site('RaftReplication.tla', 63, 35, 'DOMAIN joining');
 const $RaftRanges_75_53 = site('RaftRanges.tla', 75, 53, 'op.order');
 const $RaftClients_63_66 = site('RaftClients.tla', 63, 66, 'xsm.opened');
 const $RaftRanges_75_63 = site('RaftRanges.tla', 75, 63, 'q[op.order]');
 const $RaftRanges_75_65 = site('RaftRanges.tla', 75, 65, 'op.order');
 const $RaftOperations_76_31 = site('RaftOperations.tla', 76, 31, 'op.withPairs');
-const $RaftReplication_63_59 = site('RaftReplication.tla', 63, 59, '{matched[j] : j \\in voters}');
-const $RaftReplication_63_60 = site('RaftReplication.tla', 63, 60, 'matched[j]');
 const $ModelEnvironment_92_11 = site('ModelEnvironment.tla', 92, 11, 'type = Batch');
 const $RaftClients_63_82 = site('RaftClients.tla', 63, 82, 'cmd.value');
 const $RaftRanges_75_76 = site('RaftRanges.tla', 75, 76, 'p[op.order]');
@@ -20251,11 +20250,13 @@ const $RaftMembership_63_6 = site('RaftMembership.tla', 63, 6, 'server \\notin 1
 const $RaftOperations_76_57 = site('RaftOperations.tla', 76, 57, 'DOMAIN xsm.data');
 const $RaftOperations_76_64 = site('RaftOperations.tla', 76, 64, 'xsm.data');
 const $RaftTypes_79_18 = site('RaftTypes.tla', 79, 18, 'KeyResult \\cup TransactionResultOf(NestedResult3)');
-const $RaftReplication_63_93 = site('RaftReplication.tla', 63, 93, 'matched[k]');
 const $RaftMembership_63_20 = site('RaftMembership.tla', 63, 20, '1..MaxServerId');
+const $RaftReplication_66_6 = site('RaftReplication.tla', 66, 6, 'Len(matched)');
+const $RaftReplication_66_6b = site('RaftReplication.tla', 66, 6, 'Len(matched) = Cardinality(voters)');
 const $RaftClients_64_17 = site('RaftClients.tla', 64, 17, 'cmd.type');
 const $RaftClients_64_17b = site('RaftClients.tla', 64, 17, 'cmd.type = OpenSession');
 const $RaftRanges_76_34 = site('RaftRanges.tla', 76, 34, 'op.order');
+const $RaftReplication_66_21 = site('RaftReplication.tla', 66, 21, 'Cardinality(voters)');
 const $RaftSnapshots_64_11 = site('RaftSnapshots.tla', 64, 11, 'xsm @@ [receipts |-> [content.receipts EXCEPT !.recent = old.recent @...');
 const $RaftOperations_77_8 = site('RaftOperations.tla', 77, 8, 'op.op');
 const $RaftOperations_77_8b = site('RaftOperations.tla', 77, 8, 'op.op = "txn"');
@@ -20265,6 +20266,7 @@ const $RaftMembership_64_11 = site('RaftMembership.tla', 64, 11, 'address # Remo
 const $RaftRanges_76_57 = site('RaftRanges.tla', 76, 57, 'q[op.order]');
 const $RaftRanges_76_59 = site('RaftRanges.tla', 76, 59, 'op.order');
 const $RaftSnapshots_64_32 = site('RaftSnapshots.tla', 64, 32, '[content.receipts EXCEPT !.recent = old.recent @@ @, !.earlier = old....');
+const $RaftReplication_66_44 = site('RaftReplication.tla', 66, 44, 'joining = <<>>');
 const $RaftSnapshots_64_33 = site('RaftSnapshots.tla', 64, 33, 'content.receipts');
 const $RaftOperations_77_28 = site('RaftOperations.tla', 77, 28, 'SumOver(op.compare, LAMBDA comparison : CountIn(DOMAIN xsm.data, comp...');
 const $RaftOperations_77_36 = site('RaftOperations.tla', 77, 36, 'op.compare');
@@ -20278,6 +20280,7 @@ const $RaftRanges_77_20 = site('RaftRanges.tla', 77, 20, 'SortSeq(SelectSeq([n \
 const $ModelEnvironment_93_11 = site('ModelEnvironment.tla', 93, 11, 'type = Watch');
 const $RaftSnapshots_64_68 = site('RaftSnapshots.tla', 64, 68, 'old.recent');
 const $RaftSnapshots_64_68b = site('RaftSnapshots.tla', 64, 68, 'old.recent @@ @');
+const $RaftReplication_67_8 = site('RaftReplication.tla', 67, 8, '[k \\in voters |-> IF k \\in DOMAIN joining THEN Min({matched[j] : j \\i...');
 const $RaftRanges_77_28 = site('RaftRanges.tla', 77, 28, 'SelectSeq([n \\in 1..count |-> Nth(n)], LAMBDA p : \\A k \\in 1..Len(op....');
 const $RaftRevisions_73_6 = site('RaftRevisions.tla', 73, 6, 'low = high');
 const $RaftStateMachine_67_80 = site('RaftStateMachine.tla', 67, 80, 'xsm.revision');
@@ -20291,7 +20294,9 @@ const $RaftRanges_77_45 = site('RaftRanges.tla', 77, 45, '1..count');
 const $RaftLeases_72_20 = site('RaftLeases.tla', 72, 20, '1..Len(overdue)');
 const $RaftOperations_77_83 = site('RaftOperations.tla', 77, 83, 'xsm.data');
 const $RaftLeases_72_23 = site('RaftLeases.tla', 72, 23, 'Len(overdue)');
+const $RaftReplication_67_29 = site('RaftReplication.tla', 67, 29, 'k \\in DOMAIN joining');
 const $RaftStateMachine_68_8 = site('RaftStateMachine.tla', 68, 8, '[xsm EXCEPT !.data = (key :> value) @@ @]');
+const $RaftReplication_67_35 = site('RaftReplication.tla', 67, 35, 'DOMAIN joining');
 const $RaftSnapshots_64_97 = site('RaftSnapshots.tla', 64, 97, 'old.earlier');
 const $RaftSnapshots_64_97b = site('RaftSnapshots.tla', 64, 97, 'old.earlier @@ @');
 const $RaftClients_65_22 = site('RaftClients.tla', 65, 22, 'last.session');
@@ -20302,6 +20307,8 @@ const $RaftRevisions_74_22 = site('RaftRevisions.tla', 74, 22, '(low + high) \\d
 const $RaftRevisions_74_23 = site('RaftRevisions.tla', 74, 23, 'low + high');
 const $RaftStateMachine_68_29 = site('RaftStateMachine.tla', 68, 29, '(key :> value) @@ @');
 const $RaftClients_65_37 = site('RaftClients.tla', 65, 37, 'cmd.session');
+const $RaftReplication_67_59 = site('RaftReplication.tla', 67, 59, '{matched[j] : j \\in voters}');
+const $RaftReplication_67_60 = site('RaftReplication.tla', 67, 60, 'matched[j]');
 const $RaftTypes_81_18 = site('RaftTypes.tla', 81, 18, 'KeyResult \\cup TransactionResultOf(NestedResult5)');
 const $RaftClients_65_58 = site('RaftClients.tla', 65, 58, 'xsm.opened');
 const $RaftClients_65_58b = site('RaftClients.tla', 65, 58, 'xsm.opened > 0');
@@ -20312,6 +20319,7 @@ const $RaftRevisions_75_14c = site('RaftRevisions.tla', 75, 14, 'changes[middle]
 const $RaftLeases_72_81 = site('RaftLeases.tla', 72, 81, 'DOMAIN leases.renewals');
 const $RaftOperations_78_38 = site('RaftOperations.tla', 78, 38, 'op.success');
 const $RaftOperations_78_38b = site('RaftOperations.tla', 78, 38, 'op.success \\o op.failure');
+const $RaftReplication_67_93 = site('RaftReplication.tla', 67, 93, 'matched[k]');
 const $RaftLeases_72_88 = site('RaftLeases.tla', 72, 88, 'leases.renewals');
 const $RaftRanges_78_49 = site('RaftRanges.tla', 78, 49, '\\A k \\in 1..Len(op.filters) : Passes(p, op.filters[k])');
 const $RaftOperations_78_52 = site('RaftOperations.tla', 78, 52, 'op.failure');
@@ -20327,7 +20335,6 @@ const $RaftClients_66_33 = site('RaftClients.tla', 66, 33, 'cmd.idx');
 const $RaftLog_77_25 = site('RaftLog.tla', 77, 25, '\\A k \\in CommonIndices(a, b, last) : EntryAt(a, k) = EntryAt(b, k)');
 const $RaftStateMachine_71_51 = site('RaftStateMachine.tla', 71, 51, 'xsm.revision');
 const $RaftStateMachine_71_51b = site('RaftStateMachine.tla', 71, 51, 'xsm.revision + 1');
-const $RaftReplication_68_6 = site('RaftReplication.tla', 68, 6, 'index = 0');
 const $RaftOperations_79_8 = site('RaftOperations.tla', 79, 8, 'op.op');
 const $RaftOperations_79_8b = site('RaftOperations.tla', 79, 8, 'op.op = "lease"');
 const $RaftStateMachine_71_74 = site('RaftStateMachine.tla', 71, 74, '[xsm EXCEPT !.data = WithoutKey(@, key)]');
@@ -20338,20 +20345,16 @@ const $RaftMessages_81_15 = site('RaftMessages.tla', 81, 15, 'snapshot.index');
 const $RaftClients_67_22 = site('RaftClients.tla', 67, 22, 'cmd.type');
 const $RaftClients_67_22b = site('RaftClients.tla', 67, 22, 'cmd.type = Batch');
 const $RaftLog_77_62 = site('RaftLog.tla', 77, 62, 'EntryAt(a, k) = EntryAt(b, k)');
-const $RaftReplication_69_20 = site('RaftReplication.tla', 69, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftTypes_85_3 = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)]');
 const $RaftTypes_85_3b = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3c = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3d = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3e = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
 const $RaftTypes_85_3f = site('RaftTypes.tla', 85, 3, '[kind: {"lease"}, revision: Nat, ttl: Nat, at: Nat, keys: Seq(STRING)...');
-const $RaftReplication_69_27 = site('RaftReplication.tla', 69, 27, 'DOMAIN matchIndex');
 const $RaftRevisions_76_46 = site('RaftRevisions.tla', 76, 46, 'middle + 1');
 const $RaftOperations_79_60 = site('RaftOperations.tla', 79, 60, 'op.id');
 const $ModelEnvironment_98_6 = site('ModelEnvironment.tla', 98, 6, 'IdempotencyKeys = {}');
 const $RaftMessages_81_46 = site('RaftMessages.tla', 81, 46, 'snapshot.term');
-const $RaftReplication_69_49 = site('RaftReplication.tla', 69, 49, 'matchIndex[k]');
-const $RaftReplication_69_49b = site('RaftReplication.tla', 69, 49, 'matchIndex[k] >= index');
 const $RaftSnapshots_69_20 = site('RaftSnapshots.tla', 69, 20, 'xsm.history');
 const $ModelEnvironment_98_32 = site('ModelEnvironment.tla', 98, 32, '{request}');
 const $RaftMessages_81_74 = site('RaftMessages.tla', 81, 74, 'snapshot.members');
@@ -20373,8 +20376,6 @@ const $RaftTypes_86_8 = site('RaftTypes.tla', 86, 8, '[kind: {"leases"}, revisio
 const $RaftMessages_82_16 = site('RaftMessages.tla', 82, 16, 'snapshot.sm');
 const $RaftStateMachine_73_59 = site('RaftStateMachine.tla', 73, 59, 'DOMAIN data');
 const $RaftMessages_82_16b = site('RaftMessages.tla', 82, 16, 'snapshot.sm.opened');
-const $RaftReplication_70_20 = site('RaftReplication.tla', 70, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
-const $RaftReplication_70_21 = site('RaftReplication.tla', 70, 21, 'matchIndex[k]');
 const $RaftOperations_80_64 = site('RaftOperations.tla', 80, 64, 'op.id');
 const $RaftSnapshots_71_11 = site('RaftSnapshots.tla', 71, 11, 'history.first');
 const $RaftSnapshots_71_11b = site('RaftSnapshots.tla', 71, 11, 'history.first <= history.next');
@@ -20384,7 +20385,6 @@ const $RaftClients_69_25 = site('RaftClients.tla', 69, 25, 'results = <<>>');
 const $RaftStateMachine_73_78 = site('RaftStateMachine.tla', 73, 78, 'data[cmd.key]');
 const $RaftSnapshots_71_28 = site('RaftSnapshots.tla', 71, 28, 'history.next');
 const $RaftStateMachine_73_83 = site('RaftStateMachine.tla', 73, 83, 'cmd.key');
-const $RaftReplication_70_43 = site('RaftReplication.tla', 70, 43, 'DOMAIN matchIndex');
 const $RaftOperations_81_8 = site('RaftOperations.tla', 81, 8, 'op.op');
 const $RaftOperations_81_8b = site('RaftOperations.tla', 81, 8, 'op.op = "leases"');
 const $ModelEnvironment_99_60 = site('ModelEnvironment.tla', 99, 60, 'request.type');
@@ -20392,6 +20392,7 @@ const $ModelEnvironment_99_60b = site('ModelEnvironment.tla', 99, 60, 'request.t
 const $RaftTypes_86_47 = site('RaftTypes.tla', 86, 47, 'Seq(STRING)');
 const $RaftSnapshots_71_44 = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes)');
 const $RaftSnapshots_71_44b = site('RaftSnapshots.tla', 71, 44, 'Cardinality(DOMAIN history.changes) = history.next - history.first');
+const $RaftReplication_72_6 = site('RaftReplication.tla', 72, 6, 'index = 0');
 const $RaftRanges_80_63 = site('RaftRanges.tla', 80, 63, 'op.limit');
 const $ModelEnvironment_99_76 = site('ModelEnvironment.tla', 99, 76, 'request.key');
 const $RaftSnapshots_71_56 = site('RaftSnapshots.tla', 71, 56, 'DOMAIN history.changes');
@@ -20406,16 +20407,17 @@ const $RaftOperations_81_47 = site('RaftOperations.tla', 81, 47, 'xsm.leases');
 const $RaftOperations_81_47b = site('RaftOperations.tla', 81, 47, 'xsm.leases.granted');
 const $RaftSnapshots_71_82 = site('RaftSnapshots.tla', 71, 82, 'history.next');
 const $RaftSnapshots_71_82b = site('RaftSnapshots.tla', 71, 82, 'history.next - history.first');
+const $RaftReplication_73_20 = site('RaftReplication.tla', 73, 20, '[k \\in DOMAIN matchIndex |-> matchIndex[k] >= index]');
 const $RaftMembership_70_60 = site('RaftMembership.tla', 70, 60, 'server \\notin Founders');
+const $RaftReplication_73_27 = site('RaftReplication.tla', 73, 27, 'DOMAIN matchIndex');
 const $RaftSnapshots_71_97 = site('RaftSnapshots.tla', 71, 97, 'history.first');
 const $RaftRevisions_79_80 = site('RaftRevisions.tla', 79, 80, 'history.first');
-const $RaftReplication_71_61 = site('RaftReplication.tla', 71, 61, '{0} \\cup {e \\in ends : e < index}');
-const $RaftReplication_71_70 = site('RaftReplication.tla', 71, 70, '{e \\in ends : e < index}');
+const $RaftReplication_73_49 = site('RaftReplication.tla', 73, 49, 'matchIndex[k]');
+const $RaftReplication_73_49b = site('RaftReplication.tla', 73, 49, 'matchIndex[k] >= index');
 const $RaftTypes_88_8 = site('RaftTypes.tla', 88, 8, '[kind: {"changes"}, revision: Nat, changes: Seq(Change)]');
 const $RaftRevisions_79_95 = site('RaftRevisions.tla', 79, 95, 'history.next');
 const $RaftSnapshots_72_11 = site('RaftSnapshots.tla', 72, 11, '\\A n \\in DOMAIN history.changes : history.first <= n /\\ n < history.next');
 const $RaftSnapshots_72_20 = site('RaftSnapshots.tla', 72, 20, 'DOMAIN history.changes');
-const $RaftReplication_71_84 = site('RaftReplication.tla', 71, 84, 'e < index');
 const $RaftOperations_84_22 = site('RaftOperations.tla', 84, 22, 'op.op');
 const $RaftStateMachine_77_9 = site('RaftStateMachine.tla', 77, 9, 'cmd.type');
 const $RaftOperations_84_22b = site('RaftOperations.tla', 84, 22, 'op.op = "put"');
@@ -20432,6 +20434,8 @@ const $RaftTypes_88_52 = site('RaftTypes.tla', 88, 52, 'Seq(Change)');
 const $RaftRanges_81_93 = site('RaftRanges.tla', 81, 93, '1 - n');
 const $RaftStateMachine_77_40 = site('RaftStateMachine.tla', 77, 40, '1..Len(cmd.ops)');
 const $RaftStateMachine_77_43 = site('RaftStateMachine.tla', 77, 43, 'Len(cmd.ops)');
+const $RaftReplication_74_20 = site('RaftReplication.tla', 74, 20, '{matchIndex[k] : k \\in DOMAIN matchIndex}');
+const $RaftReplication_74_21 = site('RaftReplication.tla', 74, 21, 'matchIndex[k]');
 const $RaftOperations_84_57 = site('RaftOperations.tla', 84, 57, 'op.keepsLease');
 const $RaftStateMachine_77_47 = site('RaftStateMachine.tla', 77, 47, 'cmd.ops');
 const $RaftSnapshots_72_67 = site('RaftSnapshots.tla', 72, 67, 'n < history.next');
@@ -20442,6 +20446,7 @@ const $RaftOperations_84_75 = site('RaftOperations.tla', 84, 75, 'op.key');
 const $RaftOperations_84_75b = site('RaftOperations.tla', 84, 75, 'op.key \\notin DOMAIN xsm.data');
 const $RaftStateMachine_77_66 = site('RaftStateMachine.tla', 77, 66, 'cmd.ops');
 const $RaftStateMachine_77_66b = site('RaftStateMachine.tla', 77, 66, 'cmd.ops[n]');
+const $RaftReplication_74_43 = site('RaftReplication.tla', 74, 43, 'DOMAIN matchIndex');
 const $RaftOperations_84_89 = site('RaftOperations.tla', 84, 89, 'DOMAIN xsm.data');
 const $RaftStateMachine_77_78 = site('RaftStateMachine.tla', 77, 78, 'xsm.data');
 const $RaftSnapshots_73_11 = site('RaftSnapshots.tla', 73, 11, '\\A key \\in DOMAIN xsm.updated : xsm.updated[key].lease = NoLease \\/ H...');
@@ -20461,12 +20466,15 @@ const $RaftTypes_90_8 = site('RaftTypes.tla', 90, 8, '[kind: {"error"}, revision
 const $RaftRanges_82_49 = site('RaftRanges.tla', 82, 49, '[pair EXCEPT !.value = NoValue]');
 const $RaftStateMachine_78_32 = site('RaftStateMachine.tla', 78, 32, 'cmd.type');
 const $RaftStateMachine_78_32b = site('RaftStateMachine.tla', 78, 32, 'cmd.type = CompareAndSet');
+const $RaftReplication_75_61 = site('RaftReplication.tla', 75, 61, '{0} \\cup {e \\in ends : e < index}');
+const $RaftReplication_75_70 = site('RaftReplication.tla', 75, 70, '{e \\in ends : e < index}');
 const $RaftStateMachine_79_14 = site('RaftStateMachine.tla', 79, 14, 'cmd.key');
 const $RaftStateMachine_79_14b = site('RaftStateMachine.tla', 79, 14, 'cmd.key \\in DOMAIN xsm.data');
 const $RaftSnapshots_73_93 = site('RaftSnapshots.tla', 73, 93, 'xsm.updated');
 const $RaftSnapshots_73_93b = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key]');
 const $RaftSnapshots_73_93c = site('RaftSnapshots.tla', 73, 93, 'xsm.updated[key].lease');
 const $RaftTypes_91_16 = site('RaftTypes.tla', 91, 16, '{NoSuchKey, NoSuchLease, LeaseExists, PastRevision, FutureRevision, T...');
+const $RaftReplication_75_84 = site('RaftReplication.tla', 75, 84, 'e < index');
 const $RaftStateMachine_79_26 = site('RaftStateMachine.tla', 79, 26, 'DOMAIN xsm.data');
 const $RaftStateMachine_79_33 = site('RaftStateMachine.tla', 79, 33, 'xsm.data');
 const $RaftRevisions_85_22 = site('RaftRevisions.tla', 85, 22, 'from = NoLease');

@@ -16,14 +16,18 @@ IsPending(request, xlog, committed, term) ==
   \E k \in (committed + 1)..LastIndex(xlog) :
     EntryAt(xlog, k) = [term |-> term, client |-> request.msource, cmd |-> request.mcmd]
 
-\* Checking IsPending costs less than logging a retry of this command.
+\* This command takes long to apply, and checking IsPending costs less than logging a retry of it.
 IsLong(cmd) ==
   LET IsLongWrite(write) == Len(write.value) >= 10000
   IN IF cmd.type # Batch THEN IsLongWrite(cmd)
      ELSE Len(cmd.ops) > 1 \/ cmd.ops[1].op = "txn" \/ (cmd.ops[1].op = "put" /\ IsLongWrite(cmd.ops[1]))
 
-\* The last index up to `last` that one step should apply after index `from`. Batches make some entries much slower.
-Affordable(xlog, from, last) == IF from < last THEN from + Fitting(EntriesFrom(xlog, from + 1, last)) ELSE last
+\* The last index up to `last` that one step should apply after index `from`. The step ends with the first long entry,
+\* because the server answers no message meanwhile.
+RECURSIVE Affordable(_, _, _)
+Affordable(xlog, from, last) ==
+  IF from + 1 >= last THEN last
+  ELSE IF IsLong(EntryAt(xlog, from + 1).cmd) THEN from + 1 ELSE Affordable(xlog, from + 1, last)
 
 \* The last index up to which the log already has `entries`, which follow index `prev`. The first `known` of them
 \* have been compared. An index and a term identify an entry (section 5.3).
