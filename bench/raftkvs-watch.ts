@@ -51,6 +51,9 @@ const scenes: readonly Scene[] = ['one key', 'a key each'].flatMap((keys) =>
 
 const [turns, idleSeconds] = [3, 4];
 
+/** V8 needs about 10,000 events to optimise their path through a server. */
+const warmUpMilliseconds = 12_000;
+
 const { values } = parseArgs({
   options: {
     watchers: { type: 'string', default: '1000' },
@@ -71,9 +74,14 @@ function keyOf({ name, isOneKey }: Scene, watcher: number): string {
   return `${name}/${isOneKey ? 0 : watcher % count}`;
 }
 
-async function runTurn({ client, pids }: Store, watchers: Watchers, scene: Scene): Promise<Turn> {
+async function runTurn(
+  { client, pids }: Store,
+  watchers: Watchers,
+  scene: Scene,
+  milliseconds = turnMilliseconds,
+): Promise<Turn> {
   const latencies: number[] = [];
-  const [cpuBefore, end] = [cpuSeconds(pids), performance.now() + turnMilliseconds];
+  const [cpuBefore, end] = [cpuSeconds(pids), performance.now() + milliseconds];
   for (let start = performance.now(); start < end; start = performance.now()) {
     const [key, value] = [keyOf(scene, latencies.length), String(start).padEnd(100)];
     const arrival = watchers.responses(scene.isOneKey ? count : 1).then(({ events }) => {
@@ -155,8 +163,10 @@ try {
   tableHead(['watchers', 'raftkvs, ms', 'etcd', 'ratio', "servers' CPU for a put, µs", 'etcd']).forEach(
     print,
   );
-  // The first row would otherwise measure the JIT compiler.
-  for (const scene of scenes.slice(4, 6)) await rowOf([ours], scene);
+  for (const scene of scenes.slice(4, 6))
+    await watching([ours], scene, (sides) =>
+      Promise.all(sides.map(({ watchers }) => runTurn(ours, watchers, scene, warmUpMilliseconds))),
+    );
   for (const scene of scenes) if (scene.name.includes(values.only)) print(await rowOf([ours, etcd], scene));
   print('');
   print(`${await idleLineOf(ours)} The peer is ${version.replace(' Version:', '')}.`);

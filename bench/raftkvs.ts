@@ -25,8 +25,8 @@ const usage = `Measures raftkvs, and etcd if it is on the PATH: three server pro
 
   --clients 1,10,100   concurrent clients, each in a closed loop
   --workloads put,get  also A to F of YCSB
-  --ways library,separate,grpc
-                       one connection of our library, one for each client, or etcd's API
+  --ways separate,library,grpc
+                       a connection of our library for each client, one for all, or etcd's API
   --duration 6         seconds measured per row, in three rounds after a warm-up
   --warm-up 2          seconds before measuring
   --keys 10000         different keys
@@ -46,19 +46,19 @@ interface Options extends Plan {
   readonly profile: boolean;
 }
 
-/** The ways in which clients reach the stores. */
+/** The ways in which clients reach the stores. The first has the most log entries, so it warms the servers up best. */
 const ways = {
-  library: {
-    section: 'raftkvs',
-    caption: 'one connection: our library, and a gRPC client for etcd',
-    ours: (cluster: OurCluster) => Promise.resolve(cluster.client),
-    etcd: grpcClient,
-  },
   separate: {
     section: 'raftkvs with separate connections',
-    caption: 'the same, with a connection for each client',
+    caption: 'a connection for each client: our library, and a gRPC client for etcd',
     ours: (cluster: OurCluster, count: number) => separately(count, () => cluster.guest()),
     etcd: (url: string, count: number) => separately(count, () => grpcClient(url)),
+  },
+  library: {
+    section: 'raftkvs',
+    caption: 'the same, with one connection',
+    ours: (cluster: OurCluster) => Promise.resolve(cluster.client),
+    etcd: grpcClient,
   },
   grpc: {
     section: 'raftkvs over gRPC',

@@ -5,6 +5,7 @@ import { showSize } from '../../shared/size.ts';
 import { messageOf } from '../../shared/text.ts';
 import type { Capacity } from '../http/capacity.ts';
 import { FrameReader, lengthOf, prefixBytes, withPrefix } from './frames.ts';
+import type { Pacer } from './pacer.ts';
 import { OverBudget } from './protobuf.ts';
 import type { Message } from './protobuf.ts';
 import type { Handler, Reply, Stream } from './service.ts';
@@ -54,6 +55,7 @@ export interface Route {
 /** The port, as a call sees it. */
 export interface CallHost {
   readonly capacity: Capacity;
+  readonly pacer: Pacer;
   /** Throws unless the caller of `call` has the role. */
   authorize(call: ServerCall, role: 'read' | 'write'): void;
   /** The call has its status. Undefined means OK. */
@@ -252,7 +254,7 @@ export class ServerCall implements Stream<unknown, unknown> {
       this.fail(error);
       end();
     };
-    work.then((outcome) => {
+    const conclude = (outcome: T): void => {
       try {
         if (!this.isOver) deliver(outcome);
         if (!this.isOver) this.finish(undefined);
@@ -260,7 +262,8 @@ export class ServerCall implements Stream<unknown, unknown> {
       } catch (error) {
         fail(error);
       }
-    }, fail);
+    };
+    work.then((outcome) => this.host.pacer.run(() => conclude(outcome)), fail);
   }
 
   private leaveIfGone(): void {

@@ -8,6 +8,7 @@ import { ServerCall } from './call.ts';
 import type { CallHost, Route } from './call.ts';
 import { methods, pathOf } from './messages.ts';
 import type { MethodName } from './messages.ts';
+import { Pacer } from './pacer.ts';
 import type { Service } from './service.ts';
 import { etcdError, ownError } from './statuses.ts';
 import type { Status } from './statuses.ts';
@@ -33,6 +34,7 @@ interface Caller {
 /** Admits calls, gives them to their handlers, and ends those that may not continue. */
 export class Dispatcher implements CallHost {
   readonly capacity: Capacity;
+  readonly pacer = new Pacer();
   private readonly server: RunningServer;
   private readonly logger: Logger;
   private readonly routes = new Map<string | undefined, Route>();
